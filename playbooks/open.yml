@@ -29,6 +29,7 @@
     - name: Take the lock of the platform
       novacorrente.platform.rollout_lock:
         root: "{{ lock_root }}"
+        heartbeat: "{{ lock_heartbeat | default(30) }}"
       delegate_to: "{{ lock_keeper }}"
       become: true
       run_once: true

@@ -33,7 +33,8 @@
 
 - name: Take the lock of the platform
   import_playbook: open.yml
-  vars: {options_whole: true}
+  # A restore goes on when its controller dies.
+  vars: {options_whole: true, lock_heartbeat: 0}
 
 - name: Restore
   hosts: backup[0]

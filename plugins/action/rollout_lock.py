@@ -15,6 +15,7 @@ import shlex
 import time
 import typing as t
 
+from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._journal import lock_path
@@ -98,8 +99,27 @@ class ActionModule(ActionBase):
                 answer["failed"] = True
         elif answer.get("taken_over"):
             answer["warnings"] = [*answer.get("warnings", []), answer["msg"]]
+        if (seconds := answer.pop("heartbeat", 0)) and not self._task.check_mode:
+            self._keep_renewing(args, seconds)
         result.update(answer)
         return result
+
+    def _keep_renewing(self, args: dict[str, t.Any], seconds: float) -> None:
+        """Leave a process behind that renews the lock as long as the playbook lives. Its tasks cannot: a gate may wait for hours."""
+        if os.fork():
+            return
+        try:
+            due = time.monotonic() + seconds
+            while not is_gone(args["holder"]):
+                if time.monotonic() >= due:
+                    # The keeper may be away for a while, as when it is rebooted.
+                    with contextlib.suppress(AnsibleError, OSError):
+                        self._renew(args)
+                    due = time.monotonic() + seconds
+                time.sleep(min(seconds, 1))
+        finally:
+            # What called this belongs to the worker.
+            os._exit(0)
 
     def _renew(self, args: dict[str, t.Any]) -> dict[str, t.Any] | None:
         """Say that the holder still lives: the file's time tells when he was last heard of. None where he is not the holder, which the module explains.
@@ -107,7 +127,7 @@ class ActionModule(ActionBase):
         By the shell, as a rollout does it before each member: an execution of the module would cost a second.
         """
         path = shlex.quote(lock_path(args.get("root", "/srv/platform")))
-        answer = self._low_level_execute_command(f"cat {path} && touch -c {path}", executable="/bin/sh")
+        answer = self._low_level_execute_command(f"grep -F -e {shlex.quote(args.get('run', ''))} {path} && touch -c {path}", executable="/bin/sh")
         with contextlib.suppress(ValueError):
             found = json.loads(answer["stdout"])
             if answer["rc"] == 0 and found["run"] == args["run"]:

@@ -14,8 +14,8 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - The lock is a file on one host of the platform, the keeper, and names who holds it. Delegate the task to the keeper.
-  - A holder on this controller is dead when his process is gone or the machine has started anew, one on another when he has not renewed the lock for
-    O(lease) seconds. A dead holder's lock is taken over, with a warning. A living holder's is refused.
+  - A holder on this controller is dead when his process is gone or the machine has started anew, one on another when ten of his heartbeats are missing,
+    or without these after O(lease) seconds. A dead holder's lock is taken over, with a warning. A living holder's is refused.
   - Who lost the lock learns it when he renews it.
 attributes:
   action:
@@ -48,8 +48,14 @@ options:
   run:
     description: Name of the run, as V(taken) returned it. Needed for the other states.
     type: str
+  heartbeat:
+    description:
+      - With O(state=taken), seconds between two renewals by a process on the controller that lives as long as the playbook. Controllers with Linux only.
+      - V(0) is none, for work that goes on at the hosts when its controller is dead.
+    type: float
+    default: 0
   lease:
-    description: Seconds after which a holder on another controller who was not heard of is dead. A member may take as long to copy its data.
+    description: Seconds after which a holder on another controller who has no O(heartbeat) and was not heard of is dead.
     type: int
     default: 14400
   root:
@@ -127,6 +133,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._tree import
 
 Record = t.Dict[str, t.Any]
 WHO = ("machine", "pid", "pid_started")
+MISSED = 10  # heartbeats after which a holder is dead
 
 
 def describe(holder: Record, now: float) -> str:
@@ -144,12 +151,15 @@ def _clock(seconds: float) -> str:
 def is_dead(holder: Record, params: Record, now: float) -> bool:
     """Of a holder on the same machine the action plugin knows whether he lives, however long he says nothing: a gate may wait for hours."""
     here = bool(holder["machine"]) and holder["machine"] == params["holder"]["machine"]
-    return bool(holder["run"] == params["dead"] or (not here and now - holder["renewed"] > params["lease"]))
+    lease = MISSED * holder.get("heartbeat", 0) or params["lease"]
+    return bool(holder["run"] == params["dead"] or (not here and now - holder["renewed"] > lease))
 
 
 def taken(found: Record | None, params: Record, now: float) -> Record:
-    """The answer to who wants the lock. ``record`` is what is to be written."""
-    me = {**params["holder"], "run": params["run"], "since": now}
+    """The answer to who wants the lock. ``record`` is what is to be written, ``heartbeat`` what the action plugin is to begin."""
+    # Where processes cannot be looked up, it would never end.
+    heartbeat = params["heartbeat"] if params["holder"]["machine"] else 0
+    me = {**params["holder"], "run": params["run"], "since": now, "heartbeat": heartbeat}
     if found and all(found[key] == me[key] for key in WHO):
         return {"changed": False, "run": found["run"], "since": found["since"], "taken_over": {}, "record": found}
     if found and not is_dead(found, params, now):
@@ -159,7 +169,7 @@ def taken(found: Record | None, params: Record, now: float) -> Record:
             f"If you know that it is dead: ansible-playbook playbooks/repair.yml -e repair_lock={found['run']}",
         }  # fmt: skip
     msg = f"Took over the lock of a dead rollout: {describe(found, now)}." if found else ""
-    return {"changed": True, "run": me["run"], "since": now, "taken_over": found or {}, "record": me, "msg": msg}
+    return {"changed": True, "run": me["run"], "since": now, "taken_over": found or {}, "record": me, "heartbeat": heartbeat, "msg": msg}
 
 
 def renewed(found: Record | None, params: Record, now: float) -> Record:
@@ -176,7 +186,7 @@ def released(found: Record | None, params: Record, _now: float) -> Record:
 def left(found: Record | None, params: Record, now: float) -> Record:
     answer = released(found, params, now)
     # Without a machine no process is looked for.
-    return {**answer, "record": {**found, "machine": "", "computer": ""}} if found and answer["changed"] else answer
+    return {**answer, "record": {**found, "machine": "", "computer": "", "heartbeat": 0}} if found and answer["changed"] else answer
 
 
 def act(path: str, params: Record, check: bool) -> Record:
@@ -201,6 +211,7 @@ def main() -> None:
         argument_spec={
             "state": {"type": "str", "choices": ["taken", "renewed", "released", "left"], "default": "taken"},
             "run": {"type": "str"},
+            "heartbeat": {"type": "float", "default": 0},
             "lease": {"type": "int", "default": 14400},
             "root": {"type": "path", "default": "/srv/platform"},
             "holder": {"type": "dict", "default": {}},

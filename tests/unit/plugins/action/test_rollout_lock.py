@@ -97,6 +97,23 @@ def test_the_lock_of_a_killed_rollout_is_taken_over_at_once(home: pathlib.Path):
     assert holder_of(home)["run"] != dead["run"]
 
 
+def test_another_controller_respects_a_rollout_that_waits_and_takes_over_from_one_that_was_killed(home: pathlib.Path):
+    first = start_playbook(home, "playbooks/open.yml", home / "hold.yml", "-e", "lock_heartbeat=0.3")
+    try:
+        holder = {**holder_of(home), "machine": "elsewhere", "computer": ""}
+        (home / LOCK).write_text(json.dumps(holder))
+        time.sleep(3.5)
+        code, out = run_playbook(home, "playbooks/open.yml")
+        assert code and "Another rollout works" in out
+    finally:
+        os.killpg(first.pid, signal.SIGKILL)
+        first.wait()
+    time.sleep(4)
+    code, out = run_playbook(home, "playbooks/open.yml")
+    assert not code, out
+    assert holder_of(home)["run"] != holder["run"]
+
+
 def test_a_process_is_known_by_its_start():
     me = {"machine": machine(), "pid": os.getpid(), "pid_started": started(os.getpid())}
     assert not is_gone(me)
