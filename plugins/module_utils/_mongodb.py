@@ -31,10 +31,13 @@ REMOVE_USER = "remove_user"
 CREATE_INDEX = "create_index"
 REMOVE_INDEX = "remove_index"
 SET_PROFILER = "set_profiler"
+GROW_OPLOG = "grow_oplog"
 SET_COMPATIBILITY = "set_feature_compatibility"
 
 # https://www.mongodb.com/docs/manual/reference/limits/#replica-sets
 MAX_MEMBERS, MAX_VOTERS = 50, 7
+# MB. https://www.mongodb.com/docs/manual/reference/command/replSetResizeOplog/
+MIN_OPLOG = 990
 # What an index is compared by. https://www.mongodb.com/docs/manual/reference/command/createIndexes/
 INDEX_OPTIONS = ("unique", "sparse", "expireAfterSeconds", "partialFilterExpression")
 
@@ -346,13 +349,14 @@ class Index:
 class Content:
     """What belongs to the set as a whole, by (database, name) or (database.collection, index name); what is None must not exist.
 
-    ``profilers`` are the levels by (host, database).
+    ``profilers`` are the levels by (host, database), ``oplogs`` the sizes in MB by host.
     """
 
     roles: t.Mapping[Name, Role | None] = dataclasses.field(default_factory=dict)
     users: t.Mapping[Name, User | None] = dataclasses.field(default_factory=dict)
     indexes: t.Mapping[Name, Index | None] = dataclasses.field(default_factory=dict)
     profilers: t.Mapping[Name, int] = dataclasses.field(default_factory=dict)
+    oplogs: t.Mapping[str, int] = dataclasses.field(default_factory=dict)
 
 
 def normal_privileges(privileges: t.Iterable[Document]) -> str:
@@ -413,6 +417,10 @@ def content_steps(wanted: Content, seen: Content) -> list[Step]:
         was = seen.profilers.get((host, database), 0)
         if was != level:
             found.append(Step(SET_PROFILER, f"{database} on {host}", f"level {was}", f"level {level}"))
+    for host, size in wanted.oplogs.items():
+        # Never smaller: what would be cut off may be needed by a member that is away, or by the next backup.
+        if seen.oplogs.get(host, size) < size:
+            found.append(Step(GROW_OPLOG, host, f"{seen.oplogs[host]} MB", f"{max(size, MIN_OPLOG)} MB"))
     return found + removed
 
 

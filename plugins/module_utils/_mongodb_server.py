@@ -22,6 +22,8 @@ STATES = {
     ROLLBACK: "ROLLBACK",
     REMOVED: "REMOVED",
 }
+# https://www.mongodb.com/docs/manual/reference/error-codes/
+AUTHENTICATION_FAILED = 18
 
 
 def state_name(state: int) -> str:

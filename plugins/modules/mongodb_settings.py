@@ -218,6 +218,10 @@ options:
         type: int
         choices: [0, 1, 2]
         required: true
+  oplog_mb:
+    description: Size in MB to which each member's oplog is enlarged, to 990 at least. A server reads its own setting only when it has no data yet.
+    type: int
+    default: 0
   feature_compatibility:
     description:
       - The feature compatibility version, such as V(8.0). Left alone where it is not given.
@@ -303,7 +307,16 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
 from ansible_collections.novacorrente.platform.plugins.module_utils import _mongodb as core
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb_server import DOWN, PRIMARY, SECONDARY, STARTUP, UNKNOWN, brief, state_name
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb_server import (
+    AUTHENTICATION_FAILED,
+    DOWN,
+    PRIMARY,
+    SECONDARY,
+    STARTUP,
+    UNKNOWN,
+    brief,
+    state_name,
+)
 from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._steps import diff
 
@@ -322,7 +335,6 @@ CONNECT_TIMEOUT = 5.0
 COMMAND_TIMEOUT = 60.0
 POLL = 0.5
 # https://www.mongodb.com/docs/manual/reference/error-codes/
-AUTHENTICATION_FAILED = 18
 NAMESPACE_NOT_FOUND = 26
 NOT_YET_INITIALIZED = 94
 INVALID_CONFIG = 93
@@ -652,6 +664,7 @@ class MongodbSettings:
             profilers={
                 (member.host, item["database"]): item["level"] for member in self.members if not nodes[member.host].problem for item in self.params["profilers"]
             },
+            oplogs={host: self.params["oplog_mb"] for host, node in nodes.items() if self.params["oplog_mb"] and node.states.get(host) in (PRIMARY, SECONDARY)},
         )
 
     def seen_content(self, wanted: core.Content, primary: str) -> core.Content:
@@ -660,6 +673,7 @@ class MongodbSettings:
             users={key: user for key, user in ((key, self.seen_user(key, primary)) for key in wanted.users) if user},
             indexes={(collection, name): index for collection in {key[0] for key in wanted.indexes} for name, index in self.seen_indexes(collection, primary)},
             profilers={key: int(self.servers.command(key[0], {"profile": -1}, key[1])["was"]) for key in wanted.profilers},
+            oplogs={host: int(self.servers.command(host, {"collStats": "oplog.rs"}, "local")["maxSize"]) >> 20 for host in wanted.oplogs},
         )
 
     def seen_role(self, key: core.Name, primary: str) -> core.Role | None:
@@ -723,6 +737,8 @@ class MongodbSettings:
             self.write(primary, {"dropIndexes": collection, "index": index}, database)
         elif step.action == core.SET_PROFILER:
             self.servers.command(index, {"profile": wanted.profilers[index, on]}, on)
+        elif step.action == core.GROW_OPLOG:
+            self.servers.command(step.name, {"replSetResizeOplog": 1, "size": float(step.after.split()[0])})
         elif step.action == core.SET_COMPATIBILITY:
             # Servers before 7.0 do not know that word.
             confirm = {"confirm": True} if int(step.after.partition(".")[0]) >= 7 else {}
@@ -731,7 +747,13 @@ class MongodbSettings:
             raise AssertionError(f"unknown step {step.action}")
 
     def write(self, primary: str, command: Document, database: str, patience: float = COMMAND_TIMEOUT) -> None:
-        self.servers.command(primary, {**command, "writeConcern": MAJORITY}, database, patience)
+        answer = self.servers.command(primary, {**command, "writeConcern": MAJORITY}, database, patience)
+        # Of a command PyMongo does not raise this. What no majority has, the next primary may take back.
+        error = answer.get("writeConcernError")
+        if error and error["code"] in NOT_NOW:
+            raise NotPrimaryError(error["errmsg"])
+        if error:
+            raise LateError(f"No majority of the members has confirmed {next(iter(command))}: {error['errmsg']}. Run again when they have caught up.")
 
 
 def index_document(item: Document) -> Document:
@@ -816,6 +838,7 @@ def main() -> t.NoReturn:
                 "default": [],
                 "options": {"database": name, "level": {"type": "int", "choices": [0, 1, 2], "required": True}},
             },
+            "oplog_mb": {"type": "int", "default": 0},
             "feature_compatibility": {"type": "str"},
             "wait_timeout": {"type": "int", "default": 120},
             "sync_timeout": {"type": "int", "default": 14400},

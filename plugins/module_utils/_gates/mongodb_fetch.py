@@ -44,7 +44,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gates.mongo
     evaluate,
     needs_probe,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb_server import ARBITER, PRIMARY, SECONDARY, brief
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb_server import ARBITER, AUTHENTICATION_FAILED, PRIMARY, SECONDARY, brief
 from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
 
 try:
@@ -69,7 +69,7 @@ EAGER = 1.0
 Document = t.Mapping[str, t.Any]
 
 # Error codes of the server: https://www.mongodb.com/docs/manual/reference/error-codes/
-KINDS = {13: REFUSED, 18: REFUSED, 93: EXPELLED, 94: UNINITIATED}
+KINDS = {13: REFUSED, AUTHENTICATION_FAILED: REFUSED, 93: EXPELLED, 94: UNINITIATED}
 # Sections of serverStatus that cost something and say nothing here.
 UNUSED_SECTIONS = ("metrics", "locks", "wiredTiger", "tcmalloc", "transactions", "opLatencies", "network")
 # As the manual's page of currentOp shows how index builds are found.
@@ -209,6 +209,9 @@ class Line:
             member = self.ask(eager)
         except OperationFailure as exc:
             hello = read_hello(self.heartbeat.document) if self.heartbeat.document else None
+            if exc.code == AUTHENTICATION_FAILED:
+                # The driver now takes the server for unknown until its next hello, and would call it unreachable.
+                self.close()
             return Member(self.name, self.address, hello=hello, error=brief(exc), kind=KINDS.get(exc.code or 0, REFUSED))
         # The driver raises what the system's TLS and sockets raise, too; a certificate that is refused is an answer for the user.
         except (PyMongoError, OSError) as exc:

@@ -53,7 +53,7 @@ argument_specs:
         default: 2048
         description:
           - Size of the oplog in MB. A member that was away for longer than the oplog reaches back must copy all data again.
-          - Read when a member starts without data; later it is changed by the command C(replSetResizeOplog).
+          - The same for all members. A run enlarges an oplog that is smaller, and never shrinks one.
       mongodb_oplog_min_hours:
         type: float
         default: 0

@@ -12,4 +12,5 @@
     users: "{{ mongodb_users + __platform_ended_logins | map('community.general.dict_kv', 'name') | map('combine', {'state': 'absent'}) | list }}"
     indexes: "{{ mongodb_indexes }}"
     profilers: "{{ mongodb_profilers }}"
+    oplog_mb: "{{ mongodb_oplog_mb }}"
     sync_timeout: "{{ mongodb_sync_timeout }}"
