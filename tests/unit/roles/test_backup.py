@@ -405,7 +405,7 @@ def test_a_bucket_that_is_younger_than_the_backup_is_left_as_it_is(tmp_path: pat
 
 def test_documents_that_mongorestore_did_not_see_are_named() -> None:
     said = "finished restoring a.b (3 documents, 0 failures)\n2026 finished restoring a.c d (1 document, 1 failure)\n"
-    assert part("mongodb").uncounted({"a/b": 3, "a/c%20d": 2, "admin/system.users": 9}, said) == []
+    assert part("mongodb").uncounted({"a/b": 3, "a/c+d": 2, "admin/system.users": 9}, said) == []
     assert part("mongodb").uncounted({"a/system.buckets.b": 3}, said) == []
     assert part("mongodb").uncounted({"a/b": 4, "a/e": 1}, said) == ["a.b: 3 of 4 documents were restored", "a.e: 0 of 1 documents were restored"]
 
@@ -690,6 +690,7 @@ def cluster(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
     monkeypatch.setattr(system, "source", lambda *_given: "data1")
     monkeypatch.setattr(system, "committed", lambda _member: (found.now, 1))
     monkeypatch.setattr(system, "clock", lambda *_given: found.now)
+    monkeypatch.setattr(system, "mark", lambda *_given: None)
     monkeypatch.setattr(system, "client", found.dump)
     assert (found.back_up()[1]["due"], found.dumps) == (False, 1)  # a new platform has its first base at once
     assert (found.back_up()[1]["due"], found.dumps) == (True, 1)

@@ -119,9 +119,19 @@ def source(config: Json, ca_file: str, after: tuple[int, int] | None = None) -> 
     return names[0]
 
 
+def mark(config: Json, ca_file: str, name: str) -> None:
+    """Have that member's oplog end with an entry that does nothing.
+
+    mongodump begins with the newest entry and fails where that is a rename, as it is after each restore. Without a primary the dump is tried all the same.
+    """
+    with contextlib.suppress(pymongo.errors.PyMongoError), connect(config, ca_file) as cluster, connect(config, ca_file, name) as member:
+        settled(member, position(cluster.admin.command("appendOplogNote", data={"msg": "a base of the backup begins"})["operationTime"]))
+
+
 def new_base(config: Json, ca_file: str, home: pathlib.Path) -> Json:
     """Dump all that a member holds into a directory in `home`."""
     name, chosen, began = f"base-{time.time_ns() // 1000000}", source(config, ca_file), time.monotonic()
+    mark(config, ca_file, chosen)
     uri = f"mongodb://{config['username']}@{chosen}/?directConnection=true&tls=true&tlsCAFile=/ca.crt&authSource=admin"
     command = ["mongodump", "--config=/secret.yml", "--oplog", f"--out=/set/{name}", "--numParallelCollections=1"]
     with secret_file(home.with_name(f"{home.name}-dump.yml"), json.dumps({"uri": uri, "password": config["password"]})) as secret:  # JSON is YAML
@@ -363,7 +373,7 @@ def uncounted(counts: t.Mapping[str, int], said: str) -> list[str]:
     for path, count in counts.items():
         database, _, collection = path.partition("/")
         # Time series lie in collections of another name, by which mongorestore does not call them.
-        name = f"{database}.{urllib.parse.unquote(collection).removeprefix('system.buckets.')}"
+        name = f"{database}.{urllib.parse.unquote_plus(collection).removeprefix('system.buckets.')}"
         if database not in ("admin", "config") and seen.get(name) != count:
             wrong.append(f"{name}: {seen.get(name, 0)} of {count} documents were restored")
     return wrong
