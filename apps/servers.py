@@ -398,16 +398,14 @@ class Neo4jServer:
             self.process = None
 
 
-ReplicaSet = t.Any  # tests/standins/mongod/tests/replica.py: Cluster
+ReplicaSet = t.Any  # tests/standins/mongodb_servers.py: Cluster
 
 
 @contextlib.contextmanager
 def run_replica_set(directory: pathlib.Path) -> t.Iterator[ReplicaSet]:
-    """Three members that speak MongoDB's protocol, with TLS and users, as the tests of the stand-in start them."""
-    standins = HERE.parent / "tests/standins"
-    sys.path += [str(standins), str(standins / "mongod/tests")]
-    replica = importlib.import_module("replica")
-    cluster = replica.Cluster(directory)
+    """Three members of MongoDB, with TLS and users, as the collection's tests start them."""
+    sys.path.append(str(HERE.parent / "tests/standins"))
+    cluster = importlib.import_module("mongodb_servers").Cluster(directory)
     try:
         cluster.start()
         cluster.initiate()

@@ -4,7 +4,7 @@
 
     tools/bench_applier.py [RECORDS]     20000 by default
 
-Servers are processes on loopback: Neo4j Community as the apps' tests start it, and one member of the stand-in of MongoDB. Prints Markdown
+Servers are processes on loopback: Neo4j Community as the apps' tests start it, and one member of MongoDB. Prints Markdown
 (docs/measurements.md holds the figures of a run). Processor seconds are those of Neo4j and the applier: on a machine with other work they tell
 more than the clock.
 """
@@ -23,13 +23,13 @@ import time
 import typing as t
 
 REPO = pathlib.Path(__file__).resolve().parents[1]
-sys.path += [str(REPO / name) for name in ("apps", "apps/api", "tests/standins", "tests/standins/mongod/tests")]
+sys.path += [str(REPO / name) for name in ("apps", "apps/api", "tests/standins")]
 
 from app import applier, outbox  # type: ignore[import-not-found]  # noqa: E402 - found by the path above
 from app.mongo import Mongo  # type: ignore[import-not-found]  # noqa: E402
 from app.neo4j_client import FAILURES, drivers  # type: ignore[import-not-found]  # noqa: E402
 from app.settings import GraphSettings, MongoSettings  # type: ignore[import-not-found]  # noqa: E402
-from replica import ROOT_PASSWORD, Cluster  # noqa: E402
+from mongodb_servers import ROOT_PASSWORD, Cluster  # noqa: E402
 from servers import NEO4J_PASSWORD, Certificates, Neo4jServer  # type: ignore[import-not-found]  # noqa: E402
 
 RECORDS = int(sys.argv[1]) if len(sys.argv) > 1 else 20_000

@@ -3,7 +3,7 @@
 """Measure how soon a gate returns after its condition became true, beside what others do with their defaults, in one run.
 
 Run by `make bench`; `tools/bench_gates.py TRIALS OTHERS` takes other numbers of trials than 30 for the gates and 5 for the others.
-Systems are processes on loopback: an HTTPS server that gets ready at a moment of chance, and three members of the stand-in of MongoDB, of
+Systems are processes on loopback: an HTTPS server that gets ready at a moment of chance, and three members of MongoDB, of
 which one answers nobody until such a moment. Prints Markdown (docs/measurements.md holds the figures of a run).
 """
 
@@ -29,9 +29,9 @@ REPO = pathlib.Path(__file__).resolve().parents[1]
 BIN = pathlib.Path(sys.executable).parent
 TRIALS = int(sys.argv[1]) if len(sys.argv) > 1 else 30
 OTHERS = int(sys.argv[2]) if len(sys.argv) > 2 else 5
-sys.path += [str(REPO / "tests" / "standins"), str(REPO / "tests" / "standins" / "mongod" / "tests")]
+sys.path.append(str(REPO / "tests" / "standins"))
 
-from replica import ROOT_PASSWORD, Authority, Cluster, wait_for  # noqa: E402
+from mongodb_servers import ROOT_PASSWORD, Authority, Cluster, wait_for  # noqa: E402
 
 Tasks = list[dict[str, t.Any]]
 
@@ -148,11 +148,11 @@ def mongodb(cluster: Cluster, conditions: Conditions, authority: Authority, fold
         return any(line["health"] != 1 or line["stateStr"] not in ("PRIMARY", "SECONDARY") for line in member.status()["members"])
 
     def hang() -> None:
-        victim.fault(set={"freeze": True})
+        victim.hang()
         wait_for(lambda: misses(primary), "the primary misses the member")
 
     def come_back() -> float:
-        victim.fault(heal=True)
+        victim.heal()
         while any(misses(member) for member in cluster.members):
             time.sleep(0.01)
         return time.time()

@@ -11,7 +11,8 @@
 
 An image is built when its files or the image below it changed, otherwise nothing happens. With LAB_IMAGES=registry the
 official base images are pulled; otherwise they are made from Debian's packages, under names of their own, so that an
-engine's own images of these names stay what they are.
+engine's own images of these names stay what they are. MongoDB is not in Debian: it comes from conda-forge where this
+machine has micromamba, and is pulled where it has not.
 """
 
 from __future__ import annotations
@@ -38,6 +39,7 @@ CACHE = STATE / "images"
 FACTS = ROOT / "inventories/lab/group_vars/all/images.yml"
 REGISTRY = os.environ.get("LAB_REGISTRY", "198.18.0.41:5000")
 OFFICIAL = os.environ.get("LAB_IMAGES", "packages") == "registry"
+MICROMAMBA = shutil.which("micromamba")
 PREFIX = "novacorrente-lab"
 LABEL = "novacorrente_lab_inputs"
 CERTIFICATES = pathlib.Path("/usr/local/share/ca-certificates")
@@ -59,14 +61,15 @@ class Image:
     tag: str
     published: bool = False
     weight: int = 0
+    pulled: bool = False
     inputs: str = ""
     needs: list[str] = dataclasses.field(default_factory=list)
 
 
-def base(official: str, folder: str) -> Image:
-    """A base image: our own of Debian's packages, or the official one."""
-    tag = official if OFFICIAL else f"{PREFIX}/{official}"
-    return Image(official, ROOT / "images/base" / folder, tag)
+def base(official: str, folder: str, pulled: bool = OFFICIAL) -> Image:
+    """A base image: our own of packages, or the official one."""
+    tag = official if pulled else f"{PREFIX}/{official}"
+    return Image(official, ROOT / "images/base" / folder, tag, pulled=pulled)
 
 
 BASES = [
@@ -77,6 +80,7 @@ BASES = [
     base("nginx:1.30", "nginx"),
     base("redis:8.0", "redis"),
     base("haproxy:3.0", "haproxy"),
+    base("mongo:8.0", "mongo", OFFICIAL or not MICROMAMBA),
 ]
 PRODUCTS = [
     Image("minio", ROOT / "images/minio", f"{PREFIX}/minio:latest", True, weight=9),
@@ -84,8 +88,7 @@ PRODUCTS = [
     Image("redis", ROOT / "images/redis", f"{PREFIX}/redis:latest", True),
     Image("haproxy", ROOT / "images/haproxy", f"{PREFIX}/haproxy:latest", True),
     Image("neo4j", ROOT / "images/neo4j", f"{PREFIX}/neo4j:latest", True, weight=8),
-    # The official server is not in any package.
-    Image("mongodb", ROOT / ("images/mongodb" if OFFICIAL else "tests/standins/mongod"), f"{PREFIX}/mongodb:latest", True, weight=4),
+    Image("mongodb", ROOT / "images/mongodb", f"{PREFIX}/mongodb:latest", True, weight=4),
     Image("api", ROOT / "apps/api", f"{PREFIX}/api:latest", True, weight=5),
     Image("pipeline", ROOT / "apps/pipeline", f"{PREFIX}/pipeline:latest", True, weight=5),
     Image("frontend", ROOT / "apps/frontend", f"{PREFIX}/frontend:latest", True, weight=6),
@@ -238,6 +241,8 @@ def context_of(image: Image) -> bytes:
             for path in certificates():
                 add(f"certificates/{path.name}", path.read_bytes())
             add("base.tar", bootstrap().read_bytes())
+        if image.name == "mongo:8.0" and MICROMAMBA:
+            add("micromamba", pathlib.Path(MICROMAMBA).read_bytes(), 0o755)
     return buffer.getvalue()
 
 
@@ -261,7 +266,7 @@ def bootstrap() -> pathlib.Path:
 def build(image: Image, inputs: str) -> None:
     """Build an image, or pull an official one."""
     began = time.monotonic()
-    if OFFICIAL and image in BASES:
+    if image.pulled:
         say(f"{image.name}: pulling")
         run_long(image.name, ["docker", "pull", image.tag])
         return
@@ -324,7 +329,7 @@ def make(wanted: list[Image], partial: bool) -> None:
         if image.name in todo:
             return
         dockerfile_of(image)
-        image.needs = [] if OFFICIAL and image in BASES else needs_of(image)
+        image.needs = [] if image.pulled else needs_of(image)
         for name in image.needs:
             add(IMAGES[name])
             IMAGES[name].weight = max(IMAGES[name].weight, image.weight + 1)
@@ -340,7 +345,7 @@ def make(wanted: list[Image], partial: bool) -> None:
     ready: set[str] = set()
 
     def one(image: Image) -> None:
-        if OFFICIAL and image in BASES:
+        if image.pulled:
             current = image.tag in ids
         else:
             image.inputs = plan(image, ids)

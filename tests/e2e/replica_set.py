@@ -6,6 +6,7 @@ from __future__ import annotations
 import json
 import typing as t
 
+import pymongo
 import support
 
 # On a member, with its own PyMongo and key file: {"members", "database", "command", "direct"} on standard input, the answer as JSON.
@@ -29,6 +30,12 @@ def ask(host: str, command: dict[str, t.Any], members: list[str] | None = None, 
     return dict(json.loads(out))
 
 
+def client() -> pymongo.MongoClient[t.Any]:
+    """The set from this machine, as its administrator."""
+    login: dict[str, t.Any] = {"username": "admin", "password": support.secrets()["mongodb_admin_password"], "tls": True, "tlsCAFile": support.ca_file()}
+    return pymongo.MongoClient(f"{support.address('data1')}:27017", replicaSet="platform", w="majority", **login)
+
+
 def states(host: str = "data1") -> dict[str, str]:
     """State of each member as one of them sees it, by host."""
     names = {support.address(name): name for name in support.hosts()}
@@ -42,4 +49,6 @@ def healthy(members: list[str], host: str = "") -> bool:
 
 
 def primary(host: str = "data1") -> str:
-    return next(name for name, state in states(host).items() if state == "PRIMARY")
+    found = [name for name, state in states(host).items() if state == "PRIMARY"]
+    assert found, f"{host} knows no primary"
+    return found[0]

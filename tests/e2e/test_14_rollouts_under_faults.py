@@ -152,24 +152,25 @@ def test_a_release_is_taken_back_while_a_host_of_its_tier_and_the_keeper_of_the_
 
 
 def test_an_oplog_that_is_too_small_is_refused_and_policy_no_worse_goes_on():
-    # The stand-in takes the size at each start; mongod has it from the first one on, and no less than 990 MB.
-    if "mongod-standin" not in support.ssh("data1", "docker exec mongodb-mongodb-1 ls /usr/local/lib"):
-        pytest.skip("only the stand-in can have a small oplog")
-    leader = replica_set.primary("data1")
-    other = next(host for host in support.group("mongodb") if host != leader)
-    small = {"mongodb_oplog_mb": f"{{{{ 1 if inventory_hostname == '{leader}' else 2048 }}}}"}
-    wanted = {**small, "mongodb_slow_ms": f"{{{{ 150 if inventory_hostname == '{other}' else 100 }}}}"}
+    """The primary's oplog is as small as a server allows, and is overwritten within a minute. The run that goes on enlarges it."""
+    members, leader = support.group("mongodb"), replica_set.primary("data1")
+    large = 4_000_000  # MB, hours of such writes. On the disk zeros take next to nothing.
+    for host in members:
+        replica_set.ask(host, {"replSetResizeOplog": 1, "size": 990.0 if host == leader else float(large)})
     try:
-        rollouts.finish("oplog-small", "mongodb", **small)
+        with replica_set.client() as client:
+            for _number in range(300):
+                client.admin.command("appendOplogNote", data={"ballast": bytes(4 << 20)}, writeConcern={"w": len(members)})
         degraded = rollouts.running()
-        strict = rollouts.converge("oplog-strict", tier="mongodb", **wanted)
+        strict = rollouts.converge("oplog-strict", tier="mongodb", mongodb_oplog_mb=large)
         assert strict.code != 0
         assert "MDB_OPLOG" in strict.text, strict.text[-4000:]
         assert rollouts.running() == degraded
-        rollouts.finish("oplog-no-worse", "mongodb", rollout_policy="no_worse", **wanted)
-        assert rollouts.restarted_since(degraded) == [("mongodb", other)]
+        rollouts.finish("oplog-no-worse", "mongodb", rollout_policy="no_worse", mongodb_oplog_mb=large)
+        assert sorted(rollouts.restarted_since(degraded)) == [("mongodb", host) for host in sorted(members)]
+        assert support.gate("mongodb").code == 0
     finally:
-        rollouts.finish("oplog-after", "mongodb", rollout_policy="no_worse")
+        replica_set.ask(leader, {"replSetResizeOplog": 1, "size": float(large)})
 
 
 def hang(host: str) -> t.ContextManager[None]:

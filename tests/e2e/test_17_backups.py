@@ -14,8 +14,8 @@ import typing as t
 
 import minio
 import minio.versioningconfig
-import pymongo
 import pytest
+import replica_set
 import support
 import urllib3
 
@@ -66,10 +66,19 @@ def test_a_restore_is_rehearsed_and_the_released_api_answers_on_it() -> None:
     assert time.time() - json.loads(verified.read_text())["mongodb"]["time"] < 900
 
 
+def restore(moment: int, *collections: str) -> str:
+    """Back up, then bring collections back to that second; the second as the playbook was told."""
+    code, said = program("run", "mongodb")
+    assert code == 0, said
+    chosen, name = datetime.datetime.fromtimestamp(moment, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ"), support.hostvars("data1")["platform_name"]
+    asked = {"restore_tier": "mongodb", "restore_only": ",".join(collections), "restore_to": chosen, "restore_confirm": name}
+    done = support.playbook("point-in-time", "-e", json.dumps(asked), playbook="playbooks/restore.yml")
+    assert done.code == 0, done.text[-3000:]
+    return chosen
+
+
 def test_a_point_in_time_restore_has_what_was_acknowledged_before_it_and_nothing_later() -> None:
-    values, first = support.hostvars("data1"), support.address("data1")
-    login: dict[str, t.Any] = {"username": "admin", "password": support.secrets()["mongodb_admin_password"], "tls": True, "tlsCAFile": support.ca_file()}
-    with pymongo.MongoClient(f"{first}:27017", replicaSet=values.get("mongodb_set_name", "platform"), w="majority", **login) as client:
+    with replica_set.client() as client:
         writes, number = client["restore_test"]["writes"], 0
         writes.drop()
         begun, acknowledged = {}, {}
@@ -81,12 +90,7 @@ def test_a_point_in_time_restore_has_what_was_acknowledged_before_it_and_nothing
             acknowledged[number] = time.time()
         moment = int(end) - 2
         try:
-            code, said = program("run", "mongodb")
-            assert code == 0, said
-            chosen = datetime.datetime.fromtimestamp(moment, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-            asked = {"restore_tier": "mongodb", "restore_only": "restore_test.writes", "restore_to": chosen, "restore_confirm": values["platform_name"]}
-            done = support.playbook("point-in-time", "-e", json.dumps(asked), playbook="playbooks/restore.yml")
-            assert done.code == 0, done.text[-3000:]
+            chosen = restore(moment, "restore_test.writes")
             found = {entry["_id"] for entry in writes.find()}
         finally:
             client.drop_database("restore_test")
@@ -95,6 +99,64 @@ def test_a_point_in_time_restore_has_what_was_acknowledged_before_it_and_nothing
     print(f"{len(found)} of {number} writes restored, {len(before)} were acknowledged before {chosen}")
     assert len(before) > 10 and len(after) > 10
     assert before <= found and not found & after
+
+
+def write_of_each_kind(database: t.Any, name: str) -> None:
+    """Each of these has a form of its own in a dump or in the oplog."""
+    now, plain = datetime.datetime.now(datetime.UTC), database[f"{name} relat\N{LATIN SMALL LETTER O WITH ACUTE}rio"]
+    plain.insert_many({"_id": number, "rank": number, "list": [1], "seen": now} for number in range(1200))
+    plain.update_many({"_id": {"$lt": 50}}, {"$push": {"list": 2}, "$unset": {"seen": 1}})
+    plain.find_one_and_update({"_id": 7}, {"$inc": {"rank": 5000}})
+    plain.delete_many({"_id": {"$gt": 1000}})
+    plain.create_index("rank", unique=True)
+    plain.create_index("seen", expireAfterSeconds=86400)
+    plain.drop_index(plain.create_index("list"))
+    database.command("collMod", plain.name, validator={"rank": {"$gt": 100}})
+    with database.client.start_session() as session, session.start_transaction():
+        for number in range(5):  # more than one entry of the oplog holds
+            database[f"{name}_transaction"].insert_one({"_id": number, "ballast": bytes(4 << 20)}, session=session)
+    database.create_collection(f"{name}_capped", capped=True, size=4096, max=5).insert_many({"_id": number} for number in range(20))
+    database.create_collection(f"{name}_clustered", clusteredIndex={"key": {"_id": 1}, "unique": True}).insert_one({"_id": 1})
+    database.create_collection(f"{name}_empty", collation={"locale": "pt"})
+    database.create_collection(f"{name}_view", viewOn=plain.name, pipeline=[{"$match": {"rank": 3}}])
+    series = database.create_collection(f"{name}_series", timeseries={"timeField": "at", "metaField": "station"})
+    for number in range(10):
+        series.insert_one({"_id": number, "at": now + datetime.timedelta(seconds=number), "station": number % 2})
+
+
+def content(database: t.Any) -> dict[str, t.Any]:
+    """Options, indexes and a hash of the documents, by collection."""
+    return {
+        entry["name"]: (
+            entry["options"],
+            entry["type"] == "view" or database[entry["name"]].index_information(),
+            hash(repr([sorted(document.items()) for document in database[entry["name"]].find().sort("_id")])),
+        )
+        for entry in database.list_collections()
+        if not entry["name"].startswith("system.")
+    }
+
+
+@pytest.mark.long
+def test_each_kind_of_collection_and_write_comes_back_from_base_and_oplog() -> None:
+    with replica_set.client() as client:
+        database = client["restore_kinds"]
+        try:
+            write_of_each_kind(database, "base")
+            database["base_empty"].rename("base_renamed")  # asks for a new base
+            code, said = program("run", "mongodb")
+            assert code == 0, said
+            write_of_each_kind(database, "oplog")
+            database["base_series"].insert_one({"_id": 10, "at": datetime.datetime.now(datetime.UTC), "station": 0})
+            wanted, moment = content(database), int(time.time()) + 1
+            time.sleep(2)
+            client.drop_database(database)
+            restore(moment, *(f"{database.name}.{name}" for name in wanted))
+            assert content(database) == wanted
+            code, said = program("run", "mongodb")
+            assert code == 0, said
+        finally:
+            client.drop_database(database)
 
 
 @pytest.mark.long

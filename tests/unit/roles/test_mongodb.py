@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import pathlib
 import re
@@ -12,6 +13,7 @@ import typing as t
 import pytest
 import templates
 import yaml
+from mongodb_servers import Authority, Member, wait_for
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
 SECRETS = {name: f"{name}-of-this-test" for name in ("mongodb_admin_password", "mongodb_api_password", "mongodb_applier_password")}
@@ -22,31 +24,24 @@ def render(path: str, **changes: t.Any) -> str:
     return str(templates.render("mongodb", path, mongodb_keyfile=KEY, **SECRETS, **changes))
 
 
-@pytest.fixture
-def standin(monkeypatch: pytest.MonkeyPatch) -> t.Any:
-    """The configuration reader of the stand-in, which refuses what mongod refuses."""
-    monkeypatch.syspath_prepend(str(REPOSITORY / "tests" / "standins"))
-    import mongod.config
-
-    return mongod.config
-
-
+@pytest.mark.servers
 @pytest.mark.parametrize("changes", [{}, {"mongodb_oplog_min_hours": 24, "mongodb_parameters": {"cursorTimeoutMillis": 60000, "ttlMonitorEnabled": True}}])
-def test_the_server_takes_the_configuration(standin: t.Any, tmp_path: pathlib.Path, changes: dict[str, t.Any]) -> None:
-    keyfile = tmp_path / "keyfile"
-    keyfile.touch(mode=0o400)
-    keyfile.chmod(0o600)
-    keyfile.write_text(render("secrets/keyfile"))
-    file = tmp_path / "mongod.conf"
-    file.write_text(render("config/mongod.conf", **changes).replace("/run/secrets/keyfile", str(keyfile)))
-    config = standin.parse(["--config", str(file)])
-    assert config.tls and config.authorization
-    assert config.addresses == ["192.0.2.31"]
-    assert config.keys == [KEY]
-    assert config.parameters["enableLocalhostAuthBypass"] is False
-    assert config.parameters["shutdownTimeoutMillisForSignaledShutdown"] == 5000
-    assert config.get("storage.oplogMinRetentionHours") == changes.get("mongodb_oplog_min_hours")
-    assert {**config.parameters, **changes.get("mongodb_parameters", {})} == config.parameters
+def test_the_server_takes_the_configuration(tmp_path: pathlib.Path, changes: dict[str, t.Any]) -> None:
+    authority = Authority(tmp_path)
+    member = Member(tmp_path, authority, "platform")
+    member.keyfile.write_text(render("secrets/keyfile"))
+    text = render("config/mongod.conf", **changes)
+    files = {"/run/secrets/keyfile": member.keyfile, "/live/tls/private/mongod.pem": member.pem, "/live/tls/ca.crt": authority.file}
+    for there, here in {"192.0.2.31": "127.0.0.1", "27017": member.port, "/data/db": tmp_path / "db", **files}.items():
+        text = text.replace(there, str(here))
+    member.config.write_text(text)
+    wanted = {"enableLocalhostAuthBypass": False, "shutdownTimeoutMillisForSignaledShutdown": 5000, **changes.get("mongodb_parameters", {})}
+    with contextlib.closing(member.start()), member.client("__system", KEY, authSource="local", authMechanism="SCRAM-SHA-256") as client:
+        options = wait_for(lambda: client.admin.command("getCmdLineOpts"), "the server starts")["parsed"]
+        parameters = client.admin.command("getParameter", **dict.fromkeys(wanted, 1))
+    assert (options["net"]["tls"]["mode"], options["security"]["authorization"]) == ("requireTLS", "enabled")
+    assert options["storage"].get("oplogMinRetentionHours") == changes.get("mongodb_oplog_min_hours")
+    assert {name: parameters[name] for name in wanted} == wanted
 
 
 @pytest.mark.parametrize(("limit", "cache"), [("512m", 0.25), ("1024m", 0.25), ("2g", 0.5), ("4096m", 1.5), ("16g", 7.5)])

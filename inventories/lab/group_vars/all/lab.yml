@@ -8,9 +8,6 @@ platform_vip: 198.18.0.100
 platform_zones: [a, b, c]
 platform_operations_networks: [198.18.0.1/32]
 
-# MongoDB's stand-in starts on any processor.
-platform_accept_risks: [PROCESSOR_WITHOUT_AVX]
-
 # Measurements send more than edge_request_rate requests a second.
 edge_unlimited_networks: [198.18.0.1/32]
 

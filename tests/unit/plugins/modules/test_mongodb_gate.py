@@ -1,34 +1,24 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module against a replica set of stand-in processes: PyMongo, TLS, passwords, elections and faults are real."""
+"""The module against a replica set of real servers, with TLS, passwords, elections and faults."""
 
 from __future__ import annotations
 
 import collections
-import importlib.util
-import pathlib
-import sys
+import shutil
 import time
 
 import pytest
 
 pytest.importorskip("pymongo")
 
+import mongodb_servers as replica
 import pymongo.monitoring
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates import mongodb_fetch
 
-STANDIN = pathlib.Path(__file__).resolve().parents[3] / "standins" / "mongod"
-if not (STANDIN / "tests" / "replica.py").exists():
-    pytest.skip("the stand-in for mongod is missing", allow_module_level=True)
 pytestmark = pytest.mark.servers
-# replica.py takes parts of the stand-in itself.
-sys.path.append(str(STANDIN.parent))
-specification = importlib.util.spec_from_file_location("mongod_replica", STANDIN / "tests" / "replica.py")
-assert specification and specification.loader
-replica = importlib.util.module_from_spec(specification)
-specification.loader.exec_module(replica)
 
 GATE_PASSWORD = "a-password-for-the-gate"
 QUICK = {"successes": 2, "interval": 0.2, "healthy_deadline": 120.0, "progress_deadline": 120.0, "hard_deadline": 180.0, "min_disk_free": 0.0}
@@ -94,7 +84,7 @@ def test_a_healthy_set(ask, cluster):
     assert member["role"] == ("primary" if cluster.primary is cluster.members[1] else "secondary")
     assert member.get("lag", "0 s") in ("0 s", "1 s", "2 s")
     assert member["oplog_hours"] > 1
-    assert member["fcv"] == "7.0"
+    assert member["fcv"] == "8.0"
 
 
 def test_every_member_may_go(ask, cluster):
@@ -124,7 +114,7 @@ def test_one_that_only_we_cannot_reach_is_unknown(ask, cluster):
 
 def test_a_member_that_hangs_is_unknown(ask, cluster):
     secondary = cluster.secondaries[0]
-    secondary.fault(set={"freeze": True})
+    secondary.hang()
     result = ask(wait=False)
     assert result["verdict"] in ("unknown", "fail")
     assert keys(result) & {f"MDB_UNREACHABLE {name_of(cluster, secondary)}", f"MDB_DOWN {name_of(cluster, secondary)}"}
@@ -134,9 +124,7 @@ def test_a_partition_between_the_members(ask, cluster):
     """The gate reaches all; the two others do not hear one."""
     alone = cluster.secondaries[0]
     others = [member for member in cluster.members if member is not alone]
-    alone.fault(set={"partition": {"in": [m.host for m in others], "out": [m.host for m in others]}})
-    for member in others:
-        member.fault(set={"partition": {"in": [alone.host], "out": [alone.host]}})
+    alone.refuse("replSetHeartbeat", closeConnection=True)
     replica.wait_for(lambda: cluster.primary.status()["members"][cluster.members.index(alone)]["health"] == 0, "the others notice")
     target = next(member for member in others if member is not cluster.primary)
     result = ask("before", name_of(cluster, target), wait=False)
@@ -154,7 +142,7 @@ def test_a_wrong_password_is_unknown(ask):
 def test_the_key_of_the_members_needs_no_user(ask, cluster, tmp_path):
     """Also while keys are changed, and the members do not know the first one yet."""
     keys = tmp_path / "keyfile"
-    keys.write_text(f"- a-key-that-is-still-to-come\n- {cluster.members[0].keyfile.read_text().strip()}\n")
+    keys.write_text(f"- aKeyThatIsStillToCome\n- {cluster.members[0].keyfile.read_text().strip()}\n")
     result = ask("after", name_of(cluster, cluster.secondaries[0]), key_file=str(keys), min_healthy_time=0)
     assert (result["verdict"], result["observed"]["probe"]) == ("pass", "pass"), result["msg"]
 
@@ -204,14 +192,14 @@ def test_check_mode_writes_nothing(ask, cluster):
 
 def test_a_member_behind_is_waited_for(ask, cluster):
     target = cluster.secondaries[0]
-    target.fault(set={"lag": 30})
+    target.fail("stopReplProducer")
 
     def behind():
         cluster.primary.admin.client["test"]["x"].insert_one({})
         return f"MDB_LAG {name_of(cluster, target)}" in keys(ask("after", name_of(cluster, target), wait=False, probe=False, max_lag=2.0))
 
     replica.wait_for(behind, "the gate sees the lag")
-    target.fault(heal=True)
+    target.heal()
     assert ask("after", name_of(cluster, target), max_lag=2.0, min_healthy_time=0)["verdict"] == "pass"
 
 
@@ -233,18 +221,19 @@ def test_handing_over(ask, cluster):
 
 
 def test_an_initial_sync(ask, cluster):
-    """A member without data that finds nobody to copy from; the others see it in STARTUP2, and nobody can log in to it."""
+    """A member without data that has copied nothing yet; the others see it in STARTUP2, and nobody can log in to it."""
     target = cluster.secondaries[0]
     name = name_of(cluster, target)
-    target.fault(set={"partition": {"out": [member.host for member in cluster.members if member is not target]}})
-    target.fault(do="initial_sync")
+    target.kill()
+    shutil.rmtree(target.folder / "db")
+    target.start("--setParameter", "failpoint.initialSyncHangBeforeCopyingDatabases={mode: 'alwaysOn'}")
     replica.wait_for(lambda: cluster.primary.status()["members"][cluster.members.index(target)]["state"] == 5, "the primary sees it")
     unplanned = ask("after", name, probe=False)
     assert unplanned["verdict"] == "fail", unplanned["msg"]
     assert f"MDB_INITIAL_SYNC {name}" in keys(unplanned)
     planned = ask("after", name, probe=False, initial_sync_expected=True, wait=False)
     assert planned["verdict"] == "wait", planned["msg"]
-    target.fault(heal=True)
+    target.fail("initialSyncHangBeforeCopyingDatabases", "off")
     assert ask("after", name, initial_sync_expected=True, min_healthy_time=0)["verdict"] == "pass"
 
 

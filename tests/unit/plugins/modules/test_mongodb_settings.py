@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module against sets of separate server processes on loopback, with TLS, key file and elections (tests/standins/mongod)."""
+"""The module against sets of separate server processes on loopback, with TLS, key file and elections."""
 
 from __future__ import annotations
 
@@ -17,17 +17,14 @@ import pytest
 
 pytest.importorskip("pymongo")
 
+from mongodb_servers import SETTINGS, VERSION, VERSION_BEFORE, Authority, Member, wait_for
+
 from ansible_collections.novacorrente.platform.plugins.module_utils import _mongodb as core
 from ansible_collections.novacorrente.platform.plugins.modules import mongodb_settings
 
 pytestmark = pytest.mark.servers
 
 REPO = pathlib.Path(__file__).resolve().parents[4]
-# replica.py takes parts of the stand-in itself.
-sys.path += [str(REPO / "tests" / "standins"), str(REPO / "tests" / "standins" / "mongod" / "tests")]
-
-from replica import SETTINGS, Authority, Member, wait_for  # noqa: E402
-
 SECRET = "api-password-of-this-test"
 USERS = [
     {"name": "admin", "password": "admin-password-of-this-test", "roles": [{"role": "root"}]},
@@ -47,9 +44,9 @@ class Set:
     def __init__(self, folder: pathlib.Path, run: t.Callable[..., dict[str, t.Any]]) -> None:
         self.folder, self.run, self.authority, self.members = folder, run, Authority(folder), list[Member]()
 
-    def add(self, count: int = 1) -> None:
+    def add(self, count: int = 1, version: str = VERSION) -> None:
         for _number in range(count):
-            member = Member(self.folder / f"m{len(self.members)}", self.authority, "platform")
+            member = Member(self.folder / f"m{len(self.members)}", self.authority, "platform", version)
             self.members.append(member.start())
         for member in self.members[-count:]:
             wait_for(member.hello, f"{member.host} starts")
@@ -173,12 +170,12 @@ def test_what_is_refused_changes_nothing(servers: Set):
     assert "a set is only made when all of them answer" in silent["msg"] and servers.members[2].host in silent["msg"]
     assert not servers.members[0].hello().get("setName")
 
-    servers.members[2].write_key("the-key-of-another-set")
+    servers.members[2].write_key("theKeyOfAnotherSet")
     servers.members[2].start()
     wait_for(servers.members[2].hello, "the third starts")
     assert "another key file" in servers.settle(0, 1, 2, ok=False)["msg"]
     servers.members[2].terminate()
-    servers.members[2].write_key("the-key-of-this-set")
+    servers.members[2].write_key("theKeyOfThisSet")
     servers.members[2].start()
     wait_for(servers.members[2].hello, "the third starts")
     servers.settle(0, 1, 2)
@@ -258,8 +255,26 @@ def test_passwords_roles_indexes_and_profilers(servers: Set):
     assert names(servers.settle(0, **{**wanted, "roles": [role]})) == ["set_role watcher@admin"]
 
 
-def test_the_feature_compatibility_version_follows_when_all_members_run_the_series(servers: Set):
+def test_an_oplog_is_enlarged_and_never_shrunk(servers: Set):
     servers.add(2)
+    servers.settle(0, 1)
+    for check in (True, False):
+        assert servers.settle(0, 1, check=check, oplog_mb=3000)["actions"] == [f"grow_oplog {member.host}: 990 MB -> 3000 MB" for member in servers.members]
+    assert not servers.settle(0, 1, oplog_mb=3000)["changed"]
+    assert not servers.settle(0, 1, oplog_mb=1000)["changed"]
+
+
+def test_a_user_that_no_majority_has_is_not_called_made(servers: Set, monkeypatch: pytest.MonkeyPatch):
+    servers.add(2)
+    servers.settle(0, 1)
+    monkeypatch.setitem(mongodb_settings.MAJORITY, "wtimeout", 1000)
+    servers.members[1 - servers.primary()].fail("stopReplProducer")
+    said = servers.settle(0, 1, ok=False, users=[{"name": "more", "password": "more-password-of-this-test"}])
+    assert said["verdict"] == "unknown" and "No majority of the members has confirmed createUser" in said["msg"]
+
+
+def test_the_feature_compatibility_version_follows_when_all_members_run_the_series(servers: Set):
+    servers.add(2, VERSION_BEFORE)
     assert "feature_compatibility" not in servers.settle(0, 1, check=True, feature_compatibility="7.0"), "there is no set yet"
     servers.settle(0, 1)
     assert not servers.settle(0, 1, feature_compatibility="7.0")["changed"]
@@ -268,7 +283,7 @@ def test_the_feature_compatibility_version_follows_when_all_members_run_the_seri
         assert "only where every member runs 8.0" in refused
         assert refused.count(" 7.0.") == 2 - count
         member.terminate()
-        member.version = "8.0.4"
+        member.version = VERSION
         member.start()
         wait_for(lambda m=member: m.hello().get("secondary") or m.hello().get("isWritablePrimary"), "back in the set")
     action = "set_feature_compatibility all members: 7.0 -> 8.0"
@@ -283,7 +298,7 @@ def test_keys_are_changed_while_the_set_runs(servers: Set):
     """Three rolls: old → [old, new] → [new, old] → new. Members of two steps always understand each other, and so does the module with either file."""
     servers.add(3)
     servers.settle(0, 1, 2)
-    for keys in (("the-key-of-this-set", "the-new-key-of-it"), ("the-new-key-of-it", "the-key-of-this-set"), ("the-new-key-of-it",)):
+    for keys in (("theKeyOfThisSet", "theNewKeyOfIt"), ("theNewKeyOfIt", "theKeyOfThisSet"), ("theNewKeyOfIt",)):
         for member in servers.members:
             member.terminate()
             member.write_key(*keys)
@@ -314,7 +329,7 @@ def test_a_renewed_certificate_is_taken_up_by_the_script_of_the_role(servers: Se
         (release / "secrets" / "keyfile").write_text("".join(f"- {key}\n" for key in keys))
         return subprocess.run([sys.executable, str(script), "127.0.0.1"], capture_output=True, text=True, check=False)
 
-    for keys in (["the-key-of-this-set"], ["a-key-it-does-not-know", "the-key-of-this-set"]):
+    for keys in (["theKeyOfThisSet"], ["aKeyItDoesNotKnow", "theKeyOfThisSet"]):
         servers.authority.issue(member.pem)
         (live / "private" / "mongod.pem").write_bytes(member.pem.read_bytes())
         done = rotate(*keys)
@@ -326,15 +341,15 @@ def test_a_renewed_certificate_is_taken_up_by_the_script_of_the_role(servers: Se
     (live / "ca.crt").write_bytes(following.file.read_bytes())
     following.issue(member.pem)
     (live / "private" / "mongod.pem").write_bytes(member.pem.read_bytes())
-    done = rotate("the-key-of-this-set")
+    done = rotate("theKeyOfThisSet")
     assert (done.returncode, done.stderr) == (0, "")
 
     # A certificate that the server was not given, and a key that it does not know.
     following.issue(live / "private" / "mongod.pem")
-    done = rotate("the-key-of-this-set")
+    done = rotate("theKeyOfThisSet")
     assert done.returncode == 1 and "does not show the certificate" in done.stderr
-    done = rotate("a-key-it-does-not-know")
-    assert done.returncode == 1 and "a-key-it" not in done.stderr
+    done = rotate("aKeyItDoesNotKnow")
+    assert done.returncode == 1 and "aKeyIt" not in done.stderr
 
 
 @pytest.fixture

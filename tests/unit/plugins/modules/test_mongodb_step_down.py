@@ -1,14 +1,13 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lead of a set of separate server processes on loopback (tests/standins/mongod) is given away while an application writes to it."""
+"""The lead of a set of separate server processes on loopback is given away while an application writes to it."""
 
 from __future__ import annotations
 
 import contextlib
 import json
 import pathlib
-import sys
 import time
 import typing as t
 
@@ -16,15 +15,11 @@ import pytest
 
 pytest.importorskip("pymongo")
 
+from mongodb_servers import Cluster, Ledger, Member, wait_for
+
 from ansible_collections.novacorrente.platform.plugins.modules import mongodb_step_down
 
 pytestmark = pytest.mark.servers
-
-REPO = pathlib.Path(__file__).resolve().parents[4]
-# replica.py takes parts of the stand-in itself.
-sys.path += [str(REPO / "tests" / "standins"), str(REPO / "tests" / "standins" / "mongod" / "tests")]
-
-from replica import Cluster, Ledger, Member, wait_for  # noqa: E402
 
 
 class Set(Cluster):
@@ -103,16 +98,17 @@ def test_a_secondary_and_one_that_does_not_run_have_nothing_to_give_away(servers
 def test_who_copies_from_a_member_that_goes_is_told_to_copy_from_the_primary(servers: Set):
     going, cut = servers.secondaries
     primary = servers.primary
-    cut.fault(set={"partition": {"in": [primary.host], "out": [primary.host]}})
     with servers.client(w=1) as client:
 
         def chained() -> bool:
+            # It takes no source that is behind itself at that moment.
+            cut.admin.command("replSetSyncFrom", going.host)
+            time.sleep(2)
             client.step_down.chained.insert_one({})
+            time.sleep(1)
             return cut.status()["syncSourceHost"] == going.host
 
         wait_for(chained, "another source is found")
-    # It goes on to shun the primary for ten seconds.
-    cut.fault(heal=True)
     said = servers.step_down(going)
     assert (said["rc"], said["changed"]) == (0, False), said
     assert cut.status()["syncSourceHost"] == primary.host
@@ -155,7 +151,7 @@ def test_nobody_is_caught_up(servers: Set, monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(mongodb_step_down, "PATIENCE", 3.0)
     old = servers.primary
     for member in servers.secondaries:
-        member.fault(set={"lag": 30})
+        member.fail("stopReplProducer")
     with servers.client(w=1) as client:
         client.step_down.late.insert_one({})
 
@@ -176,18 +172,18 @@ def test_nobody_is_caught_up(servers: Set, monkeypatch: pytest.MonkeyPatch):
 def test_a_primary_that_refuses_is_asked_three_times_and_not_forced(servers: Set, monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(mongodb_step_down, "PAUSES", (0.0, 0.1, 0.1))
     old = servers.primary
-    old.fault(set={"refuse_step_down": True})
+    old.refuse("replSetStepDown", errorCode=262)
     said = servers.step_down(old)
-    assert said["failed"] and "told 3 times to step down and is still the primary: No electable secondaries caught up" in said["msg"], said
+    assert said["failed"] and "told 3 times to step down and is still the primary: Failing command" in said["msg"], said
     assert servers.primary is old
 
 
 def test_while_keys_are_changed_the_one_that_all_take_is_used(servers: Set, tmp_path: pathlib.Path):
     both = tmp_path / "keyfile"
-    both.write_text("- a-key-that-is-to-come\n- the-key-of-this-set\n")
+    both.write_text("- aKeyThatIsToCome\n- theKeyOfThisSet\n")
     said = servers.step_down(servers.primary, key_file=str(both))
     assert (said["rc"], said["changed"]) == (0, True), said
     wrong = tmp_path / "wrong"
-    wrong.write_text("a-key-that-is-to-come")
+    wrong.write_text("aKeyThatIsToCome")
     said = servers.step_down(servers.primary, key_file=str(wrong))
     assert said["failed"] and "refuses the key of key_file" in said["msg"], said

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Replica sets of stand-in processes on loopback, with TLS of a throw-away authority and a key file."""
+"""Replica sets of real servers on loopback, with TLS of a throw-away authority and a key file."""
 
 from __future__ import annotations
 
@@ -9,36 +9,32 @@ import contextlib
 import datetime
 import functools
 import ipaddress
-import json
 import os
 import pathlib
+import shutil
 import signal
-import socket
-import ssl
-import struct
 import subprocess
-import sys
 import threading
 import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-import bson
 import pymongo
+import pytest
 import yaml
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
-from mongod import wire
-from mongod.auth import ScramClient
 from ports import free_ports
 
-STANDINS = pathlib.Path(__file__).resolve().parents[2]
+CACHE = pathlib.Path(__file__).resolve().parents[2] / ".cache" / "mongodb"
+VERSION, VERSION_BEFORE = "8.0.23", "7.0.34"
+KEY = "theKeyOfThisSet"
 ROOT_PASSWORD = "root-password"
 # Short, but longer on a machine that has other work: members that are not heard of in time are voted out.
 SLOWNESS = max(1.0, min(4.0, os.getloadavg()[0] / (os.cpu_count() or 1) / 2))
-SETTINGS = {"heartbeatIntervalMillis": 200, "heartbeatTimeoutSecs": int(2 * SLOWNESS), "electionTimeoutMillis": int(1500 * SLOWNESS)}
+SETTINGS = {"heartbeatIntervalMillis": 500, "heartbeatTimeoutSecs": int(2 * SLOWNESS), "electionTimeoutMillis": int(3000 * SLOWNESS)}
 PATIENCE = 120.0  # seconds for anything that must happen
 
 
@@ -48,7 +44,7 @@ class Authority:
     def __init__(self, folder: pathlib.Path) -> None:
         self.folder = folder
         self.key = ec.generate_private_key(ec.SECP256R1())
-        self.name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "stand-in tests")])
+        self.name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "tests")])
         self.certificate = self._sign(self.name, self.key.public_key(), ca=True)
         self.file = folder / "ca.pem"
         self.file.write_bytes(self.certificate.public_bytes(serialization.Encoding.PEM))
@@ -72,13 +68,12 @@ class Authority:
             )
         return builder.sign(self.key, hashes.SHA256())
 
-    def issue(self, file: pathlib.Path) -> int:
-        """Key and certificate in one file, as mongod wants them. The serial number."""
+    def issue(self, file: pathlib.Path) -> None:
+        """Key and certificate in one file, as mongod wants them."""
         key = ec.generate_private_key(ec.SECP256R1())
         certificate = self._sign(x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "member")]), key.public_key(), ca=False)
         pem = key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
         file.write_bytes(pem + certificate.public_bytes(serialization.Encoding.PEM))
-        return int(certificate.serial_number)
 
 
 def wait_for(condition: Callable[[], Any], what: str, timeout: float = PATIENCE) -> Any:
@@ -95,48 +90,39 @@ def wait_for(condition: Callable[[], Any], what: str, timeout: float = PATIENCE)
     raise AssertionError(f"{what}: not within {timeout} s, last {last!r}")
 
 
-class Raw:
-    """A connection without a driver's help: no monitor, no session of its own."""
-
-    def __init__(self, port: int, authority: Authority) -> None:
-        context = ssl.create_default_context(cafile=str(authority.file))
-        self._sock = context.wrap_socket(socket.create_connection(("127.0.0.1", port), 20), server_hostname="127.0.0.1")
-        self._file = self._sock.makefile("rb")
-
-    def ask(self, database: str, body: dict[str, Any]) -> dict[str, Any]:
-        self._sock.sendall(wire.pack({**body, "$db": database})[1])
-        (length,) = struct.unpack("<i", self._file.read(4))
-        return dict(bson.decode(self._file.read(length - 4)[12 + 5 :]))
-
-    def login(self, user: str, password: str) -> Raw:
-        scram = ScramClient(user, password)
-        start = self.ask("admin", {"saslStart": 1, "mechanism": "SCRAM-SHA-256", "payload": scram.first()})
-        end = self.ask("admin", {"saslContinue": 1, "conversationId": 1, "payload": scram.final(start["payload"])})
-        scram.check(end["payload"])
-        return self
-
-    def close(self) -> None:
-        self._sock.close()
+@functools.cache
+def mongod(version: str) -> pathlib.Path:
+    """The server of that version, fetched once from conda-forge."""
+    prefix = CACHE / version
+    if not (prefix / "whole").exists():
+        if not shutil.which("micromamba"):
+            pytest.skip("micromamba is not on this machine: it fetches mongod")
+        shutil.rmtree(prefix, ignore_errors=True)
+        options = ["--quiet", "--yes", "--override-channels", "--channel=conda-forge", f"--root-prefix={CACHE / 'root'}", f"--prefix={prefix}"]
+        subprocess.run(["micromamba", "create", *options, f"mongodb={version}"], check=True)
+        (prefix / "whole").touch()
+    return prefix / "bin/mongod"
 
 
 class Member:
     """One process."""
 
-    def __init__(self, folder: pathlib.Path, authority: Authority, set_name: str | None, **options: Any) -> None:
+    def __init__(self, folder: pathlib.Path, authority: Authority, set_name: str, version: str = VERSION) -> None:
         self.folder, self.authority = folder, authority
         folder.mkdir(parents=True, exist_ok=True)
-        self.port, self.control = free_ports(2)
+        (self.port,) = free_ports(1)
         self.host = f"127.0.0.1:{self.port}"
         self.pem = folder / "member.pem"
-        self.serial = authority.issue(self.pem)
+        authority.issue(self.pem)
         self.keyfile = folder / "keyfile"
-        self.write_key("the-key-of-this-set")
-        self.version = "7.0.14"
-        self.environment: dict[str, str] = {}
+        self.write_key(KEY)
+        self.version = version
+        self._failing: set[str] = set()
         config: dict[str, Any] = {
             "net": {
                 "port": self.port,
                 "bindIp": "127.0.0.1",
+                "unixDomainSocket": {"enabled": False},
                 "tls": {
                     "mode": "requireTLS",
                     "certificateKeyFile": str(self.pem),
@@ -145,9 +131,9 @@ class Member:
                 },
             },
             "security": {"authorization": "enabled", "keyFile": str(self.keyfile)},
-            "storage": {"dbPath": str(folder / "db")},
-            "replication": {"replSetName": set_name, "oplogSizeMB": options.pop("oplog", 64)},
-            "setParameter": {"shutdownTimeoutMillisForSignaledShutdown": 2000, "periodicNoopIntervalSecs": 1},
+            "storage": {"dbPath": str(folder / "db"), "wiredTiger": {"engineConfig": {"cacheSizeGB": 0.25}}},
+            "replication": {"replSetName": set_name, "oplogSizeMB": 990},
+            "setParameter": {"shutdownTimeoutMillisForSignaledShutdown": 2000, "periodicNoopIntervalSecs": 1, "enableTestCommands": True},
         }
         self.config = folder / "mongod.conf"
         self.config.write_text(yaml.safe_dump(config))
@@ -158,17 +144,10 @@ class Member:
         self.keyfile.touch(mode=0o600)
         self.keyfile.write_text(keys[0] if len(keys) == 1 else yaml.safe_dump(list(keys)))
 
-    def start(self) -> Member:
-        environment = {
-            **os.environ,
-            "PYTHONPATH": str(STANDINS),
-            "MONGOD_STANDIN_VERSION": self.version,
-            "MONGOD_STANDIN_CONTROL": f"127.0.0.1:{self.control}",
-            **self.environment,
-        }
+    def start(self, *arguments: str) -> Member:
+        (self.folder / "db").mkdir(exist_ok=True)
         with open(self.folder / "log", "ab") as log:
-            command = [sys.executable, "-m", "mongod", "--config", str(self.config)]
-            self.process = subprocess.Popen(command, env=environment, stdout=log, stderr=log)
+            self.process = subprocess.Popen([mongod(self.version), "--config", self.config, *arguments], stdout=log, stderr=log)
         return self
 
     def kill(self) -> None:
@@ -196,10 +175,7 @@ class Member:
         """A client of this member alone."""
         login: dict[str, Any] = {"username": user, "password": password, "authSource": "admin"} if user else {}
         given: dict[str, Any] = {"directConnection": True, "serverSelectionTimeoutMS": 3000, "heartbeatFrequencyMS": 500, **options}
-        return pymongo.MongoClient(self.host, tls=True, tlsCAFile=str(self.authority.file), **login, **given)
-
-    def raw(self) -> contextlib.closing[Raw]:
-        return contextlib.closing(Raw(self.port, self.authority))
+        return pymongo.MongoClient(self.host, tls=True, tlsCAFile=str(self.authority.file), **{**login, **given})
 
     @property
     def admin(self) -> Any:
@@ -216,37 +192,45 @@ class Member:
     def status(self) -> dict[str, Any]:
         return dict(self.admin.command("replSetGetStatus"))
 
-    def rbid(self) -> int:
-        """How often this member has rolled back, plus one."""
-        return int(self.admin.command("serverStatus")["repl"]["rbid"])
+    def hang(self) -> None:
+        assert self.process
+        self.process.send_signal(signal.SIGSTOP)
 
-    def fault(self, **request: Any) -> dict[str, Any]:
-        with socket.create_connection(("127.0.0.1", self.control), 5) as sock:
-            sock.sendall(json.dumps(request).encode() + b"\n")
-            answer = json.loads(sock.makefile().readline())
-        assert "error" not in answer, answer
-        return dict(answer)
+    def fail(self, point: str, mode: str = "alwaysOn", **data: Any) -> None:
+        """Set one of the server's own fail points: https://github.com/mongodb/mongo/blob/v8.0/docs/fail_points.md"""
+        # As the members log in at each other: one without data knows no user.
+        with self.client("__system", KEY, authSource="local", authMechanism="SCRAM-SHA-256") as client:
+            client.admin.command("configureFailPoint", point, mode=mode, data=data)
+        self._failing.add(point)
 
-    def state(self) -> str:
-        """The member's state in its own words, also when it answers no client."""
-        return str(self.fault()["state"])
+    def refuse(self, command: str, **how: Any) -> None:
+        """A command fails, whoever sends it: with an ``errorCode``, or by ``closeConnection``."""
+        self.fail("failCommand", failCommands=[command], failInternalCommands=True, **how)
 
-    def log(self) -> str:
-        return (self.folder / "log").read_text()
+    def heal(self) -> None:
+        """It runs, and has no fault."""
+        if not self.running:
+            self._failing.clear()
+            self.start()
+        assert self.process
+        self.process.send_signal(signal.SIGCONT)
+        for point in self._failing:
+            self.fail(point, "off")
+        self._failing.clear()
 
 
 class Cluster:
     """The members of one set."""
 
-    def __init__(self, folder: pathlib.Path, size: int = 3, **options: Any) -> None:
-        self.folder, self.options = folder, options
+    def __init__(self, folder: pathlib.Path, size: int = 3) -> None:
+        self.folder = folder
         self.authority = Authority(folder)
         self.members: list[Member] = []
         for _ in range(size):
             self.add()
 
     def add(self) -> Member:
-        member = Member(self.folder / f"m{len(self.members)}", self.authority, "rs0", **dict(self.options))
+        member = Member(self.folder / f"m{len(self.members)}", self.authority, "rs0")
         self.members.append(member)
         return member
 
@@ -257,7 +241,7 @@ class Cluster:
             wait_for(member.hello, f"{member.host} starts")
 
     def initiate(self, *extra: dict[str, Any]) -> None:
-        """As a role does it: on one member, through the localhost exception; then the first user."""
+        """On one member, through the localhost exception; then the first user."""
         first = self.members[0]
         lines = [{"_id": i, "host": member.host, **(extra[i] if i < len(extra) else {})} for i, member in enumerate(self.members)]
         with first.client(user=None) as client:
@@ -324,10 +308,7 @@ class Cluster:
     def heal(self) -> None:
         """Everything running, no faults, a healthy set."""
         for member in self.members:
-            if not member.running:
-                member.start()
-        for member in self.members:
-            wait_for(functools.partial(member.fault, heal=True), f"{member.host} runs")
+            member.heal()
         wait_for(self.healthy, "a healthy set")
 
     def close(self) -> None:
