@@ -48,7 +48,7 @@ notes:
   - C(MDB_PEERS) it is seen here, but not by enough of the others. Look for a partition.
   - C(MDB_LAG) it is too far behind. Wait; look at its disk and the load.
   - C(MDB_SYNC_SOURCE) it follows nobody. Wait; see its log.
-  - C(MDB_OPLOG) the oplog spans too little time for a member that is away. Enlarge it, by M(novacorrente.platform.mongodb_settings).
+  - C(MDB_OPLOG) the oplog spans too little time for a member that is away. Enlarge it with replSetResizeOplog.
   - C(MDB_INDEX_BUILD) indexes are being built. Wait.
   - C(MDB_FCV) featureCompatibilityVersion is in change, differs, or does not fit the server. Run setFeatureCompatibilityVersion again.
   - C(MDB_UPGRADE_PATH) O(expect_version) cannot follow. Go one major series at a time, and raise the featureCompatibilityVersion between.

@@ -151,7 +151,10 @@ def _clock(seconds: float) -> str:
 def is_dead(holder: Record, params: Record, now: float) -> bool:
     """Of a holder on the same machine the action plugin knows whether he lives, however long he says nothing: a gate may wait for hours."""
     here = bool(holder["machine"]) and holder["machine"] == params["holder"]["machine"]
-    lease = MISSED * holder.get("heartbeat", 0) or params["lease"]
+    lease = MISSED * holder.get("heartbeat", 0)
+    # A keeper that has just been booted could not hear him: the monotonic clock counts from there.
+    if not lease or time.monotonic() < lease:
+        lease = params["lease"]
     return bool(holder["run"] == params["dead"] or (not here and now - holder["renewed"] > lease))
 
 
@@ -161,6 +164,8 @@ def taken(found: Record | None, params: Record, now: float) -> Record:
     heartbeat = params["heartbeat"] if params["holder"]["machine"] else 0
     me = {**params["holder"], "run": params["run"], "since": now, "heartbeat": heartbeat}
     if found and all(found[key] == me[key] for key in WHO):
+        # What he does now may outlive him.
+        found = found if heartbeat else {**found, "heartbeat": 0}
         return {"changed": False, "run": found["run"], "since": found["since"], "taken_over": {}, "record": found}
     if found and not is_dead(found, params, now):
         return {

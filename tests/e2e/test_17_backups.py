@@ -117,6 +117,7 @@ def write_of_each_kind(database: t.Any, name: str) -> None:
             database[f"{name}_transaction"].insert_one({"_id": number, "ballast": bytes(4 << 20)}, session=session)
     database.create_collection(f"{name}_capped", capped=True, size=4096, max=5).insert_many({"_id": number} for number in range(20))
     database.create_collection(f"{name}_clustered", clusteredIndex={"key": {"_id": 1}, "unique": True}).insert_one({"_id": 1})
+    database[name + "\N{LATIN SMALL LETTER O WITH ACUTE}" * 50].insert_one({"_id": 1})  # too long for the name of a file
     database.create_collection(f"{name}_empty", collation={"locale": "pt"})
     database.create_collection(f"{name}_view", viewOn=plain.name, pipeline=[{"$match": {"rank": 3}}])
     series = database.create_collection(f"{name}_series", timeseries={"timeField": "at", "metaField": "station"})

@@ -9,7 +9,7 @@ mongodb_memory_limit: 4096m
 # mongodb_cpu_limit: 2.0
 # mongodb_max_connections: 2048
 
-# The oplog is how long a member may be away without copying all data again. Read when a member starts without data.
+# The oplog is how long a member may be away without copying all data again. A run enlarges it, and never shrinks it.
 mongodb_oplog_mb: 10240
 # mongodb_oplog_min_hours: 0
 

@@ -506,7 +506,7 @@ def readiness(scene: Scene, question: Question, going: Post | None) -> t.Iterato
         if facts.oplog is None:
             yield Reason("MDB_OPLOG", UNKNOWN, "does not tell how much time its oplog spans.", post.name)
         elif facts.oplog < needed:
-            text = f"has an oplog of {facts.oplog / 3600:.1f} h; {needed / 3600:.1f} h are needed. Raise mongodb_oplog_mb, in a run with policy no_worse."
+            text = f"has an oplog of {facts.oplog / 3600:.1f} h; {needed / 3600:.1f} h are needed. Enlarge it (replSetResizeOplog)."
             yield Reason("MDB_OPLOG", FAIL, text, post.name, forceable=True)
         if facts.index_builds is None:
             yield Reason("MDB_INDEX_BUILD", UNKNOWN, "does not tell whether it builds indexes.", post.name)

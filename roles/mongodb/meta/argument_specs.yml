@@ -53,7 +53,8 @@ argument_specs:
         default: 2048
         description:
           - Size of the oplog in MB. A member that was away for longer than the oplog reaches back must copy all data again.
-          - The same for all members. A run enlarges an oplog that is smaller, and never shrinks one.
+          - At its end a run enlarges oplogs to the least of the members' values, and never shrinks one.
+          - One that is too small for a rollout is enlarged before it, by the command C(replSetResizeOplog).
       mongodb_oplog_min_hours:
         type: float
         default: 0

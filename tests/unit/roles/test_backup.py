@@ -403,11 +403,16 @@ def test_a_bucket_that_is_younger_than_the_backup_is_left_as_it_is(tmp_path: pat
     assert code(lambda: bring("young")) == "NOT_THERE"
 
 
+def test_a_file_of_a_dump_has_the_name_of_its_collection(tmp_path: pathlib.Path) -> None:
+    (tmp_path / "a").mkdir()
+    (tmp_path / "a" / "lo%24hash.metadata.json").write_text('{"collectionName": "long"}')
+    assert [part("mongodb").namespace(tmp_path, path) for path in ("a/c+d", "a/system.buckets.b", "a/lo%24hash")] == ["a.c d", "a.b", "a.long"]
+
+
 def test_documents_that_mongorestore_did_not_see_are_named() -> None:
     said = "finished restoring a.b (3 documents, 0 failures)\n2026 finished restoring a.c d (1 document, 1 failure)\n"
-    assert part("mongodb").uncounted({"a/b": 3, "a/c+d": 2, "admin/system.users": 9}, said) == []
-    assert part("mongodb").uncounted({"a/system.buckets.b": 3}, said) == []
-    assert part("mongodb").uncounted({"a/b": 4, "a/e": 1}, said) == ["a.b: 3 of 4 documents were restored", "a.e: 0 of 1 documents were restored"]
+    assert part("mongodb").uncounted({"a.b": 3, "a.c d": 2, "admin.system.users": 9}, said) == []
+    assert part("mongodb").uncounted({"a.b": 4, "a.e": 1}, said) == ["a.b: 3 of 4 documents were restored", "a.e: 0 of 1 documents were restored"]
 
 
 def status(*members: tuple[str, str, int]) -> dict[str, t.Any]:

@@ -122,10 +122,11 @@ def source(config: Json, ca_file: str, after: tuple[int, int] | None = None) -> 
 def mark(config: Json, ca_file: str, name: str) -> None:
     """Have that member's oplog end with an entry that does nothing.
 
-    mongodump begins with the newest entry and fails where that is a rename, as it is after each restore. Without a primary the dump is tried all the same.
+    mongodump begins with the newest entry and fails where that is a rename, as it is after each restore. An election is no reason to leave the dump out.
     """
     with contextlib.suppress(pymongo.errors.PyMongoError), connect(config, ca_file) as cluster, connect(config, ca_file, name) as member:
-        settled(member, position(cluster.admin.command("appendOplogNote", data={"msg": "a base of the backup begins"})["operationTime"]))
+        answer = cluster.admin.command("appendOplogNote", data={"msg": "a base of the backup begins"}, writeConcern={"w": 1})
+        settled(member, position(answer["operationTime"]))
 
 
 def new_base(config: Json, ca_file: str, home: pathlib.Path) -> Json:
@@ -357,7 +358,7 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, m
         said = client("mongorestore", config["image"], command, {str(home): "/set", str(secret): "/secret.yml:ro"}, scratch.network)
     (home / "replay.bson").unlink()
     entries = [entry["entry"] for entry in server[ledger.DATABASE][ledger.COLLECTION].find()]
-    return Revived(uri, uncounted(base["counts"], said), entries, scratch.password)
+    return Revived(uri, uncounted({namespace(home / base["name"], path): count for path, count in base["counts"].items()}, said), entries, scratch.password)
 
 
 def options_for_api(address: str, database: str) -> list[str]:
@@ -366,15 +367,20 @@ def options_for_api(address: str, database: str) -> list[str]:
     return [f"--env=MONGODB_{name}={value}" for name, value in values.items()]
 
 
+def namespace(base: pathlib.Path, path: str) -> str:
+    """database.collection of a dump's file, as mongorestore calls it. The file's name is escaped, cut where it is long, and another for a time series."""
+    database, _, file = path.partition("/")
+    file = file.removeprefix("system.buckets.")
+    described = read(base / database / f"{file}.metadata.json") or {}
+    return f"{database}.{described.get('collectionName') or urllib.parse.unquote_plus(file)}"
+
+
 def uncounted(counts: t.Mapping[str, int], said: str) -> list[str]:
     """Collections of which mongorestore did not see every document. One that was inserted anew during the dump is in it twice, and fails once."""
     seen = {name: int(good) + int(bad) for name, good, bad in re.findall(r"finished restoring (.+?) \((\d+) documents?, (\d+) failures?\)", said)}
     wrong = []
-    for path, count in counts.items():
-        database, _, collection = path.partition("/")
-        # Time series lie in collections of another name, by which mongorestore does not call them.
-        name = f"{database}.{urllib.parse.unquote_plus(collection).removeprefix('system.buckets.')}"
-        if database not in ("admin", "config") and seen.get(name) != count:
+    for name, count in counts.items():
+        if not name.startswith(("admin.", "config.")) and seen.get(name) != count:
             wrong.append(f"{name}: {seen.get(name, 0)} of {count} documents were restored")
     return wrong
 
