@@ -5,6 +5,7 @@ minor_changes:
   - rollout_lock - the lock of a rollout that died on another controller, as an AWX job, is taken over after five minutes instead of four hours.
 bugfixes:
   - backup - a new base of MongoDB failed where the last write was a rename, as it is right after a restore.
-  - backup - a collection with a space in its name made each restore and drill of MongoDB fail.
+  - backup - a collection with a space in its name, or a very long one, made each restore and drill of MongoDB fail.
   - mongodb_gate - a member that refuses the login, as in an initial sync, is no longer called unreachable at every other look.
   - mongodb_settings - a user, role or index that no majority has confirmed is no longer reported as made.
+  - mongodb_step_down - waits for a secondary that is between two sources, without which no majority would confirm writes.

@@ -127,7 +127,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contr
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates.mongodb import REFUSED, UNREACHED, Limits, Scene
 from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import key_file_keys
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb_server import PRIMARY, brief
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb_server import PRIMARY, SECONDARY, brief
 
 if not mongodb_fetch.PYMONGO_ERROR:
     import pymongo
@@ -315,14 +315,16 @@ class StepDown:
         others = [post for post in scene.posts if post is not going and post.seat.data_voter and post.status]
         address = dict(self.members)[self.member]
         copying = [post for post in others if post.status and post.status.sync_source == address]
-        if scene.primary is None or len(others) - len(copying) >= min(scene.write_majority, len(others)):
+        # Between two sources a member has none for some seconds, and confirms nothing.
+        seeking = [post for post in others if post.status and post.state == SECONDARY and not post.status.sync_source and scene.heard_by_primary(post)]
+        if scene.primary is None or len(others) - len(copying + seeking) >= min(scene.write_majority, len(others)):
             return ""
         for line in self.servers.lines:
             if line.client and line.name in [post.name for post in copying]:
                 # Its next status tells whether it does.
                 with contextlib.suppress(PyMongoError, OSError):
                     line.client.admin.command("replSetSyncFrom", scene.primary.seat.address)
-        return f"{', '.join(post.name for post in copying)} copies from {self.member}, and without it no majority confirms writes"
+        return f"{', '.join(post.name for post in copying + seeking)} copies from {self.member} or from nobody, and without it no majority confirms writes"
 
     def wait(self, missing: t.Callable[[], str]) -> None:
         """Until nothing is missing. Raises StepDownError with the last words."""
