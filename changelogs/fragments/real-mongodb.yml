@@ -9,3 +9,4 @@ bugfixes:
   - mongodb_gate - a member that refuses the login, as in an initial sync, is no longer called unreachable at every other look.
   - mongodb_settings - a user, role or index that no majority has confirmed is no longer reported as made.
   - mongodb_step_down - waits for a secondary that is between two sources, without which no majority would confirm writes.
+  - mongodb_step_down - ends up to ten seconds sooner, as it asks the members who leads and no longer waits for their next hello.

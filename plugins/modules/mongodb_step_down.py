@@ -124,7 +124,7 @@ from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates import mongodb_fetch
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import PASS
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.mongodb import REFUSED, UNREACHED, Limits, Scene
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates.mongodb import REFUSED, UNREACHED, Limits, Scene, primaries_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import key_file_keys
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb_server import PRIMARY, SECONDARY, brief
@@ -278,7 +278,7 @@ class StepDown:
 
     def forgotten(self) -> str:
         address = dict(self.members)[self.member]
-        naming = [member.name for member in self.servers.look().members if member.hello and member.hello.primary == address]
+        naming = [member.name for member in self.servers.look().members if address in primaries_of(member)]
         return f"{self.member} does not answer, and {', '.join(naming)} still has it as the primary" if naming else ""
 
     def nobody_near(self) -> str:
@@ -300,7 +300,7 @@ class StepDown:
         others = [
             member.name
             for member in heard
-            if (member.hello and member.hello.set_name and member.hello.primary != primary.seat.address)
+            if (member.hello and member.hello.set_name and primaries_of(member) != [primary.seat.address])
             or (member.status and member.status.term != primary.status.term)
         ]
         if others:

@@ -300,6 +300,13 @@ def address_of(member: Member) -> str:
     return (member.hello.address if member.hello else "") or member.address
 
 
+def primaries_of(member: Member) -> list[str]:
+    """Addresses that a member holds for the primary's. Its status is of this moment, its hello may be ten seconds old."""
+    if member.status:
+        return [view.address for view in member.status.views if view.state == PRIMARY]
+    return [member.hello.primary] if member.hello else []
+
+
 def shortage(grades: t.Sequence[str], needed: int) -> str:
     """What it means that ``needed`` of the graded members must be good: pass, wait, unknown, or fail where even the unseen do not suffice."""
     good, later, unseen = (grades.count(grade) for grade in (PASS, WAIT, UNKNOWN))
@@ -438,10 +445,7 @@ def leadership(scene: Scene, going: Post | None) -> t.Iterator[Reason]:
     others = [post for post in scene.posts if post is not going or post is scene.primary]
     address = scene.primary.seat.address
     for post in others:
-        if post.status:
-            named = [view.address for view in post.status.views if view.state == PRIMARY]
-        else:
-            named = [post.member.hello.primary] if post.member and post.member.hello else [address]
+        named = primaries_of(post.member) if post.member and (post.status or post.member.hello) else [address]
         if named != [address]:
             text = f"holds {', '.join(filter(None, named)) or 'no member'} for primary, not {scene.primary.name}."
             yield Reason("MDB_PRIMARY_DISPUTED", WAIT, text, post.name)
