@@ -101,7 +101,7 @@ def test_applications_have_their_roles_and_no_others(value: Value, administrator
     for user, answer in zip(value("mongodb_users"), answers, strict=True):
         (account,) = answer["users"]
         assert account["mechanisms"] == ["SCRAM-SHA-256"]
-        assert [(role["role"], role["db"]) for role in account["roles"]] == [(role["role"], role.get("db", "admin")) for role in user["roles"]]
+        assert {(role["role"], role["db"]) for role in account["roles"]} == {(role["role"], role.get("db", "admin")) for role in user["roles"]}
 
 
 def test_the_indexes_are_there(value: Value, administrator: Commands) -> None:
