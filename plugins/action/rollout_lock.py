@@ -22,6 +22,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._journal imp
 
 PROC = pathlib.Path("/proc")
 MACHINE_ID = pathlib.Path("/etc/machine-id")
+NOT_HELD = 73  # an exit code that neither ssh nor sudo has
 
 
 def machine() -> str:
@@ -105,7 +106,7 @@ class ActionModule(ActionBase):
         return result
 
     def _keep_renewing(self, args: dict[str, t.Any], seconds: float) -> None:
-        """Leave a process behind that renews the lock as long as the playbook lives. Its tasks cannot: a gate may wait for hours."""
+        """Leave a process behind that renews the lock as long as the playbook lives and holds it. Its tasks cannot: a gate may wait for hours."""
         if os.fork():
             return
         try:
@@ -114,20 +115,28 @@ class ActionModule(ActionBase):
                 if time.monotonic() >= due:
                     # The keeper may be away for a while, as when it is rebooted.
                     with contextlib.suppress(AnsibleError, OSError):
-                        self._renew(args)
+                        if self._touch(args)["rc"] == NOT_HELD:
+                            return
                     due = time.monotonic() + seconds
                 time.sleep(min(seconds, 1))
         finally:
             # What called this belongs to the worker.
             os._exit(0)
 
-    def _renew(self, args: dict[str, t.Any]) -> dict[str, t.Any] | None:
-        """Say that the holder still lives: the file's time tells when he was last heard of. None where he is not the holder, which the module explains.
+    def _touch(self, args: dict[str, t.Any]) -> dict[str, t.Any]:
+        """Say that the holder still lives: the file's time tells when he was last heard of. The answer has ``rc``, and the lock as ``stdout``.
 
         By the shell, as a rollout does it before each member: an execution of the module would cost a second.
         """
         path = shlex.quote(lock_path(args.get("root", "/srv/platform")))
-        answer = self._low_level_execute_command(f"grep -F -e {shlex.quote(args.get('run', ''))} {path} && touch -c {path}", executable="/bin/sh")
+        # Without its folder, as before a disk is mounted, nothing is known.
+        lost = f'test -d "$(dirname {path})" && exit {NOT_HELD}'
+        command = f"if grep -F -e {shlex.quote(args.get('run', ''))} {path}; then touch -c {path}; else {lost}; fi"
+        return dict(self._low_level_execute_command(command, executable="/bin/sh"))
+
+    def _renew(self, args: dict[str, t.Any]) -> dict[str, t.Any] | None:
+        """The answer to a holder who renews the lock. None where he is not the holder, which the module explains."""
+        answer = self._touch(args)
         with contextlib.suppress(ValueError):
             found = json.loads(answer["stdout"])
             if answer["rc"] == 0 and found["run"] == args["run"]:

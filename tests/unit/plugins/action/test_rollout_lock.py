@@ -114,6 +114,22 @@ def test_another_controller_respects_a_rollout_that_waits_and_takes_over_from_on
     assert holder_of(home)["run"] != holder["run"]
 
 
+def test_the_heartbeat_ends_with_the_lock(home: pathlib.Path):
+    first = start_playbook(home, "playbooks/open.yml", home / "hold.yml", "-e", "lock_heartbeat=0.1")
+    try:
+        holder_of(home)
+        kept = (home / LOCK).rename(home / "kept")
+        time.sleep(5)
+        os.utime(kept, (1, 1))
+        kept.rename(home / LOCK)
+        time.sleep(1)
+        assert first.poll() is None
+        assert (home / LOCK).stat().st_mtime == 1
+    finally:
+        os.killpg(first.pid, signal.SIGKILL)
+        first.wait()
+
+
 def test_a_process_is_known_by_its_start():
     me = {"machine": machine(), "pid": os.getpid(), "pid_started": started(os.getpid())}
     assert not is_gone(me)
