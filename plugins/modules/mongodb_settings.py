@@ -78,6 +78,10 @@ options:
         description: Seconds by which the member stays behind on purpose.
         type: int
         default: 0
+      oplog_mb:
+        description: Size in MB to which its oplog is enlarged, to 990 at least; V(0) leaves it. A server reads its own setting only when it has no data yet.
+        type: int
+        default: 0
       tags:
         description: Tags for read preferences and write concerns.
         type: dict
@@ -218,10 +222,6 @@ options:
         type: int
         choices: [0, 1, 2]
         required: true
-  oplog_mb:
-    description: Size in MB to which each member's oplog is enlarged, to 990 at least. A server reads its own setting only when it has no data yet.
-    type: int
-    default: 0
   feature_compatibility:
     description:
       - The feature compatibility version, such as V(8.0). Left alone where it is not given.
@@ -664,7 +664,11 @@ class MongodbSettings:
             profilers={
                 (member.host, item["database"]): item["level"] for member in self.members if not nodes[member.host].problem for item in self.params["profilers"]
             },
-            oplogs={host: self.params["oplog_mb"] for host, node in nodes.items() if self.params["oplog_mb"] and node.states.get(host) in (PRIMARY, SECONDARY)},
+            oplogs={
+                item["host"]: item["oplog_mb"]
+                for item in self.params["members"]
+                if item["oplog_mb"] and nodes[item["host"]].states.get(item["host"]) in (PRIMARY, SECONDARY)
+            },
         )
 
     def seen_content(self, wanted: core.Content, primary: str) -> core.Content:
@@ -789,6 +793,7 @@ def main() -> t.NoReturn:
                     "votes": {"type": "int", "choices": [0, 1], "default": 1},
                     "hidden": {"type": "bool", "default": False},
                     "delay": {"type": "int", "default": 0},
+                    "oplog_mb": {"type": "int", "default": 0},
                     "tags": {"type": "dict", "default": {}},
                 },
             },
@@ -838,7 +843,6 @@ def main() -> t.NoReturn:
                 "default": [],
                 "options": {"database": name, "level": {"type": "int", "choices": [0, 1, 2], "required": True}},
             },
-            "oplog_mb": {"type": "int", "default": 0},
             "feature_compatibility": {"type": "str"},
             "wait_timeout": {"type": "int", "default": 120},
             "sync_timeout": {"type": "int", "default": 14400},

@@ -53,7 +53,7 @@ argument_specs:
         default: 2048
         description:
           - Size of the oplog in MB. A member that was away for longer than the oplog reaches back must copy all data again.
-          - At its end a run enlarges oplogs to the least of the members' values, and never shrinks one.
+          - At its end a run enlarges each member's oplog to its host's value, and never shrinks one.
           - One that is too small for a rollout is enlarged before it, by the command C(replSetResizeOplog).
       mongodb_oplog_min_hours:
         type: float
@@ -149,6 +149,10 @@ argument_specs:
             type: int
             default: 0
             description: Seconds by which it stays behind.
+          oplog_mb:
+            type: int
+            default: 0
+            description: Size in MB to which its oplog is enlarged; V(0) leaves it.
           tags:
             type: dict
             default: {}

@@ -12,6 +12,4 @@
     users: "{{ mongodb_users + __platform_ended_logins | map('community.general.dict_kv', 'name') | map('combine', {'state': 'absent'}) | list }}"
     indexes: "{{ mongodb_indexes }}"
     profilers: "{{ mongodb_profilers }}"
-    # No member gets more than its own host allows.
-    oplog_mb: "{{ groups['mongodb'] | map('extract', hostvars) | map(attribute='mongodb_oplog_mb', default=2048) | map('int') | min }}"
     sync_timeout: "{{ mongodb_sync_timeout }}"

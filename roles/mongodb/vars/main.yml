@@ -13,6 +13,7 @@ __mongodb_members: >-
     'votes': votes,
     'hidden': hidden,
     'delay': delay,
+    'oplog_mb': host.mongodb_oplog_mb | default(2048) | int,
     'tags': {'zone': host.platform_zone} if host.platform_zone | default('') else {},
   }) -%}
   {%- endfor -%}

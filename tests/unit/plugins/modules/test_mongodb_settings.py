@@ -258,10 +258,12 @@ def test_passwords_roles_indexes_and_profilers(servers: Set):
 def test_an_oplog_is_enlarged_and_never_shrunk(servers: Set):
     servers.add(2)
     servers.settle(0, 1)
+    sizes = {0: {"oplog_mb": 3000}, 1: {"oplog_mb": 2000}}
+    grown = [f"grow_oplog {servers.members[number].host}: 990 MB -> {size['oplog_mb']} MB" for number, size in sizes.items()]
     for check in (True, False):
-        assert servers.settle(0, 1, check=check, oplog_mb=3000)["actions"] == [f"grow_oplog {member.host}: 990 MB -> 3000 MB" for member in servers.members]
-    assert not servers.settle(0, 1, oplog_mb=3000)["changed"]
-    assert not servers.settle(0, 1, oplog_mb=1000)["changed"]
+        assert servers.settle(0, 1, check=check, of=sizes)["actions"] == grown
+    assert not servers.settle(0, 1, of=sizes)["changed"]
+    assert not servers.settle(0, 1, of={0: {"oplog_mb": 1000}})["changed"]
 
 
 def test_a_user_that_no_majority_has_is_not_called_made(servers: Set, monkeypatch: pytest.MonkeyPatch):
