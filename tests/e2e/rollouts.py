@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import csv
 import dataclasses
 import json
 import pathlib
@@ -109,6 +110,12 @@ def left_open(host: str) -> list[str]:
     return support.ssh(host, "ls /srv/platform/journal/open", check=False).split()
 
 
+def drained(host: str) -> list[str]:
+    """Servers that the HAProxy of an edge host keeps load from because it was told to, as it says itself."""
+    table = support.ssh(host, f"curl --fail --silent --cacert /srv/platform/edge/live/tls/ca.crt 'https://{support.address(host)}:8404/stats;csv'")
+    return [row["svname"] for row in csv.DictReader(table.splitlines()) if row["status"].startswith(("DRAIN", "MAINT"))]
+
+
 class Step(t.NamedTuple):
     """A step of a member's critical section, as callback `progress` names it."""
 
@@ -190,4 +197,5 @@ def assert_no_request_failed() -> None:
 def assert_nothing_left_open(besides: str = "") -> None:
     """No host has anything drained, and nobody holds the lock."""
     assert {host: left_open(host) for host in support.hosts() if host != besides and left_open(host)} == {}
+    assert [server for host in support.group("edge") if host != besides for server in drained(host)] == []
     assert lock_holder() == ""
