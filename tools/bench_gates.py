@@ -31,7 +31,8 @@ TRIALS = int(sys.argv[1]) if len(sys.argv) > 1 else 30
 OTHERS = int(sys.argv[2]) if len(sys.argv) > 2 else 5
 sys.path.append(str(REPO / "tests" / "standins"))
 
-from mongodb_servers import ROOT_PASSWORD, Authority, Cluster, wait_for  # noqa: E402
+from authority import Authority  # noqa: E402
+from mongodb_servers import ROOT_PASSWORD, Cluster, wait_for  # noqa: E402
 
 Tasks = list[dict[str, t.Any]]
 

@@ -6,9 +6,7 @@
 from __future__ import annotations
 
 import contextlib
-import datetime
 import functools
-import ipaddress
 import os
 import pathlib
 import shutil
@@ -22,10 +20,7 @@ from typing import Any
 import pymongo
 import pytest
 import yaml
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
+from authority import Authority
 from ports import free_ports
 
 CACHE = pathlib.Path(__file__).resolve().parents[2] / ".cache" / "mongodb"
@@ -36,44 +31,6 @@ ROOT_PASSWORD = "root-password"
 SLOWNESS = max(1.0, min(4.0, os.getloadavg()[0] / (os.cpu_count() or 1) / 2))
 SETTINGS = {"heartbeatIntervalMillis": 500, "heartbeatTimeoutSecs": int(2 * SLOWNESS), "electionTimeoutMillis": int(3000 * SLOWNESS)}
 PATIENCE = 120.0  # seconds for anything that must happen
-
-
-class Authority:
-    """A certificate authority for one test run."""
-
-    def __init__(self, folder: pathlib.Path) -> None:
-        self.folder = folder
-        self.key = ec.generate_private_key(ec.SECP256R1())
-        self.name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "tests")])
-        self.certificate = self._sign(self.name, self.key.public_key(), ca=True)
-        self.file = folder / "ca.pem"
-        self.file.write_bytes(self.certificate.public_bytes(serialization.Encoding.PEM))
-
-    def _sign(self, subject: x509.Name, key: Any, ca: bool) -> x509.Certificate:
-        now = datetime.datetime.now(datetime.UTC)
-        builder = (
-            x509.CertificateBuilder()
-            .subject_name(subject)
-            .issuer_name(self.name)
-            .public_key(key)
-            .serial_number(x509.random_serial_number())
-            .not_valid_before(now - datetime.timedelta(hours=1))
-            .not_valid_after(now + datetime.timedelta(days=1))
-            .add_extension(x509.BasicConstraints(ca=ca, path_length=None), critical=True)
-        )
-        if not ca:
-            names = [x509.DNSName("localhost"), x509.IPAddress(ipaddress.ip_address("127.0.0.1"))]
-            builder = builder.add_extension(x509.SubjectAlternativeName(names), critical=False).add_extension(
-                x509.ExtendedKeyUsage([ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH]), critical=False
-            )
-        return builder.sign(self.key, hashes.SHA256())
-
-    def issue(self, file: pathlib.Path) -> None:
-        """Key and certificate in one file, as mongod wants them."""
-        key = ec.generate_private_key(ec.SECP256R1())
-        certificate = self._sign(x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "member")]), key.public_key(), ca=False)
-        pem = key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
-        file.write_bytes(pem + certificate.public_bytes(serialization.Encoding.PEM))
 
 
 def wait_for(condition: Callable[[], Any], what: str, timeout: float = PATIENCE) -> Any:

@@ -13,7 +13,8 @@ import typing as t
 import pytest
 import templates
 import yaml
-from mongodb_servers import Authority, Member, wait_for
+from authority import Authority
+from mongodb_servers import Member, wait_for
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
 SECRETS = {name: f"{name}-of-this-test" for name in ("mongodb_admin_password", "mongodb_api_password", "mongodb_applier_password")}

@@ -19,6 +19,7 @@ import typing as t
 
 import pytest
 from aiohttp import web
+from authority import Authority
 from templates import LOADER, evaluate, inventory
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
@@ -271,7 +272,7 @@ class Server:
 
 @pytest.fixture
 def platform(tmp_path: pathlib.Path) -> tuple[Server, dict[str, t.Any]]:
-    authority = load(REPOSITORY / "tests" / "unit" / "plugins" / "modules" / "conftest.py").Authority(tmp_path)
+    authority = Authority(tmp_path)
     server = Server(authority.leaf("platform.test", "127.0.0.1").server_context())
     config = {
         "directory": str(tmp_path / "run"), "rates": {"api_read": 10, "api_write": 10, "websocket": 5, "s3": 2}, "address": "127.0.0.1", "patience": 20,

@@ -17,7 +17,8 @@ import pytest
 
 pytest.importorskip("pymongo")
 
-from mongodb_servers import SETTINGS, VERSION, VERSION_BEFORE, Authority, Member, wait_for
+from authority import Authority
+from mongodb_servers import SETTINGS, VERSION, VERSION_BEFORE, Member, wait_for
 
 from ansible_collections.novacorrente.platform.plugins.module_utils import _mongodb as core
 from ansible_collections.novacorrente.platform.plugins.modules import mongodb_settings

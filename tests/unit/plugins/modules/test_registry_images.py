@@ -6,20 +6,14 @@
 from __future__ import annotations
 
 import base64
-import datetime
 import http.server
-import ipaddress
 import pathlib
-import ssl
 import threading
 import types
 import typing as t
 
 import pytest
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.x509.oid import NameOID
+from authority import Authority
 
 from ansible_collections.novacorrente.platform.plugins.modules.registry_images import Image, RegistryError, RegistryImages, beside_proxy, copy_command
 
@@ -38,32 +32,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 
 @pytest.fixture(scope="module")
-def registry(tmp_path_factory: pytest.TempPathFactory) -> t.Iterator[tuple[str, str]]:
-    """Host and port of a registry, and the certificate it shows."""
-    folder: pathlib.Path = tmp_path_factory.mktemp("registry")
-    key = ec.generate_private_key(ec.SECP256R1())
-    name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "registry of the tests")])
-    now = datetime.datetime.now(datetime.UTC)
-    certificate = (
-        x509.CertificateBuilder()
-        .subject_name(name)
-        .issuer_name(name)
-        .public_key(key.public_key())
-        .serial_number(1)
-        .not_valid_before(now - datetime.timedelta(hours=1))
-        .not_valid_after(now + datetime.timedelta(hours=1))
-        .add_extension(x509.SubjectAlternativeName([x509.IPAddress(ipaddress.ip_address("127.0.0.1"))]), critical=False)
-        .sign(key, hashes.SHA256())
-    )
-    pem = certificate.public_bytes(serialization.Encoding.PEM)
-    private = key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
-    (folder / "both.pem").write_bytes(pem + private)
+def registry(authority: Authority) -> t.Iterator[tuple[str, str]]:
+    """Host and port of a registry, and the certificate of its authority."""
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(folder / "both.pem")
-    server.socket = context.wrap_socket(server.socket, server_side=True)
+    server.socket = authority.leaf("127.0.0.1").server_context().wrap_socket(server.socket, server_side=True)
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    yield f"127.0.0.1:{server.server_address[1]}", pem.decode()
+    yield f"127.0.0.1:{server.server_address[1]}", authority.file.read_text()
     server.shutdown()
     server.server_close()
 
