@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import json
+import pathlib
 import secrets
 import time
 import typing as t
@@ -82,6 +84,9 @@ def test_a_bad_release_on_the_last_member_takes_back_the_others():
     limit = f"{{{{ '8m' if inventory_hostname == '{leader}' else '1000m' }}}}"
     run = rollouts.converge("bad-on-last", tier="mongodb", mongodb_memory_limit=limit, mongodb_cache_gb=0.25)
     assert run.code != 0
+    assert [host for host in support.group("mongodb") if f"mongodb on {host} was taken back" not in run.text] == [], run.text[-4000:]
+    back = rollouts.restarted_since(before)
+    assert (len(back), back[0]) == (3, ("mongodb", leader))
     assert rollouts.releases() == rollouts.releases(before)
     assert replica_set.healthy(support.group("mongodb"))
     rollouts.assert_unnoticed()
@@ -115,11 +120,39 @@ def test_a_run_that_was_killed_with_a_member_drained_is_finished_by_the_next():
     # Another one each time, so that there is a change also where this failed before.
     setting = {"api_cache_ttl": 200 + int(time.time()) % 90}
     killed = support.start_playbook("killed-while-drained", "-e", rollouts.extra(tier="api", **setting), playbook="playbooks/tier.yml")
-    support.wait_for("a drained member", lambda: rollouts.left_open("edge1") != [], 240, 0.1)
+    support.wait_for("a drained member", lambda: bool(rollouts.left_open("edge1") and rollouts.drained("edge1")), 240, 0.1)
     support.kill(killed)
     assert rollouts.left_open("edge1") != []
     # Back to what the inventory says, so that only the member that had changed has to go once more.
     run = rollouts.converge("after-the-kill", tier="api")
     assert run.code == 0, run.text[-4000:]
-    assert [rollouts.left_open(host) for host in support.group("edge")] == [[], []]
-    assert rollouts.converge("nothing-left", tier="api").changed() == {}
+    rollouts.assert_nothing_left_open()
+    assert rollouts.finish("nothing-left", "api").changed() == {}
+
+
+@pytest.mark.long
+def test_a_leftover_drain_is_repaired_without_a_rollout():
+    with rollouts.rolling("killed-for-repair", "api", api_cache_ttl=199, rollout_probe=False) as rollout:
+        rollout.reach("canary")
+    assert all(rollouts.drained(host) for host in support.group("edge"))
+    before = rollouts.running()
+    run = support.playbook("repair", playbook="playbooks/repair.yml")
+    assert run.code == 0, run.text[-4000:]
+    rollouts.assert_nothing_left_open()
+    assert rollouts.running() == before
+    rollouts.finish("after-the-repair", "api")
+
+
+@pytest.mark.long
+def test_a_plan_touches_nothing_and_the_restart_goes_as_it_says(tmp_path: pathlib.Path):
+    before, file = rollouts.running(), tmp_path / "plan.json"
+    asked = ("-e", rollouts.extra(tier="redis", platform_restart="redis"))
+    run = support.playbook("plan", *asked, "-e", f"plan_file={file}", playbook="playbooks/plan.yml")
+    assert run.code == 0, run.text[-4000:]
+    assert rollouts.running() == before
+    plan = json.loads(file.read_text())["tiers"]["redis"]
+    assert sorted(plan["roll"]) == sorted(support.group("redis")) and plan["members"][plan["roll"][-1]]["leader"]
+    run = support.playbook("restart", *asked, playbook="playbooks/rolling_update.yml")
+    assert run.code == 0, run.text[-4000:]
+    assert rollouts.restarted_since(before) == [("redis", host) for host in plan["roll"]]
+    rollouts.assert_unnoticed()
