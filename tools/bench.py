@@ -23,13 +23,13 @@ TRIALS = int(sys.argv[1]) if len(sys.argv) > 1 else 3
 SIZES = {3: "data1,app1,edge1", 6: "data1,data2,app1,app2,edge1,edge2", 9: "all"}
 
 
-def converge(limit: str) -> dict[str, t.Any]:
-    """One run of site.yml; the report of the `executions` callback."""
+def converge(limit: str, playbook: str = "site.yml") -> dict[str, t.Any]:
+    """One run; the report of the `executions` callback."""
     with tempfile.TemporaryDirectory() as folder:
         path = os.path.join(folder, "report.json")
         environment = {**os.environ, "ANSIBLE_CALLBACKS_ENABLED": "novacorrente.platform.executions", "PLATFORM_EXECUTIONS_PATH": path}
         subprocess.run(
-            [str(BIN / "ansible-playbook"), "site.yml", "-i", "inventories/lab", "--limit", f"{limit},localhost"],
+            [str(BIN / "ansible-playbook"), playbook, "-i", "inventories/lab", "--limit", f"{limit},localhost"],
             cwd=REPO,
             env=environment,
             check=True,
@@ -50,6 +50,8 @@ def main() -> None:
         print(f"| {size} | {medians[size]:.1f} | {sum(total.values())} | {max(total.values())} |")
     small, large = min(medians), max(medians)
     print(f"\nslope: {(medians[large] - medians[small]) / (large - small):.2f} s a host\n")
+    plan = statistics.median(converge("all", "playbooks/plan.yml")["seconds"] for _trial in range(TRIALS))
+    print(f"plan of the unchanged platform: {plan:.1f} s\n")
     last = reports[large][-1]
     roles = sorted({role for rows in last["hosts"].values() for role in rows})
     print("| role | executions, all hosts | seconds |\n|--|--:|--:|")

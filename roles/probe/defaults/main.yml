@@ -5,6 +5,7 @@ probe_python: "{{ ansible_playbook_python if probe_host == 'localhost' else '/us
 probe_rates: {}
 probe_budget: {}
 probe_patience: 15
+probe_baseline_seconds: 0
 probe_max_seconds: 86400
 probe_reports: "{{ inventory_dir }}/reports/{{ rollout.run }}"
 probe_events: []

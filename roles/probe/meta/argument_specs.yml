@@ -39,6 +39,10 @@ argument_specs:
         description: >-
           Seconds that the start waits at most until each kind of request has succeeded, and then, for no longer than 5, until each has 20 answers that later
           ones are compared with.
+      probe_baseline_seconds:
+        type: int
+        default: 0
+        description: Seconds that the probe watches beyond that before the first change. A p99 to compare with takes some hundred answers.
       probe_max_seconds:
         type: int
         default: 86400

@@ -42,3 +42,8 @@
       when: __probe_waiting | length > 0
       vars:
         __probe_waiting: "{{ (__probe_started.stdout | from_json).waiting }}"
+
+    - name: Watch the platform as it is
+      ansible.builtin.wait_for:
+        timeout: "{{ probe_baseline_seconds }}"
+      when: probe_baseline_seconds | int > 0
