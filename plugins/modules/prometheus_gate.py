@@ -19,7 +19,7 @@ description:
   - TLS is always verified.
 notes:
   - Reason codes, and what to do about each. Their subject is the member and the metric.
-  - C(PROM_BAD) (fail) O(metrics[].fail_when) is met, or the value is beyond O(metrics[].fail_factor). Look at the member; value and limits are in the text.
+  - C(PROM_BAD) (fail) O(metrics[].fail_when) is met, or O(metrics[].fail_factor) or O(metrics[].fail_after) exceeded. Value and limits are in the text.
   - C(PROM_INCONCLUSIVE) (unknown) neither good nor bad. Wait, or decide.
   - C(PROM_BAD_EVERYWHERE) (unknown) bad, and no worse than the other members. Look for a common cause before going on.
   - C(PROM_NO_BASELINE) (unknown) not good by itself, and there is nothing to compare it with.
@@ -135,6 +135,11 @@ options:
       fail_factor:
         description: A value is bad as well where it is more than this times what O(metrics[].factor) compares with, plus O(metrics[].offset).
         type: float
+      fail_after:
+        description:
+          - Seconds, at most O(max_window). A value that is not good although it looks back that far is bad. By default it stays inconclusive.
+          - What cannot be relied on, or is no worse than elsewhere, stays unknown however long.
+        type: float
       offset:
         description: Added to the products with O(metrics[].factor) and O(metrics[].fail_factor).
         type: float
@@ -236,7 +241,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gates impor
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
 
 
-def metric_of(params: t.Mapping[str, t.Any]) -> prometheus.Metric:
+def metric_of(params: t.Mapping[str, t.Any], max_window: float) -> prometheus.Metric:
     """Raises GateError or prometheus.ConditionError."""
     metric = prometheus.Metric(
         name=params["name"],
@@ -248,8 +253,11 @@ def metric_of(params: t.Mapping[str, t.Any]) -> prometheus.Metric:
         min_samples=params["min_samples"],
         factor=params["factor"],
         fail_factor=params["fail_factor"],
+        fail_after=params["fail_after"],
         offset=params["offset"],
     )
+    if metric.fail_after is not None and not 0 < metric.fail_after <= max_window:
+        raise gate.GateError(f"metric {metric.name!r}: fail_after is {metric.fail_after:g} seconds; accepted is more than 0, up to max_window, {max_window:g}.")
     if metric.problems():
         raise gate.GateError(" ".join(metric.problems()))
     return metric
@@ -260,7 +268,7 @@ def limits_of(params: t.Mapping[str, t.Any]) -> prometheus.Limits:
     since = params["since"] if params["since"] is not None else params["not_before"]
     delay = params["initial_delay"]
     return prometheus.Limits(
-        metrics=tuple(metric_of(metric) for metric in params["metrics"]),
+        metrics=tuple(metric_of(metric, params["max_window"]) for metric in params["metrics"]),
         scrape_interval=params["scrape_interval"],
         initial_delay=2 * params["scrape_interval"] if delay is None else delay,
         max_window=params["max_window"],
@@ -315,6 +323,7 @@ def main() -> t.NoReturn:
                     "min_samples": {"type": "float", "default": 50.0},
                     "factor": {"type": "float"},
                     "fail_factor": {"type": "float"},
+                    "fail_after": {"type": "float"},
                     "offset": {"type": "float", "default": 0.0},
                 },
             },

@@ -22,6 +22,7 @@ import support
 pytestmark = pytest.mark.long
 
 SEED = 20261217
+EDGE_TIMEOUT = 15  # seconds, edge_api_timeout_seconds
 # Settings that no earlier test, nor the run before this one, has asked for.
 SLOW_MS = ({"mongodb_slow_ms": number} for number in itertools.count(300 + int(time.time()) % 1000))
 CACHE = ({"redis_cache_maxmemory": f"{number}mb"} for number in itertools.count(100 + int(time.time()) % 80))
@@ -117,7 +118,23 @@ def test_controllers_killed_at_each_step_and_at_thirty_random_tasks_leave_nothin
     rollouts.assert_unnoticed()
     rollouts.assert_nothing_left_open()
     # Staging compares what runs with what an uninterrupted run would have made.
-    assert rollouts.converge("nothing-left", **wanted).changed() == {}
+    run = rollouts.converge("nothing-left", **wanted)
+    assert (run.code, run.changed()) == (0, {}), run.text[-4000:]
+
+
+def test_a_controller_killed_in_the_hand_over_of_the_primary_leaves_that_member_to_the_next_run():
+    setting, leader = next(SLOW_MS), replica_set.primary()
+    with load.Load(load.token(), pause=0.3) as traffic, replica_set.client() as client:
+        with rollouts.rolling("killed-hand-over", "mongodb", rollout_probe=False, **setting) as rollout:
+            assert rollout.reach("drain", turn=3).member == leader
+            support.wait_for("the step-down", lambda: client.primary != (support.address(leader), 27017), 60, 0.02)
+        before = rollouts.running()
+        rollouts.finish("killed-hand-over-next", "mongodb", **setting)
+    assert traffic.failures == [], traffic.failures[:5]
+    assert set(rollouts.restarted_since(before)) <= {("mongodb", leader)}
+    assert replica_set.healthy(support.group("mongodb"))
+    rollouts.assert_nothing_left_open()
+    assert rollouts.finish("killed-hand-over-again", "mongodb", **setting).changed() == {}
 
 
 def test_an_api_that_is_healthy_but_slow_is_taken_back_by_its_canary():
@@ -125,7 +142,7 @@ def test_an_api_that_is_healthy_but_slow_is_taken_back_by_its_canary():
     # Enough to be healthy and to answer all, each of them late.
     run = rollouts.converge("slow-canary", tier="api", api_cpus=0.08, probe_rates={"api_read": 8, "api_write": 8})
     assert run.code != 0
-    assert "p95_seconds" in run.text, run.text[-4000:]
+    assert "PROM_BAD" in run.text and "p95_seconds" in run.text, run.text[-4000:]
     assert rollouts.releases() == before
     rollouts.assert_nothing_left_open()
     rollouts.assert_no_request_failed()
@@ -220,17 +237,41 @@ def test_members_that_are_behind_after_their_restart_are_waited_for():
     rollouts.assert_no_request_failed()
 
 
+def test_a_secondary_that_answers_and_lags_is_waited_for():
+    """Locked as for a snapshot of its disk, it stays a secondary and applies nothing."""
+    members, leader = support.group("mongodb"), replica_set.primary()
+    before = rollouts.running()
+    with load.Load(load.token(), pause=0.3) as traffic, rollouts.rolling("lag", "mongodb", rollout_gate_healthy_time=20, **next(SLOW_MS)) as rollout:
+        first = rollout.reach("gate after").member
+        support.wait_for("a healthy set", lambda: replica_set.healthy(members, leader), 60)
+        with replica_set.client(first) as member:
+            member.admin.command("fsync", lock=True)
+            try:
+                time.sleep(45)
+                assert replica_set.healthy(members, leader)
+                assert rollouts.restarted_since(before) == [("mongodb", first)]
+                assert rollout.begun()[-1] == (first, "gate after")
+            finally:
+                member.admin.command("fsyncUnlock")
+        run = rollout.end()
+    assert run.code == 0, run.text[-4000:]
+    assert traffic.failures == [], traffic.failures[:5]
+
+
 def test_a_hung_member_of_the_api_slows_neither_its_users_nor_a_rollout():
     host = support.group("api")[0]
     (container,) = support.ssh(host, "docker ps --filter label=novacorrente.tier=api --format '{{.Names}}'").split()
     with load.Load(load.token()) as traffic, stopped(host, container):
         begin = time.monotonic()
-        rollouts.finish("hung", "redis", **next(CACHE))
-        time.sleep(max(0.0, begin + 60 - time.monotonic()))
-        during = traffic.written
-    print(f"{during} insights written, the slowest request took {traffic.slowest:.1f} s")
+        # What the member gets until its health checks have failed waits for the edge's timeout, and then goes to the other one. Nothing later may.
+        time.sleep(EDGE_TIMEOUT)
+        with load.Load(traffic.token) as later:
+            rollouts.finish("hung", "redis", **next(CACHE))
+            time.sleep(max(0.0, begin + 60 - time.monotonic()))
+    print(f"{traffic.written + later.written} insights written, the slowest request took {traffic.slowest:.1f} s, of the later ones {later.slowest:.1f} s")
     support.wait_for("the member is back", lambda: support.all_healthy(host), 60)
-    assert traffic.failures == [], traffic.failures[:5]
+    assert (traffic.failures + later.failures)[:5] == []
+    assert later.slowest < EDGE_TIMEOUT / 2
 
 
 def test_a_lost_zone_stops_the_rollout_and_the_api_goes_on():
@@ -238,14 +279,18 @@ def test_a_lost_zone_stops_the_rollout_and_the_api_goes_on():
     setting = next(SLOW_MS)
     try:
         with rollouts.rolling("zone", "mongodb", **setting) as rollout:
-            rollout.reach("switch")
+            first = rollout.reach("switch").member
             for host in zone:
                 support.cut_power(host)
             begin = time.monotonic()
             gone = support.wait_for("the API answers", lambda: support.fetch("/api/v1/tables", timeout=5)[0] == 200, 60, 0.1)
             run = rollout.end()
         print(f"the API answered {gone:.1f} s after {', '.join(zone)} were lost; the rollout ended after {time.monotonic() - begin:.0f} s")
-        assert run.code != 0
+        assert run.code != 0 and "cannot be reached" in run.text, run.text[-4000:]
+        assert {step.member for step in rollout.begun() if step.name == "switch"} == {first}
+        with load.Load(load.token()) as traffic:
+            time.sleep(10)
+        assert traffic.failures == [], traffic.failures[:5]
     finally:
         support.boot(*zone)
     rollouts.finish("zone-next", "mongodb", **setting)

@@ -70,6 +70,7 @@ class Metric:
     them, which is neither. Fewer than ``min_samples`` events in the window prove nothing; ``samples`` is the query that counts them.
     With ``factor`` a value is good as well where it is no more than ``factor`` times the others' plus ``offset``: only a metric whose low
     values are good has that. With ``fail_factor`` it is bad as well where it is more than so many times the others' plus ``offset``.
+    With ``fail_after`` (seconds) what is not good over a window of that length is bad: no busy moment explains it any more.
     """
 
     name: str
@@ -81,6 +82,7 @@ class Metric:
     min_samples: float = 50.0
     factor: float | None = None
     fail_factor: float | None = None
+    fail_after: float | None = None
     offset: float = 0.0
 
     def problems(self) -> list[str]:
@@ -228,6 +230,9 @@ def verdict_of(metric: Metric, value: float, member: str, subject: str, snapshot
             limit = base * metric.fail_factor + metric.offset
             limits.append(f"> {limit:g}")
             bad = bad or value > limit
+    if metric.fail_after is not None:
+        limits.append(f"nothing better over {metric.fail_after:g} s")
+        bad = bad or (snapshot.window or 0.0) >= metric.fail_after
     text = f"{shown}; {' or '.join(limits) or 'nothing'} is bad"
     if bad:
         return [Reason("PROM_BAD", FAIL, text, subject, forceable=True)]

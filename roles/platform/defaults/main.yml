@@ -72,6 +72,7 @@ __platform_canary_metrics:
       fail_when: "> 0.05"
       factor: 1.5
       offset: 0.005
+      fail_after: 180
     - name: p95_seconds
       query: >-
         histogram_quantile(0.95, sum by (instance, le) (rate(api_request_duration_seconds_bucket{route!~"/health|/ready|/metrics"}[$window])))
@@ -81,6 +82,7 @@ __platform_canary_metrics:
       # However slow the others are.
       fail_when: "> 5"
       factor: 1.5
-      # A busy machine doubles it for a moment. What lies between is looked at for longer.
+      # A busy machine doubles it for a moment. What lies between is looked at for longer, and taken back where it lasts.
       fail_factor: 3
       offset: 0.01
+      fail_after: 180

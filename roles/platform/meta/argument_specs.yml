@@ -239,7 +239,7 @@ argument_specs:
         default: 300
         description: >-
           Seconds more that a rollout waits for a canary of which too little is known, such as without requests. Then it stops for a person, and takes
-          nothing back.
+          nothing back. By the default metrics, one that is known to do worse than the others for three minutes is taken back.
       platform_canary_metrics:
         type: dict
         description: >-

@@ -113,6 +113,7 @@ def test_a_good_value_with_samples(ask):
 def test_bad_inconclusive_and_too_early(ask):
     assert codes(ask(REQUESTS, "> 1e9", metric={"fail_when": "< 1e6"})) == ("fail", ["PROM_BAD app1/metric"])
     assert codes(ask(REQUESTS, "> 1e9")) == ("unknown", ["PROM_INCONCLUSIVE app1/metric"])
+    assert codes(ask(REQUESTS, "> 1e9", metric={"fail_after": 300})) == ("fail", ["PROM_BAD app1/metric"])
     assert codes(ask(REQUESTS, "> 0", since=time.time())) == ("wait", ["PROM_TOO_EARLY"])
 
 
@@ -151,4 +152,5 @@ def test_wrong_password_and_strange_authority(ask, stranger):
 def test_options_that_make_no_sense(ask):
     assert "accepted is an operator" in ask(REQUESTS, "small")["msg"]
     assert "exclude each other" in ask(REQUESTS, "> 1", metric={"fail_when": "> 2"})["msg"]
+    assert "up to max_window, 300" in ask(REQUESTS, "> 1", metric={"fail_after": 301})["msg"]
     assert "http is accepted on the loopback only" in ask(REQUESTS, "> 1", url="http://ops1:9090")["msg"]

@@ -275,6 +275,22 @@ def test_others_that_fail_in_one_way_excuse_nothing_else(errors, p95, verdict):
     assert ask(but(errors=errors, p95=p95), limits=dataclasses.replace(LIMITS, metrics=(ERRORS, slow))).verdict == verdict
 
 
+@pytest.mark.parametrize(
+    ("change", "verdict"),
+    [
+        ({"window": 179.0}, "unknown"),
+        ({}, "fail"),
+        ({"errors": (0.03, 0.03, 0.03)}, "pass"),
+        ({"errors": (0.2, 0.3, 0.3)}, "unknown"),
+        ({"counts": (3.0, 400.0, 300.0)}, "unknown"),
+        ({"counts": (500.0, 3.0, 3.0)}, "unknown"),
+    ],
+)
+def test_what_is_known_to_be_worse_than_elsewhere_for_long_is_bad(change, verdict):
+    snapshot = but(**{"errors": (0.03, 0.001, 0.001), "window": 180.0, **change})
+    assert ask(snapshot, limits=dataclasses.replace(LIMITS, metrics=(dataclasses.replace(ERRORS, fail_after=180),))).verdict == verdict
+
+
 def test_bad_must_not_begin_before_good_ends():
     assert "at least factor" in dataclasses.replace(RELATIVE, fail_factor=1.2).problems()[0]
     assert "at least factor" in dataclasses.replace(RELATIVE, factor=None).problems()[0]
