@@ -36,3 +36,6 @@
   import_playbook: ca_phase.yml
   vars:
     tls_completed_phase: forget
+# Or a recovery would bring back that key, and a rotation that has not come to its end.
+- name: Bring the CA as it is now into escrow
+  import_playbook: backup_host.yml
