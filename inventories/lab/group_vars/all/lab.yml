@@ -19,6 +19,9 @@ rollout_gate_interval: 0.5
 # There is little data to recover.
 rollout_start_deadline: 180
 
+# For an RPO below 15 minutes, which is the default's interval.
+backup_schedules: {minio: "*:0/5"}
+
 # The lab's hosts are containers, which may not raise the limit that they were given.
 mongodb_open_files: 16384
 neo4j_open_files: 16384

@@ -99,7 +99,7 @@ def back_up(settings: Settings, tier: str, defers: bool = False) -> Json:
         except Exception as exc:  # whatever a client raises is a backup that was not made, and has to be told
             problems.append(said(exc))
         state.update(result=int(not problems), problem="; ".join(problems), seconds=round(time.time() - began, 1), time=began)
-        state.update(memory=resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss * 1024)
+        state.update(memory=sum(resource.getrusage(who).ru_maxrss for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)) * 1024)
         write(home.with_suffix(".json"), json.dumps(state))
         tell(settings)
         return state
@@ -144,13 +144,17 @@ def said(exc: Exception) -> str:
     return str(exc) if isinstance(exc, Failure) else f"FAILED: {type(exc).__name__}: {exc}"
 
 
+def has_ledger(tier: str) -> bool:
+    return hasattr(SYSTEMS[tier], "enter")
+
+
 def enter(settings: Settings) -> dict[str, str]:
     """The ledger's entry of this minute."""
 
     def writer(tier: str) -> ledger.Write:
         return lambda number, entry: SYSTEMS[tier].enter(settings.tiers[tier], settings.ca_file, number, entry)
 
-    return ledger.enter(settings, {tier: writer(tier) for tier in backed_up(settings) if hasattr(SYSTEMS[tier], "enter")})
+    return ledger.enter(settings, {tier: writer(tier) for tier in backed_up(settings) if has_ledger(tier)})
 
 
 def may_trust(snapshots: t.Collection[Snapshot], folder: pathlib.Path) -> None:
@@ -268,7 +272,7 @@ METRICS = {
     "backup_bytes": ("bytes", "Size of the set."),
     "backup_added_bytes": ("added", "What the last run added to the repository."),
     "backup_duration_seconds": ("seconds", "How long the last run took."),
-    "backup_memory_bytes": ("memory", "The most that one of its programs took."),
+    "backup_memory_bytes": ("memory", "The most that it took, with the largest of its programs."),
     "backup_oplog_seconds": ("oplog", "How far the oplog reached back at the last backup."),
     "backup_base_seconds": ("dumped", "How long the dump of the newest base took."),
     "backup_gap_timestamp_seconds": ("gap", "Where the last span of time ended that no backup reaches."),

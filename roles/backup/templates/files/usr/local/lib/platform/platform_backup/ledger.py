@@ -14,11 +14,13 @@ import json
 import time
 import typing as t
 
+from .repository import iso
 from .settings import Json, Settings, write
 
 DATABASE, COLLECTION = "ledger", "entries"
 KEY = "platform:ledger"
 KEPT = 4320  # entries, three days
+SILENT = 900  # seconds without an entry, after which the ledger says nothing about a backup
 
 Write = t.Callable[[int, str], None]
 
@@ -37,6 +39,22 @@ def missing(acknowledged: t.Iterable[t.Sequence[float]], found: t.Collection[int
     """Numbers that were acknowledged before `end` (seconds since the epoch) and are not there."""
     have = set(found)
     return [int(number) for number, when in acknowledged if begin <= when < end and int(number) not in have]
+
+
+def findings(acknowledged: t.Iterable[t.Sequence[float]], found: t.Collection[int], end: float) -> list[str]:
+    """What is wrong with the ledger of a store that was restored to `end` (seconds since the epoch), in words."""
+    if lost := missing(acknowledged, found, end - KEPT * 30, end):
+        return [f"{len(lost)} entries of the ledger are missing, the first of {iso(lost[0] * 60)}"]
+    # Where nothing was written nothing is missed, whatever was lost.
+    if max(found, default=0) * 60 < end - SILENT:
+        return [f"the ledger has no entry of the {SILENT // 60} minutes before {iso(end)}, so that it proves nothing: journalctl -u platform-backup-ledger"]
+    return []
+
+
+def shared(secret: str, stores: t.Iterable[t.Iterable[str]]) -> int | None:
+    """The newest minute that all these stores have, in seconds since the epoch; None where there is none."""
+    found = [set(numbers(secret, entries)) for entries in stores]
+    return max((number * 60 for number in set.intersection(*found or [set()])), default=None)
 
 
 class Journal:

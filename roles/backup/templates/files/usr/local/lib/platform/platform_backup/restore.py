@@ -16,7 +16,7 @@ import urllib.request
 from . import ledger, minio, mongodb, neo4j
 from . import report as report_page
 from .containers import Revived, Scratch, answers, wait
-from .jobs import SYSTEMS, back_up, recovery, rolled_until, said, tell
+from .jobs import SYSTEMS, back_up, has_ledger, recovery, rolled_until, said, tell
 from .repository import Repository, Snapshot, choose, iso
 from .settings import Failure, Json, Settings, locked, read, size, write
 
@@ -148,11 +148,10 @@ def bring_back(settings: Settings, tier: str, copies: Copies, moment: float | No
     with timed(phases, "load"):
         revived = system.revive(scratch, settings.tiers[tier], home, manifest, moment if moment is not None and moment <= manifest["to"] else None)
     numbers = ledger.numbers(settings.secret("ledger"), revived.ledger)
-    lost = ledger.missing(manifest["ledger"], numbers, until - ledger.KEPT * 30, until)
     report = {
         "snapshot": snapshot.id[:8], "moment": until, "phases": phases, "seconds": round(sum(phases.values()), 1), "wrong": revived.wrong,
         # What a drill complains of, and no restore has to stop for.
-        "lost": damaged + ([f"{len(lost)} entries of the ledger are missing, the first of {iso(lost[0] * 60)}"] if lost else []),
+        "lost": damaged + (ledger.findings(manifest["ledger"], numbers, until) if has_ledger(tier) else []),
         "newest": numbers[-1] * 60 if numbers else None, "bytes": size(home),
     }  # fmt: skip
     return Restored(home, revived, report)
@@ -240,6 +239,8 @@ def drill(settings: Settings, tiers: t.Sequence[str], moment: float | None) -> J
             "wrong": [f"{tier}: {problem}" for tier, found in systems.items() for problem in found["wrong"] + found["lost"]] + others,
             # Up to here all of them can be restored: what `--to` may name.
             "common": min((found["moment"] for found in systems.values() if "moment" in found), default=None),
+            # That is what manifests say. This is what the restored data say.
+            "shared": ledger.shared(settings.secret("ledger"), (one.revived.ledger for tier, one in restored.items() if has_ledger(tier))),
         }  # fmt: skip
         for tier, found in systems.items():
             remember(settings, tier, found, report, bool(others))
