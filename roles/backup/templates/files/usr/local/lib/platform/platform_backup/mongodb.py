@@ -346,6 +346,8 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, m
     try:
         server.admin.command("replSetInitiate", {"_id": "restored", "members": [{"_id": 0, "host": f"{address}:{PORT}"}]})
         wait("the throw-away MongoDB is primary", lambda: server.admin.command("hello").get("isWritablePrimary"))
+        # mongorestore replays entry by entry. By a set's default each would wait for the disk, for a server that is thrown away.
+        server.admin.command("setDefaultRWConcern", defaultWriteConcern={"w": 1})
     except pymongo.errors.PyMongoError as exc:
         raise Failure("NO_START", f"The throw-away server does not answer: {exc}. It said: {scratch.said('mongodb')}") from exc
     base, slices = parts(manifest, moment)
