@@ -24,9 +24,9 @@ HOME = "/srv/platform-bench"  # on the backup host
 SERVED = "127.0.0.1:8441"  # a server of its own, as the platform's keeps what it has
 # Runs there: one process measures all, so that nothing else differs. The platform's own sets and repositories are left alone.
 SCRIPT = f"""
-import json, os, pathlib, resource, shutil, subprocess, sys, time
+import json, os, pathlib, shutil, subprocess, sys, time
 sys.path.insert(0, "/usr/local/lib/platform")
-from platform_backup import jobs, minio, repository, settings
+from platform_backup import minio, repository, restore, settings
 login = json.load(sys.stdin)
 home, files = pathlib.Path({HOME!r}), pathlib.Path({HOME!r}, "files")
 found = json.load(open(settings.FILE))
@@ -37,7 +37,7 @@ timers = [line.split()[0] for line in timers.splitlines()]
 subprocess.run(["systemctl", "stop", *timers, "platform-backup*.service"], check=True)
 home.mkdir(mode=0o700)
 (home / "settings.json").write_text(json.dumps(found))
-bench, seconds, stolen = settings.Settings.load(str(home / "settings.json")), {{}}, {{}}
+bench, seconds, stolen, memory = settings.Settings.load(str(home / "settings.json")), {{}}, {{}}, []
 root = {{**minio.reach(bench.tiers["minio"], bench.ca_file)[0], **login, "may_create": True}}
 
 def processors():
@@ -60,6 +60,16 @@ def alone(name, source):
     timed("restore alone", lambda: there.restore(there.snapshots()[0], restored))
     shutil.rmtree(restored)
 
+def back_up():
+    # As its timer does it. One that has failed would be fast.
+    said = subprocess.check_output(["platform-backup", "--settings", str(home / "settings.json"), "run", "minio"])
+    memory.append(json.loads(said)["minio"]["memory"])
+
+def way_back():
+    # As far as restic alone goes: to files, which are checked. Loading them into a server is not in it.
+    restore.fetch(restore.find(bench, "minio", None), home / "restored")
+    minio.check(home / "restored", settings.read(home / "restored" / "manifest.json"))
+
 server = subprocess.Popen(["restic-rest-server", "--no-auth", "--path", str(home / "served"), "--listen", "{SERVED}"], stdout=subprocess.DEVNULL)
 files.mkdir()
 for number in range({MIB} // 16):
@@ -71,17 +81,17 @@ try:
     alone("before", files)
     ours = repository.Repository(bench, "minio", bench.repositories[0])
     ours.restic("init")
-    timed("fetch", lambda: jobs.back_up(bench, "minio"))
-    timed("restore", lambda: ours.restore(ours.snapshots()[0], home / "restored"))
-    jobs.back_up(bench, "minio")  # once, the times that rclone gave the objects are replaced by the server's
-    timed("again", lambda: jobs.back_up(bench, "minio"))
+    timed("fetch", back_up)
+    timed("restore", way_back)
+    back_up()  # once, the times that rclone gave the objects are replaced by the server's
+    timed("again", back_up)
     alone("after", home / "restored")
 finally:
     minio.rclone(root, bench.ca_file, "purge", "p:bench")
     server.kill()
     shutil.rmtree(home)
     subprocess.run(["systemctl", "start", *timers], check=True)
-print(json.dumps({{"seconds": seconds, "stolen": stolen, "memory": resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss >> 10}}))
+print(json.dumps({{"seconds": seconds, "stolen": stolen, "memory": memory}}))
 """
 
 
@@ -102,7 +112,7 @@ def main() -> None:
     print(f"\nrestic alone took {times}, before and after: where these differ much, the ratio says little.")
     shares = ", ".join(f"{name} {' and '.join(f'{share:.0%}' for share in found['stolen'][name])}" for name in found["stolen"])
     print(f"Processor time that other machines took meanwhile: {shares}.")
-    print(f"Again, with nothing changed: {seconds['again']:.1f} s. The most memory that one of its programs took: {found['memory']} MiB.")
+    print(f"Again, with nothing changed: {seconds['again']:.1f} s. Memory of the backup with its largest child: {max(found['memory']) / 1e6:.0f} MB.")
 
 
 if __name__ == "__main__":

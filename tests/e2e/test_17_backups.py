@@ -3,15 +3,21 @@
 
 from __future__ import annotations
 
+import contextlib
 import datetime
 import io
 import json
+import pathlib
+import random
 import secrets
 import shlex
+import shutil
 import subprocess
+import threading
 import time
 import typing as t
 
+import load
 import minio
 import minio.versioningconfig
 import pytest
@@ -21,6 +27,8 @@ import urllib3
 
 SETTINGS = "/etc/platform-backup/settings.json"
 ELSEWHERE = "/run/platform-backup-test"  # on the backup host
+KILLED = 137  # exit code after SIGKILL
+PRIVATE = support.REPO / ".lab"
 
 
 def keeper() -> str:
@@ -61,9 +69,24 @@ def test_a_restore_is_rehearsed_and_the_released_api_answers_on_it() -> None:
     print({tier: (system["seconds"], system["phases"]) for tier, system in report["systems"].items()}, report["seconds"])
     assert set(report["systems"]) == {"mongodb", "minio", "redis"}
     assert report["wrong"] == []
+    assert report["time"] - report["shared"] < 900
     assert report["systems"]["minio"]["tables"] > 0
     assert "graph" in report["systems"]["mongodb"]["phases"]
     assert time.time() - json.loads(verified.read_text())["mongodb"]["time"] < 900
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", ["mongodb_finalize", "contract"])
+def test_a_point_of_no_return_is_passed_with_a_verified_backup_only(name: str, tmp_path: pathlib.Path) -> None:
+    verified = tmp_path / "verified.json"
+    asked = json.dumps({f"{name}_confirm": support.LAB, "platform_verified_backup": str(verified), "mongodb_finalize_burn_in": 1})
+    refused = support.playbook(f"{name}-refused", "-e", asked, playbook=f"playbooks/{name}.yml")
+    assert refused.code != 0 and "must have been verified" in refused.text, refused.text[-3000:]
+    verified.write_text(json.dumps({"mongodb": {"time": time.time(), "verified": time.time()}}))
+    with load.Load(load.token(), pause=0.3) as traffic:
+        done = support.playbook(name, "-e", asked, playbook=f"playbooks/{name}.yml")
+    assert done.code == 0, done.text[-3000:]
+    assert traffic.failures == [], traffic.failures[:5]
 
 
 def restore(moment: int, *collections: str) -> str:
@@ -218,17 +241,49 @@ def test_a_repository_that_disappears_in_the_middle_of_a_backup_is_named() -> No
 
 @pytest.mark.long
 def test_a_backup_that_is_killed_leaves_the_last_one_usable() -> None:
-    """SIGKILL in a dump, in an upload, in a restore: the next run goes on by itself."""
+    """SIGKILL in a dump, in an upload, in a drill: the next run goes on by itself."""
     home = "/srv/platform/backup/sets/mongodb"
-    for seconds in (0.3, 0.8, 1.5, 2.5, 4):
-        support.ssh(keeper(), f"rm -f {home}/manifest.json; timeout -s KILL {seconds} platform-backup run mongodb", check=False)
-    support.ssh(keeper(), "timeout -s KILL 5 platform-backup drill mongodb", check=False)
+    anew = f"rm -f {home}/manifest.json;"
+    code, said = program("run", "mongodb", before=anew)
+    assert code == 0, said
+    whole = json.loads(said)["mongodb"]["seconds"]
+    moments = [round(whole * (part + random.random()) / 8 + 0.1, 2) for part in range(8)]
+    codes = [program("run", "mongodb", before=f"{anew} timeout -s KILL {seconds}")[0] for seconds in moments]
+    print(f"killed after {moments} of {whole} s: {codes}")
+    assert KILLED in codes and set(codes) <= {KILLED, 0}
+    assert program("drill", "mongodb", before="timeout -s KILL 5")[0] == KILLED
     code, said = program("drill", "mongodb")
     assert code == 0, said
     code, said = program("run", "mongodb")
     assert code == 0, said
     left = support.ssh(keeper(), f"ls {home}").split()
     assert len([name for name in left if name.startswith("base-")]) == 1, left
+
+
+@pytest.mark.long
+def test_a_restore_that_is_killed_while_it_writes_replaces_nothing_and_can_be_repeated() -> None:
+    """The newest backup is by then its own safety copy, which has the damage."""
+    asked = json.dumps({"restore_tier": "mongodb", "restore_only": "restore_killed.rows", "restore_to": "newest", "restore_confirm": support.LAB})
+    with replica_set.client() as client:
+        database = client["restore_killed"]
+        support.ssh(keeper(), "systemctl stop platform-backup@mongodb.timer")
+        try:
+            database["rows"].insert_many({"_id": number, "ballast": bytes(1000)} for number in range(30000))
+            time.sleep(2)
+            code, said = program("run", "mongodb")
+            assert code == 0, said
+            database["rows"].delete_many({"_id": {"$lt": 1000}})
+            killed = support.start_playbook("restore-killed", "-e", asked, playbook="playbooks/restore.yml")
+            support.wait_for("the first writes", lambda: len(database.list_collection_names()) > 1, 300, 0.02)
+            support.ssh(keeper(), "pkill -KILL -f '[i]nto-place'")
+            assert killed.wait(120) != 0
+            assert database["rows"].count_documents({}) == 29000
+            done = support.playbook("restore-repeated", "-e", asked, playbook="playbooks/restore.yml")
+            assert done.code == 0, done.text[-3000:]
+            assert (database.list_collection_names(), database["rows"].count_documents({})) == (["rows"], 30000)
+        finally:
+            client.drop_database(database)
+            support.ssh(keeper(), "systemctl start platform-backup@mongodb.timer")
 
 
 @pytest.mark.long
@@ -276,6 +331,10 @@ class Store(t.NamedTuple):
         return minio.Minio(self.endpoint, self.access_key, self.secret_key, http_client=trust)
 
 
+def own_store() -> minio.Minio:
+    return Store(f"{support.address('data1')}:9000", "platform-root", support.secrets()["minio_root_password"]).client()
+
+
 @pytest.fixture
 def elsewhere() -> t.Iterator[Store]:
     """Another deployment of MinIO than the platform's. It lies on the backup host, and its key lives as long as the test."""
@@ -312,7 +371,7 @@ def test_a_repository_in_s3_restores_what_it_was_given(elsewhere: Store) -> None
 
 def test_a_backup_of_a_bucket_has_each_object_that_was_there_and_no_deleted_one() -> None:
     """Names with accents are sorted in another way once they are encoded, and have two forms in Unicode, which are two objects."""
-    here = Store(f"{support.address('data1')}:9000", "platform-root", support.secrets()["minio_root_password"]).client()
+    here = own_store()
     folder = f"e2e-{time.time_ns():x}"
     kept = {"marca.csv", "relat\N{LATIN SMALL LETTER O WITH ACUTE}rio.csv", "relato\N{COMBINING ACUTE ACCENT}rio.csv"}
     try:
@@ -334,7 +393,7 @@ def test_a_bucket_is_replicated_to_another_deployment(elsewhere: Store) -> None:
     there, name = elsewhere.client(), f"e2e/{time.time_ns():x}"
     there.make_bucket("bronze", object_lock=True)
     there.set_bucket_versioning("bronze", minio.versioningconfig.VersioningConfig("Enabled"))
-    here = Store(f"{support.address('data1')}:9000", "platform-root", support.secrets()["minio_root_password"]).client()
+    here = own_store()
 
     def arrived() -> list[str | None]:
         return [found.object_name for found in there.list_objects("bronze", "e2e/", recursive=True)]
@@ -358,54 +417,101 @@ def test_a_bucket_is_replicated_to_another_deployment(elsewhere: Store) -> None:
     here.remove_object("bronze", name)
 
 
-@pytest.mark.long
-def test_all_hosts_are_lost_under_write_traffic_and_the_platform_comes_back() -> None:
-    """Only the repository, this checkout and the secrets are left. What was acknowledged before the recovery point is there."""
-    saved = support.OUTPUT / "repositories.tar"
-    token = json.loads(support.fetch("/api/v1/auth/token", {"Content-Type": "application/json"}, credentials())[2])["access_token"]
-    headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
-    acknowledged: dict[str, float] = {}
+def queue(command: str) -> list[str]:
+    """The answer of the first member of Redis' queue that takes a command. Its port is closed to this machine."""
+    members = support.group("redis")
+    ask = " || ".join(f"cli admin {support.address(host)} 6380 {command}" for host in members)
+    return support.ssh(members[0], f"docker exec redis-queue-1 sh -c {shlex.quote(f'. /etc/platform/lib.sh; {ask}')}").split()
 
-    def write(seconds: float) -> None:
-        end = time.time() + seconds
-        while time.time() < end:
-            name = f"before-the-loss-{len(acknowledged)}"
-            code, _headers, _body = support.fetch(f"/api/v1/insights/{name}", headers, json.dumps({"title": name}).encode(), "PUT")
-            if code in (200, 201):
-                acknowledged[name] = time.time()
 
-    write(20)
-    code, said = program("run")
+@contextlib.contextmanager
+def writing(prefix: str) -> t.Iterator[dict[str, dict[str, float]]]:
+    """Names that begin with the prefix are written into all stores, one a second; when each was acknowledged, by tier."""
+    token, objects, stop = load.token(), own_store(), threading.Event()
+    writers: dict[str, t.Callable[[str], object]] = {
+        "mongodb": lambda name: load.ask(token, "PUT", f"/api/v1/insights/{name}", {"title": name})[0] == 201,
+        "minio": lambda name: objects.put_object("bronze", f"e2e/{name}", io.BytesIO(b"x"), 1),
+        "redis": lambda name: queue(f"SET {name} 1 EX 86400"),
+    }
+    acknowledged: dict[str, dict[str, float]] = {tier: {} for tier in writers}
+
+    def write(tier: str) -> None:
+        while not stop.wait(1):
+            name = f"{prefix}-{time.time_ns():x}"
+            with contextlib.suppress(Exception):  # whatever a client raises is a write that nobody was promised
+                if writers[tier](name):
+                    acknowledged[tier][name] = time.time()
+
+    for tier in writers:
+        threading.Thread(target=write, args=(tier,), daemon=True).start()
+    try:
+        yield acknowledged
+    finally:
+        stop.set()
+
+
+def recovery_points() -> dict[str, float]:
+    """How far the backups say that they reach, in seconds since the epoch."""
+    return {
+        tier: json.loads(support.ssh(keeper(), f"cat /srv/platform/backup/sets/{tier}.json")).get("recovery_point", 0) for tier in ("mongodb", "minio", "redis")
+    }
+
+
+def take_from_escrow(file: pathlib.Path) -> dict[str, str]:
+    """Fetch the controller's secrets from the repository; what playbooks/secrets.yml has to be told."""
+    code, said = program("prune")  # the nightly job
     assert code == 0, said
-    reached = json.loads(said)["mongodb"]["recovery_point"]
-    with saved.open("wb") as stream:
-        subprocess.run(support.ssh_command(keeper(), "tar c -C /srv/platform/backup repositories"), cwd=support.REPO, stdout=stream, check=True, timeout=600)
-    write(20)
-    lost = time.time()
-    for host in support.hosts():
-        subprocess.run(["docker", "rm", "--force", "--volumes", f"{support.LAB}-{host}"], check=True, capture_output=True, timeout=120)
+    fetch = f"RESTIC_PASSWORD=escrow restic --no-lock -r /srv/platform/backup/repositories/backup/escrow restore latest --target {ELSEWHERE}/escrow >&2"
+    command = support.ssh_command(keeper(), f"{fetch} && ls -t {ELSEWHERE}/escrow/escrow-*.age | head -n 1 | xargs cat")
+    file.write_bytes(subprocess.check_output(command, cwd=support.REPO, timeout=120))
+    return {"secrets_escrow": str(file), "secrets_identity": str(PRIVATE / "escrow-key.txt")}
 
+
+@pytest.mark.long
+def test_all_hosts_are_lost_under_write_traffic_and_the_platform_comes_back(tmp_path: pathlib.Path) -> None:
+    """Left are the repository as the timers have filled it, the age key and this checkout. What was acknowledged before the recovery point is there."""
+    saved, prefix = tmp_path / "repositories.tar", f"lost-{secrets.token_hex(3)}"
+    with load.Load(load.token()) as linked:
+        pass
+    with writing(prefix) as acknowledged:
+        wanted = time.time() + 40
+        escrow = take_from_escrow(tmp_path / "escrow.age")
+        support.wait_for("backups by the timers", lambda: min(recovery_points().values()) > wanted, 600, 5)
+        reached = recovery_points()
+        with saved.open("wb") as stream:
+            subprocess.run(
+                support.ssh_command(keeper(), "tar c -C /srv/platform/backup repositories"), cwd=support.REPO, stdout=stream, check=True, timeout=600
+            )
+        lost = time.time()
+        subprocess.run(["docker", "rm", "--force", "--volumes", *(f"{support.LAB}-{host}" for host in support.hosts())], check=True, capture_output=True)
+    ca = pathlib.Path(support.ca_file()).read_text()
+    for name in ("pki", "group_vars/all/vault.yml"):
+        shutil.move(support.INVENTORY / name, tmp_path)
+
+    password = str(PRIVATE / "vault-password")
+    done = support.playbook("from-escrow", "-e", json.dumps(escrow), playbook="playbooks/secrets.yml", PLATFORM_VAULT_PASSWORD_FILE=password)
+    assert done.code == 0, done.text[-3000:]
     subprocess.run(["make", "lab"], cwd=support.REPO, check=True, timeout=900, stdout=subprocess.DEVNULL, env=support.environment())
     with saved.open("rb") as stream:
         command = support.ssh_command(keeper(), "mkdir -p /srv/platform/backup && tar x -C /srv/platform/backup")
         subprocess.run(command, cwd=support.REPO, stdin=stream, check=True, timeout=600)
     saved.unlink()
-    confirmed = json.dumps({"restore_confirm": support.hostvars(keeper())["platform_name"]})
-    done = support.playbook("disaster-recovery", "-e", confirmed, playbook="playbooks/disaster_recovery.yml", timeout=3600)
+    done = support.playbook("disaster-recovery", "-e", f"restore_confirm={support.LAB}", playbook="playbooks/disaster_recovery.yml", timeout=3600)
     assert done.code == 0, done.text[-3000:]
+    print(f"RTO {time.time() - lost:.0f} s")
 
-    token = json.loads(support.fetch("/api/v1/auth/token", {"Content-Type": "application/json"}, credentials())[2])["access_token"]
-    headers["Authorization"] = f"Bearer {token}"
-    found = {name for name in acknowledged if support.fetch(f"/api/v1/insights/{name}", headers)[0] == 200}
-    wanted = {name for name, when in acknowledged.items() if when < reached}
-    newest = max(acknowledged[name] for name in found)
-    print(f"RPO {lost - newest:.0f} s, RTO {time.time() - lost:.0f} s; {len(found)} of {len(acknowledged)} writes are there, {len(wanted)} had to be")
-    assert len(wanted) > 10
-    assert wanted <= found
-    assert lost - newest < 900
-    tables = json.loads(support.fetch("/api/v1/tables", headers)[2])["tables"]
-    assert tables
-
-
-def credentials() -> bytes:
-    return json.dumps({"username": "admin", "password": support.secrets()["api_admin_password"]}).encode()
+    token = load.token()
+    found = {
+        "mongodb": {name for name in acknowledged["mongodb"] if load.ask(token, "GET", f"/api/v1/insights/{name}")[0] == 200},
+        "minio": {str(one.object_name).removeprefix("e2e/") for one in own_store().list_objects("bronze", f"e2e/{prefix}")},
+        "redis": set(queue(f"KEYS '{prefix}-*'")),
+    }
+    for tier, writes in acknowledged.items():
+        promised = {name for name, when in writes.items() if when < reached[tier]}
+        assert len(promised) > 10 and promised <= found[tier], tier
+        rpo = lost - max(when for name, when in writes.items() if name in found[tier])
+        print(f"{tier}: RPO {rpo:.0f} s; {len(found[tier])} of {len(writes)} writes are there, {len(promised)} had to be")
+        assert rpo < 900
+    assert load.ask(token, "GET", f"/api/v1/insights/{linked.name(0)}/neighbours")[1]["links"]
+    assert load.ask(token, "GET", "/api/v1/tables")[1]["tables"]
+    assert pathlib.Path(support.ca_file()).read_text() == ca
