@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The private CA is replaced while everything runs: no request fails, also where the run is killed in the middle, and then nobody trusts the old one."""
+"""Certificates, and the private CA, are replaced while everything runs: no request fails, also where the run is killed, and nobody keeps the old ones."""
 
 from __future__ import annotations
 
@@ -11,6 +11,8 @@ import time
 import load
 import pytest
 import support
+import yaml
+from cryptography import x509
 
 PKI = support.INVENTORY / "pki"
 PLAYBOOK = "playbooks/ca_rotation.yml"
@@ -28,6 +30,36 @@ def accepts(certificate: str, port: int) -> bool:
             return True
     except ssl.SSLCertVerificationError:
         return False
+
+
+def issued() -> dict[tuple[str, str], int]:
+    """Serial numbers of the certificates that the controller has, by tier and host."""
+    return {(file.stem, file.parent.name): x509.load_pem_x509_certificate(file.read_bytes()).serial_number for file in PKI.glob("hosts/*/*.pem")}
+
+
+def shown(tier: str, host: str) -> set[int]:
+    """Serial numbers of the certificates at a member's ports, as far as they are open: the API uses one of its two."""
+    ports = yaml.safe_load((support.REPO / "roles/tls/defaults/main.yml").read_text())["tls_tiers"][tier]["ports"]
+    asks = [f"timeout 10 openssl s_client -connect {support.address(host)}:{port} </dev/null | openssl x509 -noout -serial" for port in ports]
+    return {int(line.removeprefix("serial="), 16) for line in support.ssh(host, "; ".join(asks), check=False).split()}
+
+
+@pytest.mark.long
+def test_all_certificates_are_renewed_and_no_request_fails():
+    old, before = issued(), support.started_at()
+    for file in PKI.glob("hosts/*/*.pem"):
+        file.unlink()
+    with load.Load(load.token(), pause=0.3) as traffic:
+        run = support.playbook("certificates", playbook="playbooks/certificates.yml")
+        assert run.code == 0, run.text[-3000:]
+    new = issued()
+    print(f"{len(new)} certificates; {traffic.written} insights written, {traffic.reads} reads, the slowest request took {traffic.slowest:.1f} s")
+    assert traffic.failures == [], traffic.failures[:5]
+    assert set(new) == set(old) and not set(new.values()) & set(old.values())
+    assert {member: shown(*member) for member in new} == {member: {serial} for member, serial in new.items()}
+    # Sentinel and Neo4j Community read their certificates at their start only, and an applier goes with its member.
+    restarted = {name.partition("/")[2] for name, when in support.started_at().items() if when != before[name]}
+    assert restarted == {"redis-sentinel-1", "neo4j-neo4j-1", "neo4j-applier-1"}
 
 
 @pytest.mark.long
