@@ -30,10 +30,10 @@ def ask(host: str, command: dict[str, t.Any], members: list[str] | None = None, 
     return dict(json.loads(out))
 
 
-def client() -> pymongo.MongoClient[t.Any]:
-    """The set from this machine, as its administrator."""
+def client(member: str = "") -> pymongo.MongoClient[t.Any]:
+    """The set, or one member, from this machine, as its administrator."""
     login: dict[str, t.Any] = {"username": "admin", "password": support.secrets()["mongodb_admin_password"], "tls": True, "tlsCAFile": support.ca_file()}
-    return pymongo.MongoClient(f"{support.address('data1')}:27017", replicaSet="platform", w="majority", **login)
+    return pymongo.MongoClient(f"{support.address(member or 'data1')}:27017", replicaSet="platform", directConnection=bool(member), w="majority", **login)
 
 
 def states(host: str = "data1") -> dict[str, str]:
