@@ -22,6 +22,9 @@ platform_leaf_key: "{{ __platform_leaf | novacorrente.platform.pem_private_key(p
 __platform_leaf_file: "{{ platform_pki_dir ~ '/acme/platform.pem' if tier | default('') == 'edge' and (platform_pki_dir ~ '/acme/platform.pem') is file
   else platform_pki_dir ~ '/hosts/' ~ inventory_hostname ~ '/' ~ tier | default('') ~ '.pem' }}"
 __platform_leaf: "{{ lookup('ansible.builtin.file', __platform_leaf_file) if __platform_leaf_file is file else '' }}"
+platform_apps: {}
+platform_extra_tiers: {}
+__platform_catalog: "{{ lookup('novacorrente.platform.catalog') }}"
 platform_zones: []
 platform_allow_unpinned_images: false
 platform_accept_risks: []

@@ -30,6 +30,16 @@ argument_specs:
         description:
           - Zone (room, rack, availability zone) of this host. Given for all hosts or for none.
           - C(playbooks/validate.yml) checks with it whether each cluster survives the loss of a zone.
+      platform_apps:
+        type: dict
+        default: {}
+        description: Your applications by name, the same on all hosts. C(docs/reference/applications.md) lists their keys.
+      platform_extra_tiers:
+        type: dict
+        default: {}
+        description:
+          - Tiers from roles outside the collection, the same on all hosts. A key names a tier, and its value a role that has C(meta/tier.yml).
+          - The role is one of a collection, one in C(./roles) or C(roles_path), or a path.
       platform_zones:
         type: list
         elements: str

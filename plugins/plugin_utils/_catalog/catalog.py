@@ -1,0 +1,70 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which tiers an inventory has, on which hosts and in which order. Pure: descriptors and groups go in.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
+
+Entry = dict[str, t.Any]
+Catalog = dict[str, Entry]
+Groups = t.Mapping[str, t.Sequence[str]]
+
+
+@dataclasses.dataclass(frozen=True)
+class Source:
+    """A tier that an inventory may have.
+
+    ``role`` is what include_role takes, ``hooks`` are the role's task files that apply to the tier, and ``prefix`` begins the names of the variables that
+    the role sets. ``hosts`` replaces the hosts of the descriptor's group.
+    """
+
+    name: str
+    role: str
+    path: str
+    descriptor: t.Mapping[str, t.Any]
+    hooks: tuple[str, ...] = ()
+    prefix: str = ""
+    hosts: tuple[str, ...] | None = None
+
+
+def entry_of(source: Source, groups: Groups) -> Entry:
+    entry = complete(source.descriptor)
+    group = entry["group"] or source.name
+    hosts = groups.get(group, ()) if source.hosts is None else source.hosts
+    return {
+        **entry,
+        "name": source.name,
+        "title": entry["title"] or source.name,
+        "group": group,
+        "hosts": [str(host) for host in hosts],
+        "role": source.role,
+        "path": source.path,
+        "hooks": list(source.hooks),
+        "prefix": source.prefix or source.name,
+    }
+
+
+def build(sources: t.Iterable[Source], groups: Groups) -> Catalog:
+    """The tiers that have hosts, in the order of a rollout. A later source replaces an earlier one of the same name."""
+    entries = {source.name: entry_of(source, groups) for source in sources}
+    present = sorted((entry for entry in entries.values() if entry["hosts"]), key=lambda entry: entry["order"])
+    for entry in present:
+        entry["clients"] = [other["name"] for other in present if entry["name"] in other["uses"]]
+    return {entry["name"]: entry for entry in present}
+
+
+def rolled(catalog: t.Mapping[str, Entry]) -> Catalog:
+    """The tiers that have releases."""
+    return {name: entry for name, entry in catalog.items() if entry["kind"] != "service"}
+
+
+def on_host(catalog: t.Mapping[str, Entry], host: str) -> Catalog:
+    return {name: entry for name, entry in catalog.items() if host in entry["hosts"]}

@@ -1,0 +1,169 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The schema of a tier descriptor, the file meta/tier.yml of a role. It is an argument spec, so Ansible's own validator checks it.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import copy
+import typing as t
+
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+
+Spec = dict[str, dict[str, t.Any]]
+
+
+def text(description: str, default: str = "", **more: t.Any) -> dict[str, t.Any]:
+    return {"type": "str", "default": default, "description": description, **more}
+
+
+def flag(description: str, default: bool = False) -> dict[str, t.Any]:
+    return {"type": "bool", "default": default, "description": description}
+
+
+def whole(description: str, default: int = 0) -> dict[str, t.Any]:
+    return {"type": "int", "default": default, "description": description}
+
+
+def names(description: str, *default: str) -> dict[str, t.Any]:
+    return {"type": "list", "elements": "str", "default": list(default), "description": description}
+
+
+def table(description: str) -> dict[str, t.Any]:
+    return {"type": "dict", "default": {}, "description": description}
+
+
+def section(description: str, options: Spec) -> dict[str, t.Any]:
+    """A dictionary that every entry has, with the defaults of its keys."""
+    return {"type": "dict", "default": {}, "options": options, "description": description}
+
+
+def optional(description: str, options: Spec) -> dict[str, t.Any]:
+    """A dictionary that is None where the descriptor leaves it out."""
+    return {"type": "dict", "options": options, "description": description}
+
+
+def rows(description: str, options: Spec) -> dict[str, t.Any]:
+    return {"type": "list", "elements": "dict", "default": [], "options": options, "description": description}
+
+
+def required(kind: str, description: str) -> dict[str, t.Any]:
+    return {"type": kind, "required": True, "description": description}
+
+
+MEMBERS: Spec = {
+    "minimum": whole("Fewest members that validation accepts without an accepted risk.", 1),
+    "noun": text("Last word of the finding's code where there are fewer.", "HOSTS"),
+    "why": text("Why fewer are not enough.", "one of them may be lost or under maintenance at any time"),
+}
+
+PORT: Spec = {
+    "port": required("int", "TCP port on the tier's hosts."),
+    "purpose": text("What answers there, for messages."),
+    "variable": text("Variable that replaces the number: a port, or host:port."),
+    "from": names(
+        "Who may connect: tiers or groups, `self` (the tier's own hosts), `clients` (hosts of the tiers that use it), `operations` "
+        "(platform_operations_networks), `containers` (on the same host), `platform` (all hosts) or `any`."
+    ),
+    "to": text("Address that they may connect to: the host's `own`, the virtual one (`vip`), or by default both.", choices=["", "own", "vip"]),
+    "leaving": flag("A host that left the tier's group keeps this rule until the tier's directory on it is removed."),
+    "tls": flag("The port shows the tier's certificate. A rotation of the CA checks it."),
+    "monitored": flag("Prometheus checks that the port answers, and when its certificate expires."),
+}
+
+CERTIFICATE: Spec = {
+    "usages": names("Extended key usages.", "serverAuth"),
+    "domain": flag("The certificate also names platform_domain and the host names of all routes."),
+    "virtual_address": flag("The certificate also names platform_vip."),
+}
+
+UPDATE: Spec = {
+    "slots": table("Host ports of the slots a and b, where a new release starts beside the old one. 0 is a slot without a port."),
+    "together": flag("All members restart at once for a new release."),
+    "canary": flag("The first new member is compared with the others before they follow."),
+}
+
+GATE: Spec = {
+    "scope": text("`cluster`: one member answers for all. `member`: each answers for itself.", "cluster", choices=["cluster", "member"]),
+    "not_before": flag("After a switch the gate gets not_before, since the old process answers beside the new one."),
+}
+
+ROUTE: Spec = {
+    "path": required("str", "Path prefix. It matches whole segments."),
+    "host": text("Host name. By default the platform's own names."),
+    "exact": flag("Only this path matches, and nothing below it."),
+    "websocket": flag("Connections may be upgraded."),
+    "login": flag("Requests carry passwords: they have the lower rate limit edge_auth_rate, and answers are not compressed."),
+    "hidden": flag("The edge answers 404 instead of passing the request on."),
+}
+
+BACKEND: Spec = {
+    "name": text("Name of the backend in HAProxy. By default the tier's."),
+    "mode": text("`http` for routes, `tcp` for a port on the virtual address.", "http", choices=["http", "tcp"]),
+    "port": whole("Port of members without slots. In mode tcp also the port on the virtual address."),
+    "health": text("Path on which a member answers 200 over TLS while it takes requests.", "/"),
+    "timeout_seconds": whole("Seconds that a member may take for an answer.", 15),
+    "max_body_mib": whole("Largest request body. By default edge_max_body_mib."),
+    "headers": text("`api` replaces the security headers by strict ones. `own` keeps the tier's.", "own", choices=["own", "api"]),
+    "retry_errors": flag("GET, HEAD and OPTIONS requests that get 500, 502 or 503 are repeated on another member."),
+}
+
+DESCRIPTOR: Spec = {
+    "title": text("Name for people. By default the tier's."),
+    "kind": text(
+        "A `service` runs under systemd and is not rolled. The other kinds have releases.", "data", choices=["data", "application", "edge", "service"]
+    ),
+    "example": flag("Part of the example application. An entry of platform_apps with the same name replaces it."),
+    "order": whole("Position in a rollout. The data tiers have 10 to 40, applications 50, the edge 60.", 45),
+    "group": text("Inventory group of its hosts. By default the tier's name."),
+    "members": section("How many members it needs.", MEMBERS),
+    "images": names("Keys of platform_images that it runs."),
+    "memory": names("Variables with the memory limits of its containers."),
+    "memory_mib": whole("Memory of a member beside those variables."),
+    "packages": names("OS packages that its hosts need."),
+    "sysctl": table("Kernel settings of its hosts."),
+    "ports": rows("Ports that it takes, and who may connect. A port may be listed several times.", PORT),
+    "certificate": optional("Each member gets a certificate of the private CA.", CERTIFICATE),
+    "uses": names("Tiers that it connects to."),
+    "offers": text("Name under which applications ask for it in `uses`."),
+    "update": section("How its members change.", UPDATE),
+    "gate": section("How its gate is asked.", GATE),
+    "routes": rows("Requests that the edge passes to it.", ROUTE),
+    "backend": optional("How the edge reaches its members.", BACKEND),
+    "metrics": optional("Prometheus scrapes its members over TLS.", {"path": text("Path of the metrics.", "/metrics")}),
+    "alerts": {"type": "list", "elements": "dict", "default": [], "description": "Alerting rules, as Prometheus takes them."},
+    "probe": section(
+        "What the probe asks during a rollout.",
+        {
+            "requests": rows(
+                "GET requests through the edge.",
+                {
+                    "path": required("str", "Path of the request."),
+                    "host": text("Host name. By default platform_domain."),
+                    "below": whole("A status below this is a success.", 400),
+                },
+            )
+        },
+    ),
+}
+
+
+def problems(descriptor: t.Any, spec: Spec = DESCRIPTOR) -> list[str]:
+    """What is wrong with a descriptor as its file has it."""
+    if not isinstance(descriptor, dict):
+        return ["it is not a dictionary"]
+    return [str(message) for message in ArgumentSpecValidator(spec).validate(descriptor).error_messages]
+
+
+def complete(descriptor: t.Mapping[str, t.Any], spec: Spec = DESCRIPTOR) -> dict[str, t.Any]:
+    """A valid descriptor with the defaults of all keys that it leaves out."""
+    found = {}
+    for key, option in spec.items():
+        value = descriptor[key] if descriptor.get(key) is not None else copy.copy(option.get("default"))
+        if "options" in option and value is not None:
+            value = [complete(row, option["options"]) for row in value] if option["type"] == "list" else complete(value, option["options"])
+        found[key] = value
+    return found

@@ -1,0 +1,121 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the descriptors of roles, and gives plugins the catalog of the inventory that they run with.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import functools
+import importlib
+import os
+import re
+import typing as t
+
+import yaml
+from ansible import constants as C
+from ansible.errors import AnsibleError
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Source, build
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import problems
+
+COLLECTION = "novacorrente.platform"
+ROLES = os.path.normpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "..", "roles"))
+DESCRIPTOR_FILE = os.path.join("meta", "tier.yml")
+TIER_NAME = re.compile(r"[a-z][a-z0-9_]{0,31}")
+LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+
+
+class CatalogError(AnsibleError):
+    """The variable ``variable`` of the inventory, whose value is ``value``, does not give a tier."""
+
+    def __init__(self, variable: str, value: object, problem: str, accepted: str) -> None:
+        super().__init__(f"{variable} is {value!r}: {problem}. Accepted is {accepted}.")
+        self.variable, self.value, self.problem, self.accepted = variable, value, problem, accepted
+
+
+def read_source(name: str, role: str, path: str) -> Source:
+    with open(os.path.join(path, DESCRIPTOR_FILE), encoding="utf-8") as stream:
+        descriptor = yaml.load(stream, Loader=LOADER)
+    tasks = os.path.join(path, "tasks")
+    hooks = sorted(file.removesuffix(".yml") for file in os.listdir(tasks) if file.endswith(".yml")) if os.path.isdir(tasks) else []
+    return Source(name, role, path, {} if descriptor is None else descriptor, tuple(hooks))
+
+
+@functools.cache
+def own_sources() -> tuple[Source, ...]:
+    """The tiers of this collection. A unit test checks their descriptors."""
+    names = sorted(name for name in os.listdir(ROLES) if os.path.isfile(os.path.join(ROLES, name, DESCRIPTOR_FILE)))
+    return tuple(read_source(name, f"{COLLECTION}.{name}", os.path.join(ROLES, name)) for name in names)
+
+
+def find_role(role: str) -> tuple[str, str] | None:
+    """What include_role takes for a role, and its directory. Roles outside collections go by path: the playbooks are not beside them."""
+    parts = role.split(".")
+    if len(parts) == 3 and all(part.isidentifier() for part in parts):
+        try:
+            (collection, *_others) = importlib.import_module(f"ansible_collections.{parts[0]}.{parts[1]}").__path__
+        except ImportError:
+            return None
+        path = os.path.join(collection, "roles", parts[2])
+        return (role, path) if os.path.isdir(path) else None
+    for folder in ["roles", *C.config.get_config_value("DEFAULT_ROLES_PATH"), "."]:
+        path = os.path.abspath(os.path.join(folder, os.path.expanduser(role)))
+        if os.path.isdir(path):
+            return path, path
+    return None
+
+
+@functools.cache
+def extra_source(name: str, role: str) -> Source:
+    """A tier from a role outside the collection."""
+    variable = f"platform_extra_tiers.{name}"
+    if not TIER_NAME.fullmatch(name) or any(name == source.name for source in own_sources()):
+        raise CatalogError(variable, role, f"{name!r} cannot name a tier", "a new name of at most 32 small letters, digits and underscores")
+    found = find_role(role)
+    if found is None:
+        raise CatalogError(variable, role, "there is no such role", "a role in ./roles or roles_path, a role of a collection, or a path")
+    try:
+        source = read_source(name, *found)
+        wrong = problems(source.descriptor)
+    except (OSError, yaml.YAMLError) as error:
+        raise CatalogError(variable, role, f"its {DESCRIPTOR_FILE} cannot be read ({error})", "a role with a tier descriptor") from error
+    if not wrong and source.descriptor.get("kind") != "service":
+        wrong = [f"the role has no tasks/{hook}.yml" for hook in ("main", "gate") if hook not in source.hooks]
+    if wrong:
+        raise CatalogError(variable, role, f"its {DESCRIPTOR_FILE} is not valid ({'; '.join(wrong)})", "a descriptor as in docs/reference/tier-descriptor.md")
+    return source
+
+
+def extra_sources(extra: t.Any) -> list[Source]:
+    if not isinstance(extra, t.Mapping):
+        raise CatalogError("platform_extra_tiers", extra, "that is no dictionary", "a dictionary of tier names and roles")
+    return [extra_source(str(name), str(role)) for name, role in extra.items()]
+
+
+class Inventory:
+    """Variables that are the same on all hosts, from wherever a plugin runs: a task, or a play's pattern of hosts."""
+
+    def __init__(self, variables: t.Mapping[str, t.Any], templar: t.Any) -> None:
+        self.groups: t.Mapping[str, t.Sequence[str]] = variables.get("groups") or {}
+        self.variables, self.templar = variables, templar
+        hosts, hostvars = self.groups.get("all"), variables.get("hostvars")
+        if "inventory_hostname" not in variables and hosts and hasattr(hostvars, "raw_get"):
+            self.variables = {**t.cast(t.Any, hostvars).raw_get(hosts[0]), "hostvars": hostvars}
+            self.templar = templar.copy_with_new_env(available_variables=self.variables)
+
+    def value(self, name: str, default: t.Any) -> t.Any:
+        found = self.templar.template(self.variables[name]) if name in self.variables else None
+        return default if found is None else found
+
+
+def sources_of(inventory: Inventory) -> list[Source]:
+    return [*own_sources(), *extra_sources(inventory.value("platform_extra_tiers", {}))]
+
+
+def catalog_of(variables: t.Mapping[str, t.Any], templar: t.Any) -> Catalog:
+    """The catalog for a plugin's variables. Raises CatalogError. Empty while a playbook is read, when there are no hosts yet."""
+    inventory = Inventory(variables, templar)
+    return build(sources_of(inventory), inventory.groups)

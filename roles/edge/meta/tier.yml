@@ -1,0 +1,25 @@
+---
+# Tier descriptor: docs/reference/tier-descriptor.md.
+title: the edge
+kind: edge
+# After the applications: a new route is opened once its application answers.
+order: 60
+members: {minimum: 2, why: the virtual address needs a second host to move to}
+images: [frontend, haproxy, keepalived]
+memory: [edge_nginx_memory_mib, edge_haproxy_memory_mib, edge_keepalived_memory_mib]
+sysctl:
+  # Docker never tries again to start a container whose port was bound before the host had its address.
+  net.ipv4.ip_nonlocal_bind: 1
+  net.ipv4.ip_local_port_range: 10240 65535
+  # Sentinel and MongoDB, where they share the host: a connection to elsewhere could have their port while they restart.
+  net.ipv4.ip_local_reserved_ports: 26379,27017
+  net.ipv4.tcp_fin_timeout: 15
+  net.ipv4.tcp_slow_start_after_idle: 0
+ports:
+  - {port: 80, purpose: HTTP, from: [any], to: vip}
+  - {port: 443, purpose: HTTPS, from: [any], to: vip}
+  - {port: 80, purpose: HTTP, from: [self, ops, operations, prometheus], to: own}
+  - {port: 443, purpose: HTTPS, from: [self, ops, operations, prometheus], to: own, tls: true, monitored: true}
+  - {port: 9000, purpose: S3 for the app hosts, from: [self, clients, backup, ops, operations, containers], to: vip}
+  - {port: 8404, purpose: metrics of HAProxy, from: [prometheus], to: own, tls: true}
+certificate: {domain: true, virtual_address: true}

@@ -1,0 +1,19 @@
+---
+# Tier descriptor: docs/reference/tier-descriptor.md.
+title: MongoDB
+order: 30
+offers: mongodb
+members: {minimum: 3, noun: MEMBERS, why: a majority must be left after the loss of one to elect a primary and to acknowledge writes}
+images: [mongodb]
+memory: [mongodb_memory_limit]
+packages: [python3-pymongo]
+# https://www.mongodb.com/docs/manual/administration/production-notes/ and .../tcmalloc-performance/; huge pages are in the host's tmpfiles.d.
+sysctl:
+  vm.swappiness: 1
+  vm.max_map_count: 262144
+  vm.overcommit_memory: 1
+  net.ipv4.tcp_keepalive_time: 120
+ports:
+  # The gate of Neo4j reads the outbox from the controller. A host that left the group must be reached to be removed from the set.
+  - {port: 27017, purpose: MongoDB, from: [self, clients, backup, ops, operations, prometheus, containers], leaving: true, tls: true, monitored: true}
+certificate: {usages: [serverAuth, clientAuth]}

@@ -1,0 +1,19 @@
+---
+# Tier descriptor: docs/reference/tier-descriptor.md.
+title: Neo4j
+order: 40
+offers: neo4j
+members: {minimum: 1, noun: NODES}
+images: [neo4j, api]
+memory: [neo4j_memory_mib, neo4j_applier_memory_mib]
+uses: [mongodb]
+ports:
+  # The controller configures users and constraints, and asks the gate.
+  - {port: 7687, purpose: Bolt, from: [self, clients, ops, operations, containers], tls: true}
+  - {port: 7473, purpose: HTTPS, from: [self, ops, operations, prometheus], tls: true, monitored: true}
+  - {port: 6000, purpose: discovery of Enterprise, from: [self]}
+  - {port: 7000, purpose: Raft of Enterprise, from: [self]}
+  - {port: 7688, purpose: routing of Enterprise, from: [self]}
+  - {port: 6362, purpose: backups of Enterprise, from: [backup]}
+  - {port: 9102, purpose: metrics of the applier}
+certificate: {usages: [serverAuth, clientAuth]}

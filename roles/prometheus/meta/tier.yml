@@ -1,0 +1,11 @@
+---
+# Tier descriptor: docs/reference/tier-descriptor.md.
+title: Prometheus
+kind: service
+order: 2
+memory: [prometheus_memory_max]
+ports:
+  # The controller asks gates and makes silences.
+  - {port: 9090, purpose: Prometheus, from: [ops, operations], tls: true}
+  - {port: 9093, purpose: Alertmanager, from: [ops, operations], tls: true}
+certificate: {usages: [serverAuth]}

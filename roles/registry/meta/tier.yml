@@ -1,0 +1,9 @@
+---
+# Tier descriptor: docs/reference/tier-descriptor.md.
+title: the image registry
+kind: service
+order: 1
+memory: [registry_memory_max]
+ports:
+  - {port: 5000, purpose: image registry, variable: platform_registry, from: [platform, operations], tls: true, monitored: true}
+certificate: {usages: [serverAuth]}
