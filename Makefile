@@ -16,11 +16,13 @@ export ANSIBLE_FORCE_COLOR ?= $(if $(CI),0,)
 heading = printf '\n==== %4d s  %s\n' "$$(( $$(date +%s) - $$MAKE_STARTED ))" "$(1)"
 env = . .cache/env
 inventory = inventories/lab
+areas = $(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py))))
 
-.PHONY: help setup setup-test lab images converge pipeline show demo lint unit apps servers molecule e2e sources machines test test-all bench clean lock
+.PHONY: help setup setup-test lab images converge pipeline show demo lint unit apps servers molecule e2e sources machines test test-all bench clean lock $(areas:%=test-%)
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@printf '  make %-12s %s\n' test-AREA 'Run the long end-to-end tests of one area, or with K=WORD some of them: $(areas)'
 
 setup: ## Install what is missing: OS packages, .venv, a Docker engine
 	@$(call heading,Set up this machine)
@@ -81,6 +83,10 @@ e2e: setup-test pipeline ## Run the end-to-end tests on the converged lab (make 
 	@$(call heading,End to end)
 	@$(env); pytest -v -rP --durations=12 -m "not long" tests/e2e
 
+$(areas:%=test-%): test-%: setup-test
+	@$(call heading,End to end: $*)
+	@$(env); pytest -v -rP --durations=12 -m "$(if $(shell grep -l 'mark\.long' tests/e2e/$*/test_*.py),long)" $(if $(K),-k '$(K)') tests/e2e/$*
+
 # One processor checks the sources while the other makes hosts and images, much of which is waiting for downloads.
 sources:
 	@$(MAKE) --no-print-directory TOGETHER= lint unit
@@ -96,7 +102,7 @@ test: setup-test ## Everything that fits into 50 minutes: lint, unit, apps, Mole
 test-all: setup-test ## test, servers, every role's own Molecule scenario, the long end-to-end tests, other versions of Python and ansible-core, sanity, bench
 	@tools/once test $(MAKE) --no-print-directory test
 	@$(MAKE) --no-print-directory demo
-	@for file in $$(grep -l 'mark\.long' tests/e2e/test_*.py); do tools/once "$$(basename $$file .py)" pytest -v -rP --durations=12 -m long $$file; done
+	@for file in $$(grep -l 'mark\.long' tests/e2e/*/test_*.py); do tools/once "$$(basename $$file .py)" pytest -v -rP --durations=12 -m long $$file; done
 	@tools/once bench $(MAKE) --no-print-directory bench
 	@tools/once servers $(MAKE) --no-print-directory servers
 	@tools/once properties pytest -q -m "hypothesis and not servers" --hypothesis-profile=search tests/unit

@@ -1,6 +1,6 @@
 ---
 # The whole platform. The check must succeed on what is there, be it bare hosts. That a second run, dry or not, changes nothing and restarts nothing is
-# shown by tests/e2e/test_2_second_run.py.
+# shown by tests/e2e/operations/test_second_run.py.
 ansible:
   executor:
     args:

@@ -1,9 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""End-to-end tests run on the converged lab (`make demo`); each file is named after what it shows."""
+"""End-to-end tests run on the converged lab (`make demo`). Each folder is an area, each file a feature, and files run in any order."""
 
 from __future__ import annotations
 
 import pathlib
 import sys
 
+import pytest
+
 sys.path.insert(0, str(pathlib.Path(__file__).parent))
+
+import known_state  # noqa: E402
+
+
+@pytest.fixture(scope="module", autouse=True)
+def converged_lab() -> None:
+    """A file that makes hosts of its own replaces this fixture by one of the same name."""
+    known_state.restore()

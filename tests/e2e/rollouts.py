@@ -63,11 +63,10 @@ def back(log: str, tier: str = "", **variables: t.Any) -> support.Run:
 def running() -> dict[Member, Running]:
     """All members as they run now."""
     found: dict[Member, list[tuple[str, str]]] = {}
-    for host in support.hosts():
-        for container in support.containers(host):
-            labels = container["Config"]["Labels"]
-            if container["State"]["Running"] and "novacorrente.release" in labels:
-                found.setdefault((labels["novacorrente.tier"], host), []).append((labels["novacorrente.release"], container["State"]["StartedAt"]))
+    for host, container in support.all_containers():
+        labels = container["Config"]["Labels"]
+        if container["State"]["Running"] and "novacorrente.release" in labels:
+            found.setdefault((labels["novacorrente.tier"], host), []).append((labels["novacorrente.release"], container["State"]["StartedAt"]))
     return {member: Running(frozenset(name for name, _when in rows), max(when for _name, when in rows)) for member, rows in found.items()}
 
 

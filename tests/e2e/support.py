@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import concurrent.futures
 import contextlib
 import dataclasses
 import functools
@@ -24,6 +25,7 @@ INVENTORY = REPO / "inventories" / "lab"
 LAB = "novacorrente-lab"
 OUTPUT = REPO / "tests" / "output"
 BIN = pathlib.Path(sys.executable).parent
+INSPECT = "docker ps -aq | xargs -r docker inspect"
 RECAP = re.compile(r"^(\S+)\s+: ok=(\d+)\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 
 
@@ -150,6 +152,13 @@ def ssh(host: str, command: str, check: bool = True, timeout: int = 60) -> str:
     return done.stdout
 
 
+def on_all_hosts(command: str) -> dict[str, str]:
+    """Run a shell command on all hosts at once; its standard output by host."""
+    names = hosts()
+    with concurrent.futures.ThreadPoolExecutor(len(names)) as pool:
+        return dict(zip(names, pool.map(lambda host: ssh(host, command), names), strict=True))
+
+
 def cut_power(host: str) -> None:
     """End all that runs on a host at once, as a power cut does."""
     _lab_engine("kill", host)
@@ -183,24 +192,27 @@ def _lab_engine(verb: str, host: str) -> None:
 
 def containers(host: str) -> list[dict[str, t.Any]]:
     """docker inspect of every container on a host."""
-    out = ssh(host, "docker ps -aq | xargs -r docker inspect")
-    return list(json.loads(out or "[]"))
+    return list(json.loads(ssh(host, INSPECT) or "[]"))
+
+
+def all_containers() -> list[tuple[str, dict[str, t.Any]]]:
+    """Every container of the lab, with its host."""
+    return [(host, container) for host, out in on_all_hosts(INSPECT).items() for container in json.loads(out or "[]")]
 
 
 def releases() -> dict[tuple[str, str], set[str]]:
     """Releases that the running containers of each host and tier are of."""
     found: dict[tuple[str, str], set[str]] = {}
-    for host in hosts():
-        for container in containers(host):
-            labels = container["Config"]["Labels"]
-            if container["State"]["Running"] and "novacorrente.release" in labels:
-                found.setdefault((host, labels["novacorrente.tier"]), set()).add(labels["novacorrente.release"])
+    for host, container in all_containers():
+        labels = container["Config"]["Labels"]
+        if container["State"]["Running"] and "novacorrente.release" in labels:
+            found.setdefault((host, labels["novacorrente.tier"]), set()).add(labels["novacorrente.release"])
     return found
 
 
 def started_at() -> dict[str, str]:
     """Start time of every container of the platform, by host and name."""
-    return {f"{host}/{c['Name'].lstrip('/')}": c["State"]["StartedAt"] for host in hosts() for c in containers(host)}
+    return {f"{host}/{c['Name'].lstrip('/')}": c["State"]["StartedAt"] for host, c in all_containers()}
 
 
 def ca_file() -> str:

@@ -77,7 +77,7 @@ def test_the_search_finds_a_planted_secret():
 def converged_under_watch(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
     """A converge at -vvv that changes tiers, with the process lists of all hosts and of this one meanwhile.
 
-    The next converge goes back to the inventory's own values.
+    The next file's known state goes back to the inventory's own values.
     """
     folder = tmp_path_factory.mktemp("processes")
     tiers = request.param.split()
