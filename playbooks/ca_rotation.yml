@@ -9,7 +9,7 @@
 # repository at another site, one of the new CA before phase 3. With -e ca_rotation_pause=true the rotation stays in phase 1: see to both, then run this again
 # without it.
 - name: Begin with the next CA unless one is on its way
-  import_playbook: ca_phase.yml
+  import_playbook: internal/ca_phase.yml
   vars:
     tls_completed_phase: none
 
@@ -17,7 +17,7 @@
   import_playbook: site.yml
 
 - name: Have the new CA issue once everybody trusts it
-  import_playbook: ca_phase.yml
+  import_playbook: internal/ca_phase.yml
   vars:
     tls_completed_phase: trust
 
@@ -25,7 +25,7 @@
   import_playbook: site.yml
 
 - name: Forget the old CA once nobody shows a certificate of it
-  import_playbook: ca_phase.yml
+  import_playbook: internal/ca_phase.yml
   vars:
     tls_completed_phase: leaves
 
@@ -33,7 +33,7 @@
   import_playbook: site.yml
 
 - name: Put the old CA's key aside
-  import_playbook: ca_phase.yml
+  import_playbook: internal/ca_phase.yml
   vars:
     tls_completed_phase: forget
 # Or a recovery would bring back that key, and a rotation that has not come to its end.

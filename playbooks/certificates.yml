@@ -4,7 +4,7 @@
 # reload, whatever else the inventory asks for there waits for site.yml. The registry, Prometheus and the backup hosts get all that it asks for,
 # new passwords too, which those at the other end do not have before site.yml: run that at once after a change of a secret.
 - name: Take the lock and clean up after a run that died
-  import_playbook: open.yml
+  import_playbook: internal/open.yml
 
 - name: Issue certificates of the private CA
   import_playbook: tls.yml
@@ -41,7 +41,7 @@
   vars: {service_told_later: true}
 
 - name: Stage the certificates with all members
-  import_playbook: prepare.yml
+  import_playbook: internal/prepare.yml
   vars: &renewed
     rollout_tiers: [minio, redis, mongodb, neo4j, edge, api]
     # Neo4j Community reads its certificate at its start only, so a renewed one is another release. What else differs is left for site.yml.
@@ -50,7 +50,7 @@
     rollout_apart: true
 
 - name: Hand their certificates to the members
-  import_playbook: roll_tiers.yml
+  import_playbook: internal/roll_tiers.yml
   vars: {rollout_settles: false, rollout_apart: true}
 
 # They would expire while nobody looks.
@@ -74,4 +74,4 @@
       when: certificates_wait | length > 0
 
 - name: Report and release the lock
-  import_playbook: close.yml
+  import_playbook: internal/close.yml

@@ -3,7 +3,7 @@
 # Asks the gate of one tier: whether a member may go, whether it is back, whether the cluster is well. Changes nothing.
 #   ansible-playbook playbooks/gate.yml -i inventories/prod -e tier=redis -e gate_phase=before -e gate_target=data1
 - name: Check the options
-  import_playbook: options.yml
+  import_playbook: internal/options.yml
   vars: {options_needed: [tier], options_whole: true}
 
 - name: Ask the gate of the tier

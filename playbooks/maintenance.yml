@@ -8,7 +8,7 @@
   import_playbook: validate.yml
 
 - name: Take the lock and clean up after a run that died
-  import_playbook: open.yml
+  import_playbook: internal/open.yml
 
 - name: See what the hosts wait for
   hosts: "{{ maintenance_hosts | default('all', true) }}"
@@ -27,7 +27,7 @@
         root: "{{ platform_root | default('/srv/platform') }}"
         controller: "{{ lookup('ansible.builtin.file', '/etc/machine-id', '/proc/sys/kernel/random/boot_id', errors='ignore') | default('', true) }}"
       register: host_due
-      # As where apt cannot fetch its lists. A run ends with a play that loses each of its hosts, and would not come to playbooks/close.yml.
+      # As where apt cannot fetch its lists. A run ends with a play that loses each of its hosts, and would not come to playbooks/internal/close.yml.
       ignore_unreachable: true
       ignore_errors: true
 
@@ -70,7 +70,7 @@
         host_restarts: {state: changed, release: "{{ host_member.current }}", reasons: "{{ host_reasons }}", starts_first: false}
 
 - name: Plan the work
-  import_playbook: decide.yml
+  import_playbook: internal/decide.yml
   vars:
     rollout_tiers: "{{ all_tiers }}"
 
@@ -145,4 +145,4 @@
       when: not host_stopped
 
 - name: Report and release the lock
-  import_playbook: close.yml
+  import_playbook: internal/close.yml

@@ -34,7 +34,7 @@
       run_once: true
 
 - name: Take the lock of the platform
-  import_playbook: open.yml
+  import_playbook: internal/open.yml
 
 # From here on a refusal is told at the end, where the lock is released.
 - name: Read the journals
@@ -113,4 +113,4 @@
       when: finalize_speaker not in ansible_play_hosts
 
 - name: Report and release the lock
-  import_playbook: close.yml
+  import_playbook: internal/close.yml

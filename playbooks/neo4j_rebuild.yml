@@ -5,7 +5,7 @@
 # Community writes a dump of a stopped database only. The member that gives it is therefore away for a moment, which is refused unless a third
 # one serves meanwhile; -e neo4j_rebuild_outage=true accepts that reads of the graph then answer 503. Changes are accepted all the time.
 - name: Check the options
-  import_playbook: options.yml
+  import_playbook: internal/options.yml
   vars: {options_needed: [neo4j_rebuild_member]}
 
 - name: Rebuild a member of Neo4j

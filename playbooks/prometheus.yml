@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # First what is measured: a host without an exporter would be told of.
 - name: Provide an exporter on each host
-  import_playbook: service.yml
+  import_playbook: internal/service.yml
   vars:
     service: prometheus
     service_hosts: "{{ 'all' if groups['prometheus'] | default([]) else 'prometheus' }}"
@@ -10,5 +10,5 @@
     tier: exporter
 
 - name: Provide Prometheus and Alertmanager
-  import_playbook: service.yml
+  import_playbook: internal/service.yml
   vars: {service: prometheus}

@@ -1,5 +1,5 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Provide the image registry
-  import_playbook: service.yml
+  import_playbook: internal/service.yml
   vars: {service: registry}

@@ -32,7 +32,7 @@
         quiet: true
 
 - name: Take the lock of the platform
-  import_playbook: open.yml
+  import_playbook: internal/open.yml
   # A restore goes on when its controller dies.
   vars: {options_whole: true, lock_heartbeat: 0}
 
@@ -81,7 +81,7 @@
         msg: "{{ restore_done.stdout }}"
       when: restore_done.rc | default(1) == 0
 
-    # playbooks/close.yml ends the run with it, once the lock is released.
+    # playbooks/internal/close.yml ends the run with it, once the lock is released.
     - name: Keep what went wrong for the end
       ansible.builtin.set_fact:
         rollout_problems: ["{{ restore_silent if restore_drill is unreachable else restore_lost if restore_done is unreachable
@@ -177,7 +177,7 @@
             rollout_problems: ["The data were not brought along to the release of the API: {{ __rollout_cause }}"]
 
 - name: Release the lock of the platform
-  import_playbook: close.yml
+  import_playbook: internal/close.yml
   vars:
     # A restore does not need the connection.
     rollout_outlived: "{{ hostvars[groups['backup'] | first].restore_done | default({}) is unreachable }}"

@@ -15,7 +15,7 @@
       run_once: true
 
 - name: Take the lock and clean up after a run that died
-  import_playbook: open.yml
+  import_playbook: internal/open.yml
 
 - name: Ask the members what they ran
   hosts: "{{ rollout_tiers | join(':') }}"
@@ -83,11 +83,11 @@
           else {'state': 'current', 'release': rollout_told.current | default('')} }}"
 
 - name: Plan the way back
-  import_playbook: decide.yml
+  import_playbook: internal/decide.yml
   vars: *tiers
 
 - name: Roll the tiers back
-  import_playbook: roll_tiers.yml
+  import_playbook: internal/roll_tiers.yml
 
 - name: Name the members that did not run then
   hosts: all
@@ -102,4 +102,4 @@
           the others run."
 
 - name: Report and release the lock
-  import_playbook: close.yml
+  import_playbook: internal/close.yml

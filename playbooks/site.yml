@@ -4,7 +4,7 @@
   import_playbook: validate.yml
 
 - name: Take the lock and clean up after a run that died
-  import_playbook: open.yml
+  import_playbook: internal/open.yml
 
 - name: Prepare the hosts
   import_playbook: host.yml
@@ -24,16 +24,16 @@
   vars: {service_told_later: true}
 
 - name: Prepare all members and plan the rollout
-  import_playbook: prepare.yml
+  import_playbook: internal/prepare.yml
   vars:
     rollout_tiers: "{{ all_tiers }}"
 
 - name: Roll the tiers
-  import_playbook: roll_tiers.yml
+  import_playbook: internal/roll_tiers.yml
 
 - name: Provide the backups
   import_playbook: backup_host.yml
   vars: {service_told_later: true}
 
 - name: Report and release the lock
-  import_playbook: close.yml
+  import_playbook: internal/close.yml

@@ -3,7 +3,7 @@
 # How the platform is: one table for a person, the same as JSON, and an exit code other than 0 where something is not well. Changes nothing.
 #   ansible-playbook playbooks/status.yml -i inventories/prod -e status_file=/var/lib/monitoring/platform.json
 - name: Check the options
-  import_playbook: options.yml
+  import_playbook: internal/options.yml
   vars: {options_whole: true}
 
 - name: Look at the members

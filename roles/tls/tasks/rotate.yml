@@ -1,5 +1,5 @@
 ---
-# Takes the replacement of the private CA a phase on where it is in phase `tls_completed_phase`. Called by playbooks/ca_phase.yml.
+# Takes the replacement of the private CA a phase on where it is in phase `tls_completed_phase`. Called by playbooks/internal/ca_phase.yml.
 - name: Make sure that nobody shows a certificate of the CA that is to be forgotten
   novacorrente.platform.tls_issuer:
     address: "{{ platform_address }}"

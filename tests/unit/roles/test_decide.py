@@ -23,7 +23,7 @@ module.exit_json(asked=module.params)
 
 @pytest.mark.parametrize(("told", "expected"), [({"version": "8.0.4"}, "8.0.4"), ({}, "")], ids=["known", "unknown"])
 def test_the_gate_is_asked_about_the_version_that_was_staged(tmp_path: pathlib.Path, told: dict[str, str], expected: str) -> None:
-    text = (REPOSITORY / "playbooks/decide.yml").read_text(encoding="utf-8").replace("novacorrente.platform.{{ tier }}", "tier")
+    text = (REPOSITORY / "playbooks/internal/decide.yml").read_text(encoding="utf-8").replace("novacorrente.platform.{{ tier }}", "tier")
     play = yaml.safe_load(text)[0]
     defaults = {"gate": play["module_defaults"]["group/novacorrente.platform.gates"]}
     play.update(hosts="mongodb", vars_files=[str(REPOSITORY / "playbooks/tiers.yml")], module_defaults=defaults)
@@ -43,7 +43,7 @@ def test_the_gate_is_asked_about_the_version_that_was_staged(tmp_path: pathlib.P
 
 
 def test_who_holds_the_virtual_address_is_asked_before_a_reload_too(tmp_path: pathlib.Path) -> None:
-    play = yaml.safe_load((REPOSITORY / "playbooks/decide.yml").read_text(encoding="utf-8"))[0]
+    play = yaml.safe_load((REPOSITORY / "playbooks/internal/decide.yml").read_text(encoding="utf-8"))[0]
     play.update(hosts="edge", vars_files=[str(REPOSITORY / "playbooks/tiers.yml")], module_defaults={})
     play["tasks"] = [task for task in play["tasks"] if task.get("register") == "rollout_address"]
     files: dict[str, t.Any] = {"bin/ip": f"#!/bin/sh\necho asked >> {tmp_path}/asked\n", "play.json": [play]}
@@ -67,7 +67,7 @@ def test_who_holds_the_virtual_address_is_asked_before_a_reload_too(tmp_path: pa
     ],
 )
 def test_a_probe_that_did_not_start_stops_tiers_that_are_rolled_apart_too(apart: bool, outcomes: dict[str, str], stops: bool) -> None:
-    play = yaml.safe_load((REPOSITORY / "playbooks/roll.yml").read_text(encoding="utf-8"))[0]
+    play = yaml.safe_load((REPOSITORY / "playbooks/internal/roll.yml").read_text(encoding="utf-8"))[0]
     told = {"groups": {"all": ["data1", "edge1"], "mongodb": ["data1"]}, "rollout_hosts": {"data1": {}, "edge1": {"rollout_outcomes": outcomes}}}
     assert bool(evaluate("mongodb", play["vars"]["rollout_stopped"], rollout_apart=apart, **told)) is stops
 
@@ -82,7 +82,7 @@ def test_a_probe_that_did_not_start_stops_tiers_that_are_rolled_apart_too(apart:
     ids=["service", "rehearsal", "plan"],
 )
 def test_a_rollout_that_goes_on_is_watched(told: dict[str, t.Any], refused: list[str], begins: bool) -> None:
-    play = yaml.safe_load((REPOSITORY / "playbooks/decide.yml").read_text(encoding="utf-8"))[-1]
+    play = yaml.safe_load((REPOSITORY / "playbooks/internal/decide.yml").read_text(encoding="utf-8"))[-1]
     here = {"groups": {"all": ["data1", "edge1"]}, "hostvars": {"data1": told, "edge1": {}}, "ansible_check_mode": False}
     plan = {"plan": {"refused": refused, "tiers": {"api": {"roll": ["app1"]}}}}
     variables = {name: trust_as_template(text) for name, text in play["vars"].items()}

@@ -43,7 +43,7 @@ def test_no_host_starts_that_a_lost_one_does_not_know(tmp_path: pathlib.Path) ->
 
 
 def start(home: pathlib.Path, phase: str, states: dict[str, str], others: dict[str, dict[str, t.Any]]) -> tuple[int, str]:
-    """Run the phase on the first host, as playbooks/roll.yml does."""
+    """Run the phase on the first host, as playbooks/internal/roll.yml does."""
     hosts = {host: {**HERE, **others.get(host, {}), "edge_release": {"state": state} if state else {}} for host, state in states.items()}
     role = {"name": "novacorrente.platform.edge", "tasks_from": "migrate.yml", "rolespec_validate": False}
     play = {"hosts": "first", "gather_facts": False, "ignore_unreachable": True, "tasks": [{"ansible.builtin.include_role": role}]}

@@ -69,7 +69,8 @@ def rollouts(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Rollout]:
         keeper = {"ansible.builtin.set_fact": {"backup_directory": str(folders[name]), **case.keeper}}
         begin = {"ansible.builtin.raw": f"touch {folders[name]}/began", "delegate_to": "data1"}
         plays.append({"name": f"Prepare {name}", "hosts": "keeper", "gather_facts": False, "tasks": [begin, keeper]})
-        (play,) = (play for play in yaml.safe_load((REPOSITORY / "playbooks" / case.playbook).read_text(encoding="utf-8")) if "member.yml" in json.dumps(play))
+        text = (REPOSITORY / "playbooks/internal" / case.playbook).read_text(encoding="utf-8")
+        (play,) = (play for play in yaml.safe_load(text) if "member.yml" in json.dumps(play))
         for task in play["tasks"]:
             if task.get("ansible.builtin.include_role", {}).get("tasks_from") == "member.yml":
                 del task["ansible.builtin.include_role"], task["vars" if "vars" in task else "name"]

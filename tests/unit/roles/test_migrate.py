@@ -170,7 +170,7 @@ esac
 """
 
 
-@pytest.mark.skipif(not (REPOSITORY / "playbooks/open.yml").exists(), reason="the platform's lock is not there yet")
+@pytest.mark.skipif(not (REPOSITORY / "playbooks/internal/open.yml").exists(), reason="the platform's lock is not there yet")
 def test_contracting_asks_all_members_what_they_run(tmp_path: pathlib.Path) -> None:
     hosts = {"api": {"hosts": {"app1": {}, "app2": {}}}, "neo4j": {"hosts": {"data1": {}}}, "ops": {"hosts": {"ops1": {}}}}
     inventory = {"all": {"vars": {**HERE, "platform_root": str(tmp_path)}, "children": hosts}}

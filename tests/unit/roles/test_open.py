@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""playbooks/open.yml as ansible-playbook runs it, with hosts that are all this machine."""
+"""playbooks/internal/open.yml as ansible-playbook runs it, with hosts that are all this machine."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ def begin(home: pathlib.Path, edge1: dict[str, t.Any]) -> tuple[int, str]:
     variables = {**HERE, "platform_root": f"{home}/{{{{ inventory_hostname }}}}"}
     groups = {"ops": {"hosts": {"ops1": {}}}, "edge": {"hosts": {"edge1": edge1}}}
     follows = {"hosts": "all", "gather_facts": False, "tasks": [{"ansible.builtin.debug": {"msg": "goes on, {{ rollout.keeper }} has the lock"}}]}
-    plays = [{"import_playbook": str(REPOSITORY / "playbooks/open.yml")}, follows]
+    plays = [{"import_playbook": str(REPOSITORY / "playbooks/internal/open.yml")}, follows]
     write_files(home, {"hosts.json": {"all": {"vars": variables, "children": groups}}, "play.json": plays})
     return run_playbook(home, home / "play.json")
 

@@ -39,7 +39,7 @@ def test_the_platform_stays_locked_where_a_restore_may_go_on(tmp_path: pathlib.P
     assert "The connection to backup1 was lost during the restore" in shown
     assert f"playbooks/repair.yml -e repair_lock={run}" in shown
     # The process of the first run is gone, and that says nothing here.
-    code, shown = run_playbook(tmp_path, "playbooks/open.yml")
+    code, shown = run_playbook(tmp_path, "playbooks/internal/open.yml")
     assert (code != 0, "Another rollout works on this platform" in shown) == (True, True), shown
     (tmp_path / "lost").unlink()
     code, shown = run_playbook(tmp_path, "playbooks/repair.yml", "-e", f"repair_lock={run}")

@@ -13,8 +13,8 @@ from plays import HERE, REPOSITORY, run_playbook, write_files
 
 @pytest.mark.parametrize("measured", [True, False])
 def test_an_exporter_that_cannot_be_had_is_told_of_and_costs_no_host(tmp_path: pathlib.Path, measured: bool) -> None:
-    service = (REPOSITORY / "playbooks/service.yml").read_text(encoding="utf-8")
-    service = service.replace("novacorrente.platform.{{ service }}", "stand_in").replace("../roles", str(REPOSITORY / "roles"))
+    service = (REPOSITORY / "playbooks/internal/service.yml").read_text(encoding="utf-8")
+    service = service.replace("novacorrente.platform.{{ service }}", str(tmp_path / "roles/stand_in")).replace("../../roles", str(REPOSITORY / "roles"))
     groups: dict[str, t.Any] = {"worker": {"hosts": {"app1": {}, "app2": {}}}, "ops": {"hosts": {"ops1": {}}}}
     if measured:
         groups["prometheus"] = groups["ops"]
@@ -29,7 +29,7 @@ def test_an_exporter_that_cannot_be_had_is_told_of_and_costs_no_host(tmp_path: p
         "hosts.json": {"all": {"vars": HERE, "children": groups}},
         "play.json": plays,
         "prometheus.yml": (REPOSITORY / "playbooks/prometheus.yml").read_text(encoding="utf-8"),
-        "service.yml": service,
+        "internal/service.yml": service,
         "roles/stand_in/tasks/main.yml": [told],
         "roles/stand_in/tasks/exporter.yml": [refused, told],
     }

@@ -54,14 +54,14 @@ def holder_of(home: pathlib.Path) -> dict[str, t.Any]:
 
 
 def test_a_living_rollout_is_respected_until_its_lock_is_broken(home: pathlib.Path):
-    first = start_playbook(home, "playbooks/open.yml", home / "hold.yml")
+    first = start_playbook(home, "playbooks/internal/open.yml", home / "hold.yml")
     holder = holder_of(home)
     assert holder["pid"] == first.pid
 
-    code, out = run_playbook(home, "playbooks/open.yml", "--limit", "two")
+    code, out = run_playbook(home, "playbooks/internal/open.yml", "--limit", "two")
     assert code
     assert f"run {holder['run']}" in " ".join(out.split())
-    code, out = run_playbook(home, "playbooks/open.yml", "--check")
+    code, out = run_playbook(home, "playbooks/internal/open.yml", "--check")
     assert not code, out
     assert "Another rollout works on this platform" in out
     assert holder_of(home) == holder
@@ -76,7 +76,7 @@ def test_a_living_rollout_is_respected_until_its_lock_is_broken(home: pathlib.Pa
 
 
 def test_a_rollout_says_before_each_member_that_it_lives(home: pathlib.Path):
-    first = start_playbook(home, "playbooks/open.yml", home / "hold.yml")
+    first = start_playbook(home, "playbooks/internal/open.yml", home / "hold.yml")
     holder = holder_of(home)
     os.utime(home / LOCK, (1, 1))
     (home / "go").touch()
@@ -87,35 +87,35 @@ def test_a_rollout_says_before_each_member_that_it_lives(home: pathlib.Path):
 
 
 def test_the_lock_of_a_killed_rollout_is_taken_over_at_once(home: pathlib.Path):
-    first = start_playbook(home, "playbooks/open.yml", home / "hold.yml")
+    first = start_playbook(home, "playbooks/internal/open.yml", home / "hold.yml")
     dead = holder_of(home)
     os.killpg(first.pid, signal.SIGKILL)
     first.wait()
-    code, out = run_playbook(home, "playbooks/open.yml")
+    code, out = run_playbook(home, "playbooks/internal/open.yml")
     assert not code, out
     assert f"run {dead['run']}" in " ".join(out.split())
     assert holder_of(home)["run"] != dead["run"]
 
 
 def test_another_controller_respects_a_rollout_that_waits_and_takes_over_from_one_that_was_killed(home: pathlib.Path):
-    first = start_playbook(home, "playbooks/open.yml", home / "hold.yml", "-e", "lock_heartbeat=0.3")
+    first = start_playbook(home, "playbooks/internal/open.yml", home / "hold.yml", "-e", "lock_heartbeat=0.3")
     try:
         holder = {**holder_of(home), "machine": "elsewhere", "computer": ""}
         (home / LOCK).write_text(json.dumps(holder))
         time.sleep(3.5)
-        code, out = run_playbook(home, "playbooks/open.yml")
+        code, out = run_playbook(home, "playbooks/internal/open.yml")
         assert code and "Another rollout works" in out
     finally:
         os.killpg(first.pid, signal.SIGKILL)
         first.wait()
     time.sleep(4)
-    code, out = run_playbook(home, "playbooks/open.yml")
+    code, out = run_playbook(home, "playbooks/internal/open.yml")
     assert not code, out
     assert holder_of(home)["run"] != holder["run"]
 
 
 def test_the_heartbeat_ends_with_the_lock(home: pathlib.Path):
-    first = start_playbook(home, "playbooks/open.yml", home / "hold.yml", "-e", "lock_heartbeat=0.1")
+    first = start_playbook(home, "playbooks/internal/open.yml", home / "hold.yml", "-e", "lock_heartbeat=0.1")
     try:
         holder_of(home)
         kept = (home / LOCK).rename(home / "kept")

@@ -1,5 +1,5 @@
 ---
-# The beginning of every rollout: one at a time a platform, and nothing left over from a dead one. playbooks/close.yml is its end.
+# The beginning of every rollout: one at a time a platform, and nothing left over from a dead one. playbooks/internal/close.yml is its end.
 # Gives all hosts `rollout`: run, its name; started, in seconds since 1970; keeper, the host that keeps the lock below its directory keeper_root.
 - name: Check the options
   import_playbook: options.yml
@@ -9,7 +9,7 @@
   gather_facts: false
   # Not `any_errors_fatal`, for which a host that cannot be reached is an error also where that is ignored. Tasks that run once end the run for all.
   tags: [always]
-  vars_files: [keeper.yml]
+  vars_files: [../vars/keeper.yml]
   vars:
     # What was seen is old where a rollout died since: then all hosts are asked.
     __open_dirty: |-

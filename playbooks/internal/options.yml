@@ -1,5 +1,5 @@
 ---
-# Refuses what was given by `-e` or --limit and cannot work, before anything is done: a run that ends once playbooks/open.yml has taken the lock keeps it.
+# Refuses what was given by `-e` or --limit and cannot work, before anything is done: a run that ends once open.yml has taken the lock keeps it.
 # An option that is empty was not given (so AWX sends a question that was left blank), but for `options_clear`.
 # In: options_needed, names of those that must be given; options_whole, where no host may be missing.
 - name: Check the options
@@ -7,7 +7,7 @@
   gather_facts: false
   any_errors_fatal: true
   tags: [always]
-  vars_files: [tiers.yml]
+  vars_files: [../vars/tiers.yml]
   vars:
     options_tiers: "{{ all_tiers | select('in', groups | dict2items | selectattr('value') | map(attribute='key')) }}"
     options_accepted:

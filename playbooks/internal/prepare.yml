@@ -3,7 +3,7 @@
 - name: Make sure that the platform is still ours
   hosts: all
   gather_facts: false
-  vars_files: [keeper.yml]
+  vars_files: [../vars/keeper.yml]
   tasks:
     # Staging forgets what a member would go back to, and by now that may be another rollout's way back.
     - name: Keep the platform's lock
@@ -27,14 +27,14 @@
       when: __prepare_lock is failed
 
 - name: Prepare the members
-  # All hosts: a run ends with a play that loses each of its hosts, and would not come to playbooks/close.yml where no member of a tier can be reached.
+  # All hosts: a run ends with a play that loses each of its hosts, and would not come to playbooks/internal/close.yml where no member of a tier can be reached.
   hosts: all
   gather_facts: false
   become: true
   # Hosts do not wait for each other. A member that fails here is missed by the plan, which then refuses.
   strategy: ansible.builtin.free
   check_mode: "{{ ansible_check_mode or plan_only | default(false) | bool }}"
-  vars_files: [tiers.yml]
+  vars_files: [../vars/tiers.yml]
   module_defaults:
     novacorrente.platform.release:
       # A restart that was asked for: what was started before this rollout is started anew.

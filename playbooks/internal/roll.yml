@@ -1,6 +1,6 @@
 ---
-# Brings the members of one tier to their staged releases as the plan says (playbooks/prepare.yml). A member that fails goes back at once, and
-# nothing further is begun; playbooks/take_back.yml sees to the others.
+# Brings the members of one tier to their staged releases as the plan says (playbooks/internal/prepare.yml). A member that fails goes back at once, and
+# nothing further is begun; playbooks/internal/take_back.yml sees to the others.
 # Roles are told `tier`; `rollout_outcomes` of a member says by tier how it went: see there.
 - name: Bring the data to what another release needs
   # Before its first member: the release before goes on working with them.
@@ -15,7 +15,7 @@
       rollout_hosts: "{{ hostvars | default({}) }}"
       rollout_known: "{{ groups['all'] | map('extract', rollout_hosts, ['rollout', 'plan']) | select('defined') | first | default({}) }}"
       rollout_steps: "{{ (rollout_known.tiers | default({}))[tier] | default({}) }}"
-      # With `rollout_apart` each tier is for itself. A probe that did not start (playbooks/decide.yml) stops all.
+      # With `rollout_apart` each tier is for itself. A probe that did not start (playbooks/internal/decide.yml) stops all.
       rollout_stopped: "{{ groups['all'] | map('extract', rollout_hosts, 'rollout_outcomes') | select('defined') | map('dict2items') | flatten
         | selectattr('key', 'match', tier ~ '|probe' if rollout_apart | default(false) else '') | selectattr('value', 'ne', 'done') | list }}"
       # Whoever has had his turn: a tier that is named on the command line is the tier of every play.

@@ -34,7 +34,7 @@
     rollout_stays: "{{ rollout_steps.members[inventory_hostname].stays }}"
     platform_release: "{{ rollout_staged | combine({'state': 'changed', 'release': rollout_before.release}) }}"
   tasks:
-    # As in playbooks/roll.yml.
+    # As in playbooks/internal/roll.yml.
     - name: Have the backups of the tier wait
       ansible.builtin.include_role: &backups
         name: novacorrente.platform.rollout

@@ -7,7 +7,7 @@
   gather_facts: false
   become: true
   any_errors_fatal: true
-  vars_files: [tiers.yml]
+  vars_files: [../vars/tiers.yml]
   tasks:
     - name: Make sure that no host is missing
       ansible.builtin.assert:

@@ -18,7 +18,7 @@
       healthy_deadline: 60
       progress_deadline: 60
       hard_deadline: 60
-  vars_files: [tiers.yml]
+  vars_files: [../vars/tiers.yml]
   vars: &staged
     # What staging said, by tier and host; nothing for a host that did not answer. `rollout_acts_on` can name states by tier: what needs something else
     # counts as it should be, and is left for another run.
@@ -56,11 +56,11 @@
         rollout_edge: "{{ (rollout_members.edge | default({})).values() | select | map(attribute='state') | list }}"
 
 - name: Plan the rollout
-  # All hosts, as playbooks/close.yml asks any of them how it went.
+  # All hosts, as playbooks/internal/close.yml asks any of them how it went.
   hosts: all
   gather_facts: false
   any_errors_fatal: true
-  vars_files: [tiers.yml]
+  vars_files: [../vars/tiers.yml]
   vars: *staged
   tasks:
     - name: Plan the rollout
@@ -108,7 +108,7 @@
   become: true
   ignore_unreachable: true
   strategy: ansible.builtin.free
-  vars_files: [tiers.yml]
+  vars_files: [../vars/tiers.yml]
   tasks:
     - name: Rehearse the member's turn
       ansible.builtin.include_role:
@@ -125,17 +125,17 @@
 - name: Begin the rollout
   hosts: all
   gather_facts: false
-  vars_files: [../roles/rollout/vars/main.yml]
+  vars_files: [../../roles/rollout/vars/main.yml]
   vars:
     rollout_refused: "{{ rollout.plan.refused + groups['all'] | map('extract', hostvars, 'rollout_problems') | select('defined') | flatten }}"
-    # As in playbooks/roll.yml: a service that was not provided is told of at the end, and the tiers are rolled, with the probe.
+    # As in playbooks/internal/roll.yml: a service that was not provided is told of at the end, and the tiers are rolled, with the probe.
     rollout_stopped: "{{ rollout.plan.refused
       + groups['all'] | map('extract', hostvars, 'rollout_outcomes') | select('defined') | map('dict2items') | flatten }}"
     rollout_begins: "{{ not (ansible_check_mode or plan_only | default(false) | bool) and rollout_stopped == [] }}"
     # Where nothing of it runs yet, nobody can miss it.
     rollout_noticed: "{{ rollout_begins and rollout.plan.tiers.values() | map(attribute='roll') | flatten | length > 0 }}"
   tasks:
-    # A rollout goes on to its end without a change, where the lock is released (playbooks/close.yml).
+    # A rollout goes on to its end without a change, where the lock is released (playbooks/internal/close.yml).
     - name: End with an error where something speaks against the plan
       ansible.builtin.fail:
         msg: "{{ rollout_refused }}"

@@ -5,7 +5,7 @@
   hosts: all
   gather_facts: false
   become: true
-  # Whatever part of a playbook was asked for, playbooks/open.yml has taken the lock.
+  # Whatever part of a playbook was asked for, playbooks/internal/open.yml has taken the lock.
   tags: [always]
   vars:
     rollout_problems_found: "{{ groups['all'] | map('extract', hostvars, 'rollout_problems') | select('defined') | flatten
