@@ -111,13 +111,19 @@ def options_of(role: Path) -> dict[str, t.Any]:
     return options
 
 
+def prefixes(role: Path) -> tuple[str, ...]:
+    """The role's own prefix, and that of a tier whose variables it shares by a dependency."""
+    needed = [str(item["role"]).rpartition(".")[2] for item in load(role / "meta/main.yml").get("dependencies") or []]
+    return tuple(f"{name}_" for name in [role.name, *needed] if name == role.name or name != "platform")
+
+
 def check_role(role: Path, corpus: dict[Path, str]) -> list[str]:
     name = role.name
     options = options_of(role)
     defaults = load(role / "defaults/main.yml")
     found = [f"{key} has a default but no entry in meta/argument_specs.yml" for key in defaults if not key.startswith("__") and key not in options]
     for key, option in options.items():
-        if not key.startswith(name + "_"):
+        if not key.startswith(prefixes(role)):
             found.append(f"{key} does not carry the role's prefix {name}_")
         if not option.get("description"):
             found.append(f"{key} has no description")

@@ -15,7 +15,8 @@ author:
 description:
   - Asks all members at the same time whether a rollout may begin, whether O(target) may go, whether it is back, and whether all ended well.
   - With O(edition=community) members are independent. Where they are kept equal by an outbox, the lag of a member is the distance between the newest
-    number of the outbox and the number stored in C((:Outbox {id:'position'}).number). A single member may go only by force, since that is an outage.
+    number of the outbox and the number stored in C((:Outbox {id:'position'}).number). The restart of a single member is an outage, which
+    needs O(min_available=0) or force.
   - With O(edition=enterprise) each database is judged by the vendor's checks of C(/dbms/cluster/status), by C(SHOW SERVERS) and C(SHOW DATABASES) as
     the other members see them, and by C(dbms.cluster.statusCheck), which replicates an entry that changes no data. Needs Neo4j 5.24 or later.
   - In phase V(preflight) O(expect_version) is the version that is planned, and must be reachable in place from the one that runs.
@@ -38,7 +39,7 @@ notes:
   - C(NEO_DIVERGED) (fail) the member has changes that MongoDB lost, and the API does not read it. Run C(playbooks/neo4j_rebuild.yml).
   - C(NEO_OUTBOX_UNKNOWN) (unknown) the newest number could not be read from MongoDB.
   - C(NEO_POSITION_UNKNOWN) (unknown) the number stored in the member is none.
-  - C(NEO_SINGLE) (fail) the only member. Announce the outage and force with a reason.
+  - C(NEO_SINGLE) (fail) the only member. Accept the outage with O(min_available=0), or force with a reason.
   - C(NEO_TOO_FEW) (as the members that are missing) too few healthy members would remain.
   - C(NEO_VERSION), C(NEO_NOT_RESTARTED) (fail) not the version expected, or a process from before O(not_before).
   - C(NEO_VERSION_UNKNOWN), C(NEO_START_UNKNOWN) (unknown) the member does not tell.
@@ -152,7 +153,9 @@ options:
     type: float
     default: 10.0
   min_available:
-    description: Healthy Community members that must remain in phase V(before). By default all but one, and at least one.
+    description:
+      - Healthy Community members that must remain in phase V(before). By default all but one, and at least one.
+      - V(0) accepts the outage of a single member. RV(observed) then has the key C(outage), which a plan announces.
     type: int
   interval:
     description: Seconds between two looks at a healthy system. One look is up to three requests to a member.

@@ -30,6 +30,7 @@ FAULTS = {
 }
 # States in which a database is on its way. Source: https://neo4j.com/docs/operations-manual/current/database-administration/standard-databases/errors
 UNDER_WAY = frozenset(("initial", "starting", "stopping", "store copying", "deallocating", "unknown"))
+OUTAGE = "an outage of the graph while its only member restarts (NEO4J_SINGLE is accepted)"
 RELEASE = re.compile(r"(\d+)\.(\d+)(?:\.(\d+))?")
 
 
@@ -113,7 +114,9 @@ def evaluate(snapshot: Snapshot, question: Question, earlier: contract.Earlier[S
         return Evaluation((no_such_member(target, members),), observed)
     faults = {name: member_reasons(name, member, snapshot, limits) for name, member in members.items()}
     counted = [name for name in members if question.phase != contract.BEFORE or name != target]
-    margin = sum(not faults[name] for name in counted) - (limits.min_available or 1)
+    margin = sum(not faults[name] for name in counted) - (1 if limits.min_available is None else limits.min_available)
+    if len(members) == 1 and limits.min_available == 0:
+        observed["outage"] = OUTAGE
 
     # By how far they are behind: each member that lives moves on with the outbox.
     awaited = [target] if question.phase == contract.AFTER else counted
@@ -122,7 +125,7 @@ def evaluate(snapshot: Snapshot, question: Question, earlier: contract.Earlier[S
     reasons = [outbox_unknown(snapshot)] if limits.outbox and snapshot.newest is None else []
     if question.phase == contract.BEFORE:
         if len(members) == 1 and limits.min_available is None:
-            text = "is the only member: its restart is an outage. Announce it, take a backup, and force with a reason"
+            text = "is the only member: its restart is an outage. Accept that with platform_accept_risks: [NEO4J_SINGLE], or force with a reason"
             reasons.append(Reason("NEO_SINGLE", FAIL, text, target, forceable=True))
         else:
             reasons += too_few("NEO_TOO_FEW", counted, faults, required(limits.min_available, len(members)))

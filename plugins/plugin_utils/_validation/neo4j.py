@@ -11,6 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import risks_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values, number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, quantity, show
@@ -54,10 +55,37 @@ def check_neo4j(findings: Findings, name: str, tier: Tier, members: t.Sequence[s
         _check_neo4j_memory(findings, host, hosts.get(host, {}))
     if not known:
         return
+    _check_direct_writers(findings, known, hosts)
     if next(iter(editions.values())) == "community":
         _check_neo4j_community(findings, name, known, hosts)
     else:
         _check_neo4j_enterprise(findings, name, known, hosts)
+
+
+def _check_direct_writers(findings: Findings, members: t.Sequence[str], hosts: Hosts) -> None:
+    """An application writes to Neo4j itself. That needs one writer, and a graph that is not a copy of the outbox."""
+    outbox = any(hosts[host].get("neo4j_applier") is True for host in members)
+    independent = len(members) > 1 and hosts[members[0]]["neo4j_edition"] == "community"
+    problems, steps = [], []
+    if independent:
+        problems.append(f"{listing(members)} are independent Community members, so each write would reach only one of them")
+        steps.append("leave one host in the group neo4j, or use neo4j_edition: enterprise")
+    if outbox:
+        problems.append("the graph is a copy of the example API's outbox, so no backup would have the application's data and a restore would delete it")
+        steps.append("set neo4j_applier: false, after which the example API no longer uses the graph")
+    apps = hosts[members[0]].get("platform_apps")
+    for app, entry in apps.items() if problems and isinstance(apps, t.Mapping) else ():
+        uses = entry.get("uses") if isinstance(entry, t.Mapping) else None
+        if isinstance(uses, t.Mapping) and "neo4j" in uses:
+            findings.add(
+                "NEO4J_DIRECT_WRITER",
+                f"The application {app} writes to Neo4j directly, but {', and '.join(problems)}.",
+                members,
+                variable=f"platform_apps.{app}.uses.neo4j",
+                value=show(uses["neo4j"]),
+                accepted="Neo4j without the outbox: one Community member, or an Enterprise cluster",
+                mend=f"Give Neo4j one writer: {'; '.join(steps)}. The steps are in roles/neo4j/README.md.",
+            )
 
 
 def _check_neo4j_memory(findings: Findings, host: str, values: Values) -> None:
@@ -90,15 +118,7 @@ def _check_neo4j_community(findings: Findings, name: str, members: t.Sequence[st
                 mend=f"Remove {key}, or set neo4j_edition: enterprise (which needs a licence).",
             )
     if len(members) == 1:
-        findings.add(
-            "NEO4J_SINGLE",
-            f"Neo4j runs on {members[0]} alone: while it is restarted, some 15 seconds a time, what reads the graph answers 503. Changes are still accepted.",
-            members,
-            variable=f"group {name}",
-            value=show(list(members)),
-            accepted="2 or more members and the group mongodb",
-            mend="Add a host to the group neo4j, or plan its outages.",
-        )
+        _neo4j_single(findings, name, members[0], hosts[members[0]])
         return
     without = [host for host in members if hosts[host].get("neo4j_applier") is False]
     if without:
@@ -108,12 +128,28 @@ def _check_neo4j_community(findings: Findings, name: str, members: t.Sequence[st
             without,
             variable="neo4j_applier",
             value="false",
-            accepted="a group mongodb, whose outbox an applier beside each member follows",
-            mend="Add the group mongodb, or leave one host in the group neo4j.",
+            accepted="one Community member, or the outbox of the example API (groups api and mongodb)",
+            mend="Leave one host in the group neo4j, or use neo4j_edition: enterprise.",
         )
     zones = zones_of(hosts, members)
     if len(zones) == 1 and len(next(iter(zones.values()))) == len(members) and several_zones(hosts):
         _neo4j_zone(findings, members, next(iter(zones)), "all members are there", "members in two or more zones")
+
+
+def _neo4j_single(findings: Findings, name: str, host: str, values: Values) -> None:
+    outbox = values.get("neo4j_applier") is True
+    effect = "what reads the graph answers 503. Changes are still accepted" if outbox else "applications can neither read nor write the graph"
+    accept = "accept the outage with platform_accept_risks: [NEO4J_SINGLE]. Until then each restart is refused."
+    accepted = "NEO4J_SINGLE" in risks_of(values)
+    findings.add(
+        "NEO4J_SINGLE",
+        f"Neo4j runs on {host} alone: while it is restarted, some 15 seconds a time, {effect}.",
+        host,
+        variable=f"group {name}",
+        value=show([host]),
+        accepted="2 or more members" if outbox else "an Enterprise cluster",
+        mend="The plan announces each restart." if accepted else f"{'Add a host to the group neo4j' if outbox else 'Use Neo4j Enterprise'}, or {accept}",
+    )
 
 
 def _check_neo4j_enterprise(findings: Findings, name: str, members: t.Sequence[str], hosts: Hosts) -> None:

@@ -28,7 +28,7 @@ api_mongodb_replica_set: platform
 api_mongodb_database: platform
 api_mongodb_username: "api{{ __platform_login }}"
 api_mongodb_password: "{{ mongodb_api_password | default('') }}"
-api_neo4j_members: "{{ groups['neo4j'] | default([]) | novacorrente.platform.addresses(hostvars) | map('regex_replace', '$', ':7687') | list }}"
+api_neo4j_members: "{{ groups['neo4j'] | novacorrente.platform.addresses(hostvars) | map('regex_replace', '$', ':7687') | list if __platform_outbox else [] }}"
 api_neo4j_edition: community
 api_neo4j_username: "api{{ __platform_login }}"
 api_neo4j_password: "{{ neo4j_api_password | default('') }}"

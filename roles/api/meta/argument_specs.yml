@@ -138,7 +138,7 @@ argument_specs:
       api_neo4j_members:
         type: list
         elements: str
-        description: Members of Neo4j as C(host:port). Without any the API has no relations.
+        description: Members of Neo4j as C(host:port). By default all where the outbox is in use, and otherwise none. Without any the API has no relations.
       api_neo4j_edition:
         type: str
         default: community

@@ -3,8 +3,8 @@ argument_specs:
   main:
     short_description: Run a member of Neo4j
     description:
-      - Enterprise members are one cluster. Community has no cluster; there each member is a server of its own with an applier beside it, which
-        merges the numbered changes of the outbox in MongoDB, so that members are equal when their numbers are.
+      - Enterprise members are one cluster. Community has no cluster. It is one server that applications write to, or independent servers that the
+        example API's outbox in MongoDB keeps equal.
       - Bolt and HTTPS with certificates of the private CA, on the host's own address only.
     author:
       - Nova Corrente platform team
@@ -76,11 +76,9 @@ argument_specs:
       neo4j_users:
         type: list
         elements: dict
-        default:
-          - {name: api, password: "{{ neo4j_api_password }}", roles: [reader]}
-          - {name: applier, password: "{{ neo4j_applier_password }}", roles: [architect]}
         description:
-          - Users beside the administrator. One that is not named is left alone.
+          - Users beside the administrator and those of applications. One that is not named is left alone.
+          - With the outbox the default is C(api) (role C(reader)) and C(applier) (role C(architect)). Without it there is none.
           - Community has no roles. Each of its users may do everything, and a name of its own only lets a password be changed alone.
         options:
           name:
@@ -104,10 +102,9 @@ argument_specs:
       neo4j_constraints:
         type: list
         elements: dict
-        default:
-          - {name: insight_id, label: Insight, properties: [id]}
-          - {name: outbox_id, label: Outbox, properties: [id]}
-        description: Properties of a label's nodes that are unique. One that is not named is left alone. The default is what the reference app needs.
+        description:
+          - Properties of a label's nodes that are unique. One that is not named is left alone.
+          - With the outbox the default is C(insight_id) and C(outbox_id), which the example API needs. Without it there is none.
         options:
           name:
             type: str
@@ -154,10 +151,13 @@ argument_specs:
             description: V(absent) removes the index.
       neo4j_applier:
         type: bool
-        description: Whether an applier runs beside each member and brings the outbox's changes into the graph. Two or more Community members need it.
+        description:
+          - Whether an applier runs beside the member and copies the changes of the example API from the outbox in MongoDB into the graph.
+          - The default is V(true) where the inventory has both the example API and MongoDB. Two or more Community members need it.
+          - With V(false) applications write to Neo4j directly, and the example API does not use the graph.
       neo4j_applier_image:
         type: str
-        default: "{{ platform_images.api }}"
+        default: "{{ platform_images.api | default('') }}"
         description: Image of the applier, which is the API's (C(python3 -m app.applier)).
       neo4j_applier_memory_mib:
         type: int
@@ -198,13 +198,3 @@ argument_specs:
         type: str
         no_log: true
         description: Password of the administrator before a change of O(neo4j_password). Only needed until the change has run once on all members.
-      neo4j_api_password:
-        type: str
-        required: true
-        no_log: true
-        description: Password of the user C(api).
-      neo4j_applier_password:
-        type: str
-        required: true
-        no_log: true
-        description: Password of the user C(applier).

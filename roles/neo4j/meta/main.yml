@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: Nova Corrente platform team
-  description: Neo4j with TLS, as a cluster or as members kept equal by an outbox
+  description: Neo4j with TLS, as one server, a cluster, or members kept equal by an outbox
   company: Nova Corrente
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"

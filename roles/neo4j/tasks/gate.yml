@@ -9,6 +9,8 @@
     previous_password: "{{ neo4j_previous_password | default(omit) }}"
     ca_file: "{{ platform_pki_dir }}/ca.crt"
     outbox: "{{ __neo4j_gate_outbox if neo4j_applier | bool else omit }}"
+    # The operator has accepted that a restart of the only member is an outage. The plan announces it.
+    min_available: "{{ 0 if groups['neo4j'] | length == 1 and 'NEO4J_SINGLE' in platform_accept_risks else omit }}"
     # Seconds. The first question that a Java machine is asked after its start takes several where the processors are busy.
     timeout: 15
   register: neo4j_gate
@@ -17,11 +19,5 @@
   become: false
   no_log: "{{ platform_secure_logging }}"
   vars:
-    __neo4j_gate_outbox:
-      uri: "mongodb://{{ neo4j_outbox_members | join(',') }}/?replicaSet={{ neo4j_outbox_replica_set }}"
-      database: "{{ neo4j_outbox_database }}"
-      # The applier's own login may be one that MongoDB gets later in the same run.
-      username: "{{ 'admin' if mongodb_admin_password is defined else neo4j_outbox_username }}"
-      password: "{{ mongodb_admin_password | default(neo4j_outbox_password) }}"
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"

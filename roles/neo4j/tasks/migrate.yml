@@ -8,9 +8,4 @@
     __neo4j_reasons: "{{ __neo4j_running | map('extract', hostvars, ['neo4j_release', 'reasons']) | flatten }}"
     neo4j_members: "{{ __neo4j_running | novacorrente.platform.addresses(hostvars) }}"
     # One that has just been added does not run yet.
-    __neo4j_running: |-
-      {%- set found = [] -%}
-      {%- for host in groups['neo4j'] if (hostvars[host].neo4j_release | default({})).current | default('') -%}
-      {%- set _ = found.append(host) -%}
-      {%- endfor -%}
-      {{ found }}
+    __neo4j_running: "{{ __neo4j_staged | selectattr('1.current') | map('first') }}"

@@ -6,14 +6,8 @@
   vars:
     neo4j_members: "{{ __neo4j_new | novacorrente.platform.addresses(hostvars) }}"
     # Those that this rollout has started, and those that run and have never passed a final gate.
-    __neo4j_new: |-
-      {%- set found = [] -%}
-      {%- for host in groups['neo4j'] | default([]) -%}
-      {%- set staged = hostvars[host].neo4j_release | default({}) -%}
-      {%- if staged.state | default('') == 'new' or (staged.current | default('') and not staged.proven) -%}
-      {%- set _ = found.append(host) -%}{%- endif -%}
-      {%- endfor -%}
-      {{ found }}
+    __neo4j_new: "{{ (__neo4j_staged | selectattr('1.state', 'eq', 'new') + __neo4j_staged | selectattr('1.current') | rejectattr('1.proven'))
+      | map('first') | unique }}"
   block:
     - name: Settle them
       ansible.builtin.include_tasks: settle.yml

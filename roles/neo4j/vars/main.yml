@@ -9,3 +9,15 @@ __neo4j_aside: "{{ neo4j_root }}/data/.aside"
 __neo4j_dump: "{{ neo4j_root }}/dump"
 # Changes that a member may be behind and still be read; the API's own limit.
 __neo4j_close: 100
+
+# Where gates read the newest number of the outbox.
+__neo4j_gate_outbox:
+  uri: "mongodb://{{ neo4j_outbox_members | join(',') }}/?replicaSet={{ neo4j_outbox_replica_set }}"
+  database: "{{ neo4j_outbox_database }}"
+  # The applier's own login may be one that MongoDB gets later in the same run.
+  username: "{{ 'admin' if mongodb_admin_password is defined else neo4j_outbox_username }}"
+  password: "{{ mongodb_admin_password | default(neo4j_outbox_password) }}"
+
+# Pairs of a host and what staging said of its member. A host that did not answer, or was not staged in this run, is left out.
+__neo4j_staged: "{{ groups['neo4j'] | zip(groups['neo4j'] | map('extract', hostvars, 'neo4j_release') | map('default', {}))
+  | selectattr('1.state', 'defined') }}"

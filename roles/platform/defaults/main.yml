@@ -43,6 +43,10 @@ __platform_other_login: "{{ {'a': '_b', 'b': ''}[platform_logins] }}"
 # Names of logins that end. Members that have not been changed yet may still need them, and a run of one tier knows nothing of the others'.
 __platform_ended_logins: "{{ ['api', 'pipeline', 'applier'] | product([__platform_other_login]) | map('join')
   if platform_other_logins == 'removed' and rollout.plan.changes | default(1) == 0 and rollout.plan.tiers | length > 1 else [] }}"
+# Whether Neo4j is a copy of the example API's outbox in MongoDB. Otherwise applications write to it directly.
+__platform_outbox: "{{ groups['neo4j'] | default([]) | map('extract', hostvars, 'neo4j_applier') | map('default', __platform_outbox_default)
+  | map('bool') is any }}"
+__platform_outbox_default: "{{ [groups['api'] | default([]), groups['mongodb'] | default([]), 'api' not in platform_apps | default({})] is all }}"
 platform_alert_smtp_host: ""
 platform_alert_smtp_port: 587
 platform_alert_smtp_security: starttls

@@ -11,7 +11,7 @@ import typing as t
 import pytest
 import yaml
 from plays import HERE, run_playbook, write_files
-from templates import argument, evaluate, inventory
+from templates import argument, evaluate, inventory, render
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
 
@@ -90,7 +90,7 @@ def test_members_that_are_new_are_settled_before_another_one_goes() -> None:
     }
     (task,) = yaml.safe_load((REPOSITORY / "roles/neo4j/tasks/settle_new.yml").read_text(encoding="utf-8"))
     facts = {"hostvars": {host: {"neo4j_release": release} for host, release in told.items()}, "groups": {"neo4j": list(told)}}
-    assert evaluate("neo4j", task["vars"]["__neo4j_new"], **facts) == ["begun", "started", "emptied"]
+    assert evaluate("neo4j", task["vars"]["__neo4j_new"], **facts) == ["started", "emptied", "begun"]
 
 
 def test_a_dump_is_fetched_by_whoever_logs_in(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -110,3 +110,47 @@ esac
     write_files(tmp_path, files)
     code, shown = run_playbook(tmp_path, tmp_path / "play.json")
     assert code == 0, shown
+
+
+def changed(*without: str, **values: t.Any) -> dict[str, t.Any]:
+    """The example inventory without some groups, and with further variables on all hosts."""
+    groups, hostvars = inventory()
+    return {
+        **values,
+        "groups": {name: hosts for name, hosts in groups.items() if name not in without},
+        "hostvars": {host: {**variables, **values} for host, variables in hostvars.items()},
+    }
+
+
+@pytest.mark.parametrize(
+    ("without", "values", "outbox"),
+    [
+        ((), {}, True),
+        (("api",), {}, False),
+        (("mongodb",), {}, False),
+        ((), {"neo4j_applier": False}, False),
+        ((), {"neo4j_applier": "no"}, False),
+        (("api",), {"neo4j_applier": True}, True),
+        ((), {"platform_apps": {"api": {"image": "registry.example.org/own:1", "hosts": "api"}}}, False),
+    ],
+)
+def test_the_outbox_is_the_default_of_the_example_only(without: tuple[str, ...], values: dict[str, t.Any], outbox: bool) -> None:
+    known = changed(*without, neo4j_api_password="one", neo4j_applier_password="two", **values)
+    assert evaluate("neo4j", "{{ neo4j_applier | bool }}", **known) is outbox
+    assert evaluate("neo4j", "{{ (neo4j_users + neo4j_constraints) | map(attribute='name') }}", **known) == (
+        ["api", "applier", "insight_id", "outbox_id"] if outbox else []
+    )
+    assert bool(evaluate("api", "{{ api_neo4j_members }}", **known)) is outbox
+
+
+def test_direct_mode_needs_nothing_of_the_example() -> None:
+    known = changed("api", "mongodb", platform_images={"neo4j": "neo4j@sha256:1"})
+    assert list(yaml.safe_load(render("neo4j", "compose.yml", **known))["services"]) == ["neo4j"]
+    assert argument("neo4j", "main.yml", "images", **known) == ["neo4j@sha256:1"]
+    assert argument("neo4j", "settle.yml", "users", **known) == []
+
+
+@pytest.mark.parametrize(("members", "risks", "remain"), [(1, ["NEO4J_SINGLE"], 0), (1, [], "default"), (2, ["NEO4J_SINGLE"], "default")])
+def test_only_an_accepted_single_member_may_go(members: int, risks: list[str], remain: t.Any) -> None:
+    groups = {"neo4j": inventory()[0]["neo4j"][:members]}
+    assert argument("neo4j", "gate.yml", "min_available", groups=groups, platform_accept_risks=risks, omit="default") == remain

@@ -134,6 +134,12 @@ def test_members_of_community_are_told_with_their_lag():
     assert lags(pair(data1=but(GOOD, position=None), data2=down("refused"), newest=None)) == [None, "refused"]
 
 
+@pytest.mark.parametrize(("min_available", "margin", "outage"), [(None, 0, None), (0, 1, neo4j.OUTAGE)])
+def test_an_accepted_outage_is_announced_and_leaves_a_margin(min_available, margin, outage):
+    seen = ask(neo4j.evaluate, ONE, "preflight", Limits(outbox=False, min_available=min_available))
+    assert (seen.verdict, seen.margin, seen.observed.get("outage")) == ("pass", margin, outage)
+
+
 def test_margin_and_progress_of_community():
     assert [ask(neo4j.evaluate, pair(), phase, OUTBOX).margin for phase in ("preflight", "before")] == [1, 0]
     new = pair(data1=but(GOOD, position=7), data2=but(GOOD, position=400))
