@@ -29,6 +29,7 @@
 
 - name: Write the program, its settings and its timers
   novacorrente.platform.files:
+    extra_files: "{{ __backup_program }}"
     modes:
       etc/platform-backup/settings.json: "0600"
       etc/platform-backup/neo4j/private.key: "0600"

@@ -4,6 +4,12 @@ __backup_required_facts: [ansible_local]
 __backup_local: "{{ ansible_facts.ansible_local.platform | default({}) }}"
 __backup_packages: [restic, restic-rest-server, rclone, python3-pymongo, python3-redis]
 
+# The package files/platform_backup, as the module files takes it.
+__backup_sources: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/platform_backup/*.py') | sort }}"
+__backup_program: >-
+  {{ dict(__backup_sources | map('regex_replace', '^.*/', 'usr/local/lib/platform/platform_backup/') | zip(__backup_sources))
+     | dict2items(key_name='path', value_name='src') }}
+
 # The first host fetches the backups, the others keep copies.
 __backup_fetches: "{{ inventory_hostname == groups['backup'][0] }}"
 

@@ -38,6 +38,8 @@ WORDS = {
     # restic asks that also where the server does not answer.
     "NO_REPOSITORY": re.compile(r"is there a repository|repository does not exist", re.IGNORECASE),
 }
+# What restic says about one request, such as Load(<data/5f2e>, 0, 0): it tries again, it has succeeded after all, or it gives up.
+REQUEST = re.compile(r"(?P<request>\w+\(.*?\)) (?:(?P<retrying>returned error, retrying)|(?P<recovered>operation successful after)|failed:)")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -82,8 +84,22 @@ def iso(moment: float) -> str:
     return datetime.datetime.fromtimestamp(moment, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
+def retried(said: str) -> set[str]:
+    """The requests that restic is still trying again. It runs several at a time."""
+    last = {found["request"]: found for found in REQUEST.finditer(said)}
+    return {request for request, found in last.items() if found["retrying"]}
+
+
+def unrecovered(said: str) -> str:
+    """What restic said, without the errors of requests that succeeded later."""
+    lines = [(line, REQUEST.search(line)) for line in said.splitlines()]
+    last = {found["request"]: found for _line, found in lines if found}
+    return "\n".join(line for line, found in lines if not (found and last[found["request"]]["recovered"]))
+
+
 def name_of(code: int, said: str, where: str) -> Failure:
     """What went wrong, from the exit code and the last words of restic."""
+    said = unrecovered(said)
     last = " ".join(said.strip().splitlines()[-3:])[-600:]
     for name, words in WORDS.items():
         if words.search(said) and code not in CODES:
@@ -129,7 +145,7 @@ class Repository:
         # restic goes on writing at the end, wherever this reads.
         with tempfile.TemporaryFile("w+") as output, tempfile.TemporaryFile("a+") as errors:
             process = subprocess.Popen(command, env=self.environment, cwd=directory, stdin=subprocess.DEVNULL, stdout=output, stderr=errors, user=self.owner)
-            retrying: float | None = None
+            since: dict[str, float] = {}
             try:
                 while True:
                     try:
@@ -137,12 +153,12 @@ class Repository:
                         break
                     except subprocess.TimeoutExpired:
                         errors.seek(0)
-                        lines = [line for line in errors if "retry" in line]
-                        waits = bool(lines) and "successful after" not in lines[-1]
-                        retrying = (retrying or time.monotonic()) if waits else None
-                        if retrying and time.monotonic() - retrying > PATIENCE:
+                        now = time.monotonic()
+                        since = {request: since.get(request, now) for request in retried(errors.read())}
+                        if now - min(since.values(), default=now) > PATIENCE:
                             process.terminate()
-                            code = process.wait()
+                            process.wait()
+                            code = 1  # its own code would only tell of the signal
                             break
             finally:
                 if process.poll() is None:
@@ -151,7 +167,7 @@ class Repository:
             output.seek(0)
             errors.seek(0)
             if code:
-                raise name_of(code if retrying is None else 1, errors.read(), self.where)
+                raise name_of(code, errors.read(), self.where)
             return output.read()
 
     def add(self, directory: pathlib.Path, begin: float, end: float) -> Json:

@@ -22,7 +22,6 @@ import shutil
 import struct
 import time
 import typing as t
-import urllib.parse
 
 import bson
 import pymongo
@@ -30,7 +29,7 @@ from bson.codec_options import CodecOptions
 from bson.raw_bson import RawBSONDocument
 from bson.timestamp import Timestamp
 
-from . import ledger
+from . import ledger, mongodb_counts
 from .containers import NETWORK, Revived, Scratch, client, wait
 from .repository import iso
 from .settings import Failure, Json, read, secret_file, size
@@ -357,34 +356,20 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, m
     command = ["mongorestore", "--config=/secret.yml", f"--dir=/set/{base['name']}", "--oplogReplay", "--oplogFile=/set/replay.bson", *limit, UNCHECKED]
     # Beside the data: a drill's service may write nowhere else.
     with secret_file(home.with_name("mongorestore.yml"), json.dumps({"uri": uri, "password": scratch.password})) as secret:
-        said = client("mongorestore", config["image"], command, {str(home): "/set", str(secret): "/secret.yml:ro"}, scratch.network)
+        client("mongorestore", config["image"], command, {str(home): "/set", str(secret): "/secret.yml:ro"}, scratch.network)
+    with open(home / "replay.bson", "rb") as replay:
+        changes = mongodb_counts.changes(bson.decode_file_iter(replay, RAW), moment)
     (home / "replay.bson").unlink()
+    bounds = mongodb_counts.expected(home / base["name"], base["counts"], changes)
+    wrong = mongodb_counts.miscounted(bounds, lambda database, collection: server[database][collection].count_documents({}))
     entries = [entry["entry"] for entry in server[ledger.DATABASE][ledger.COLLECTION].find()]
-    return Revived(uri, uncounted({namespace(home / base["name"], path): count for path, count in base["counts"].items()}, said), entries, scratch.password)
+    return Revived(uri, wrong, entries, scratch.password)
 
 
 def options_for_api(address: str, database: str) -> list[str]:
     """The options by which a container of the API's image finds a throw-away server. It takes no user in the address."""
     values = {"URI": address.replace(f"{SYSTEM}@", ""), "USERNAME": SYSTEM, "PASSWORD_FILE": "/key", "DATABASE": database}
     return [f"--env=MONGODB_{name}={value}" for name, value in values.items()]
-
-
-def namespace(base: pathlib.Path, path: str) -> str:
-    """database.collection of a dump's file, as mongorestore calls it. The file's name is escaped, cut where it is long, and another for a time series."""
-    database, _, file = path.partition("/")
-    file = file.removeprefix("system.buckets.")
-    described = read(base / database / f"{file}.metadata.json") or {}
-    return f"{database}.{described.get('collectionName') or urllib.parse.unquote_plus(file)}"
-
-
-def uncounted(counts: t.Mapping[str, int], said: str) -> list[str]:
-    """Collections of which mongorestore did not see every document. One that was inserted anew during the dump is in it twice, and fails once."""
-    seen = {name: int(good) + int(bad) for name, good, bad in re.findall(r"finished restoring (.+?) \((\d+) documents?, (\d+) failures?\)", said)}
-    wrong = []
-    for name, count in counts.items():
-        if not name.startswith(("admin.", "config.")) and seen.get(name) != count:
-            wrong.append(f"{name}: {seen.get(name, 0)} of {count} documents were restored")
-    return wrong
 
 
 def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, login: Json, only: str) -> None:

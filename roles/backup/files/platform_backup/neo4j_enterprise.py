@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Neo4j Enterprise: online backups of all databases by `neo4j-admin`, a full one each day and the transactions since.
 
-Written by the vendor's manual (https://neo4j.com/docs/operations-manual/5/backup-restore/online-backup/, inspect/, restore-backup/ and consistency-checker/
-beside it), and not yet tried on a server of that edition.
+Written by the vendor's manual (https://neo4j.com/docs/operations-manual/5/backup-restore/online-backup/, inspect/, aggregate/, restore-backup/ and
+consistency-checker/ beside it), and not yet tried on a server of that edition.
 
 A set holds one chain of artifacts a database: a full one, and differential ones that each go on where the one before it ended. Any member serves a backup. A
 follower is not looked for, which would take a login at the cluster: each run asks the members in another order.
@@ -110,15 +110,28 @@ def check(home: pathlib.Path, manifest: Json) -> None:
         raise Failure("TRUNCATED", f"{different[0]} is not as it was written.")
 
 
+def aggregate(config: Json, home: pathlib.Path, name: str, chain: Json) -> str:
+    """Turn a database's chain into one full artifact, and return its file's name. The checker reads no differential one."""
+    for empty in chain["files"][chain["files"].index(chain["last"]) + 1 :]:
+        (home / empty).unlink()
+    before = sizes(home)
+    if chain["last"] != chain["files"][0]:
+        admin(config, home, "database", "aggregate-backup", f"--from-path=/set/{chain['last']}")
+    made = sorted(file for file, size in sizes(home).items() if before.get(file) != size or file == chain["last"] == chain["files"][0])
+    if len(made) != 1:
+        raise Failure("CHAIN_BROKEN", f"The chain of {name} was aggregated into {len(made)} artifacts instead of one.")
+    return made[0]
+
+
 def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _moment: float | None) -> Revived:
     """Have the vendor's checker read all databases, and start a server with the graph. What the graph holds is compared by neo4j.revive()."""
-    wrong = []
+    wrong, full = [], {name: aggregate(config, home, name, chain) for name, chain in manifest["databases"].items()}
     for name in manifest["databases"]:
         try:
             admin(config, home, "database", "check", "--from-path=/set", "--report-path=/tmp", "--max-off-heap-memory=256m", name)
         except Failure as exc:
             wrong.append(f"database {name}: {exc}")
-    restore = f"neo4j-admin database restore --from-path={shlex.quote('/set/' + manifest['databases']['neo4j']['last'])} neo4j"
+    restore = f"neo4j-admin database restore --from-path={shlex.quote('/set/' + full['neo4j'])} neo4j"
     options = [f"--volume={home}:/set", f"--env=NEO4J_ACCEPT_LICENSE_AGREEMENT={config['license']}"]
     address = neo4j.start(scratch, config["image"], home.with_name(neo4j.HOME), restore, options)
 

@@ -1,0 +1,39 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the tests of the backup program share."""
+
+from __future__ import annotations
+
+import importlib
+import pathlib
+import typing as t
+
+from platform_backup.settings import Failure
+
+NOW = 1797500000.0
+
+
+def part(name: str) -> t.Any:
+    """A module of the program, whose functions a test may replace."""
+    return importlib.import_module(f"platform_backup.{name}")
+
+
+def code(work: t.Callable[[], object]) -> str:
+    """The word for what went wrong; nothing where all is well."""
+    try:
+        work()
+    except Failure as exc:
+        return str(exc.code)
+    return ""
+
+
+def snapshots(*spans: tuple[float, float]) -> list[t.Any]:
+    return [part("repository").Snapshot(f"{begin}-{end}", NOW, begin, end) for begin, end in spans]
+
+
+def settings_in(home: pathlib.Path, **changes: t.Any) -> t.Any:
+    values = {
+        "platform": "p", "directory": home, "metrics": home, "ca_file": "/ca.crt", "repositories": (), "username": "backup", "password": "password",
+        "key": "key", "keep": {"all_hours": 48, "hourly_days": 7, "daily_days": 30, "weekly_days": 90}, "tiers": {"redis": {}},
+        "s3": {"AWS_ACCESS_KEY_ID": "who", "AWS_SECRET_ACCESS_KEY": "s3-secret"},
+    }  # fmt: skip
+    return part("settings").Settings(**{**values, **changes})

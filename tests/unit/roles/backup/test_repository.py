@@ -1,0 +1,115 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which snapshot is taken, and what restic's messages mean."""
+
+from __future__ import annotations
+
+import pathlib
+
+import pytest
+from backup_program import Failure, code, part, settings_in, snapshots
+
+
+@pytest.mark.parametrize(
+    ("spans", "moment", "expected"),
+    [
+        ([(10, 20), (10, 30), (40, 50)], None, "40-50"),
+        ([(10, 20), (10, 30), (40, 50)], 15, "10-20"),  # the least to replay
+        ([(10, 20), (10, 30), (40, 50)], 25, "10-30"),
+        ([(10, 20), (10, 30), (40, 50)], 35, "OUT_OF_REACH"),  # between two bases
+        ([(10, 20), (10, 30), (40, 50)], 51, "OUT_OF_REACH"),
+        ([(10, 10), (20, 20)], 15, "OUT_OF_REACH"),
+        ([], None, "NO_SNAPSHOT"),
+    ],
+)
+def test_snapshot_for_a_moment(spans: list[tuple[float, float]], moment: float | None, expected: str) -> None:
+    try:
+        found = part("repository").choose(snapshots(*spans), moment).id
+    except Failure as exc:
+        found = exc.code
+    assert found == expected
+
+
+@pytest.mark.parametrize(
+    ("exit_code", "said", "expected"),
+    [
+        (12, "Fatal: wrong password or no key found", "WRONG_KEY"),
+        (10, "Fatal: repository does not exist", "NO_REPOSITORY"),
+        (11, "unable to create lock in backend: repository is already locked", "LOCKED"),
+        (1, "Save(<data/1234>) returned error: server response unexpected: 507 Insufficient Storage", "FULL"),
+        (1, "write /srv/x: no space left on device", "FULL"),
+        (1, "ciphertext verification failed", "DAMAGED"),
+        (1, "Load(<data/1234>, 0, 0) returned error, retrying after 1s: read /srv/x: input/output error", "DAMAGED"),
+        (1, "dial tcp 192.0.2.1:8440: connect: connection refused", "GONE"),
+        (1, "dial tcp 192.0.2.1:8440: connect: connection refused\nIs there a repository at the following location?\nrest:https://x", "GONE"),
+        (1, "The specified bucket does not exist\nIs there a repository at the following location?\ns3:https://x", "NO_REPOSITORY"),
+        (1, "something new", "FAILED"),
+    ],
+)
+def test_name_of_a_failure(exit_code: int, said: str, expected: str) -> None:
+    assert part("repository").name_of(exit_code, said, "the repository").code == expected
+
+
+@pytest.mark.parametrize(("own", "lives"), [(False, False), (False, True), (True, False)])
+def test_the_lock_of_a_killed_process_keeps_nobody_out(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, own: bool, lives: bool) -> None:
+    """restic would wait for it as for any other. The server's user, as whom old snapshots are removed, takes those of root for dead."""
+    program, log, lock = tmp_path / "restic", tmp_path / "log", tmp_path / "lock"
+    program.write_text(f'#!/bin/sh\necho "$*" >>{log}\ncase "$*" in unlock) {"true" if lives else f"rm {lock}"} ;; *) test ! -e {lock} || exit 11 ;; esac\n')
+    program.chmod(0o755)
+    lock.touch()
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    if own:
+        (tmp_path / "redis").mkdir()
+    repository = part("repository").Repository(settings_in(tmp_path), "redis", str(tmp_path) if own else "rest:https://192.0.2.7:8440/backup")
+    assert code(lambda: repository.restic("snapshots")) == ("LOCKED" if own or lives else "")
+    waits = "--retry-lock=10m snapshots"
+    assert log.read_text().splitlines() == ([f"{waits} --no-cache"] if own else ["snapshots", "unlock", waits])
+
+
+def test_snapshot_for_a_moment_where_nothing_is_replayed() -> None:
+    """The last one before."""
+    choose = part("repository").choose
+    assert choose(snapshots((10, 10), (20, 20), (30, 30)), 25, replays=False).id == "20-20"
+    assert code(lambda: choose(snapshots((10, 10)), 5, replays=False)) == "OUT_OF_REACH"
+
+
+def test_of_equal_snapshots_the_first_is_taken() -> None:
+    """It is this host's own."""
+    first, second = snapshots((10, 20), (10, 20))
+    for moment, replays in ((None, True), (15, True), (25, False)):
+        assert part("repository").choose([first, second], moment, replays) is first
+
+
+def test_each_place_learns_its_own_secrets_only(tmp_path: pathlib.Path) -> None:
+    settings = settings_in(tmp_path)
+    places = {"rest:https://192.0.2.7:8440/backup": ("password", "s3-secret"), "s3:https://s3.example.org/bucket": ("s3-secret", "password")}
+    for path, (known, unknown) in places.items():
+        repository = part("repository").Repository(settings, "redis", path)
+        assert repository.where == f"{path}/redis"
+        assert known in repository.environment.values() and unknown not in repository.environment.values()
+    # Otherwise restic would believe the private CA alone.
+    assert "RESTIC_CACERT" not in repository.environment
+
+
+LOAD, SAVE = "Load(<data/5f2e1c0b77>, 0, 0)", "Save(<lock/90ab12cd34>)"
+CUT, REFUSED = f"{LOAD} returned error, retrying after 1.2s: unexpected EOF", f"{SAVE} returned error, retrying after 800ms: connect: connection refused"
+RECOVERED = f"{LOAD} operation successful after 1 retries"
+
+
+@pytest.mark.parametrize(
+    ("lines", "expected"),
+    [([CUT], {LOAD}), ([CUT, RECOVERED], set()), ([REFUSED, CUT, RECOVERED], {SAVE}), ([CUT, RECOVERED, CUT], {LOAD}), ([CUT, f"{LOAD} failed: EOF"], set())],
+)
+def test_requests_that_restic_still_retries(lines, expected) -> None:
+    assert part("repository").retried("\n".join(lines)) == expected
+
+
+@pytest.mark.parametrize(("lines", "seconds", "expected"), [([CUT, RECOVERED], 2.2, ""), ([REFUSED, CUT, RECOVERED], 60, "GONE")])
+def test_restic_is_ended_only_while_a_request_keeps_failing(tmp_path, monkeypatch, lines, seconds, expected) -> None:
+    """An error from which it has recovered neither ends it nor counts as damage."""
+    program = tmp_path / "restic"
+    program.write_text("#!/bin/sh\n" + "".join(f"echo '{line}' >&2\n" for line in lines) + f"exec sleep {seconds}\n")
+    program.chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    monkeypatch.setattr(part("repository"), "PATIENCE", 0)
+    repository = part("repository").Repository(settings_in(tmp_path), "redis", "rest:https://192.0.2.7:8440/backup")
+    assert code(lambda: repository.run("restore")) == expected

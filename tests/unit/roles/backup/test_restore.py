@@ -1,0 +1,354 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Drills and restores, with a stand-in for the container engine."""
+
+from __future__ import annotations
+
+import datetime
+import json
+import pathlib
+import subprocess
+import time
+import types
+import typing as t
+
+import pytest
+from backup_program import NOW, Failure, code, part, settings_in, snapshots
+
+
+def test_a_damaged_copy_is_told_of_and_the_next_one_taken(tmp_path: pathlib.Path) -> None:
+    class Copy:
+        def __init__(self, word: str) -> None:
+            self.word = word
+
+        def restore(self, _snapshot: object, target: pathlib.Path) -> None:
+            (target / self.word).touch()
+            if self.word != "whole":
+                raise Failure(self.word, "")
+
+    restore, (one,) = part("restore"), snapshots((10, 20))
+    found, problems = restore.fetch([(Copy("DAMAGED"), one), (Copy("whole"), one), (Copy("GONE"), one)], tmp_path / "set")
+    assert (found, [path.name for path in (tmp_path / "set").iterdir()]) == (one, ["whole"])
+    assert len(problems) == 1 and "DAMAGED" in problems[0]
+    assert code(lambda: restore.fetch([(Copy("DAMAGED"), one), (Copy("GONE"), one)], tmp_path / "set")) == "GONE"
+
+
+def test_each_repository_has_its_month() -> None:
+    first = {part("restore").in_turn(["own", "second", "s3"], datetime.date(2026, month, 1))[0] for month in (11, 12)}
+    assert len(first) == 2
+    assert part("restore").in_turn(["own", "second"], datetime.date(2026, 12, 1)) == ["own", "second"]
+    assert part("restore").in_turn(["own"], datetime.date(2027, 1, 1)) == ["own"]
+
+
+def test_a_snapshot_that_leads_elsewhere_is_refused(tmp_path: pathlib.Path) -> None:
+    """Root reads and writes what it holds: a link would have him write to any file of the backup host."""
+
+    class Forged:
+        def restore(self, _snapshot: object, target: pathlib.Path) -> None:
+            (target / "dump").mkdir()
+            (target / "dump/replay.bson").symlink_to(tmp_path / "authorized_keys")
+
+    assert code(lambda: part("restore").fetch([(Forged(), snapshots((10, 20))[0])], tmp_path / "set")) == "FORGED"
+
+
+def test_the_newest_backup_is_known_only_where_all_repositories_answer(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    restore = part("restore")
+
+    class Repository:
+        def __init__(self, _settings: object, _tier: str, path: str) -> None:
+            self.path = path
+
+        def snapshots(self) -> list[t.Any]:
+            if self.path in ("GONE", "NO_REPOSITORY"):
+                raise Failure(self.path, "It says nothing.")
+            return snapshots((10, 20))
+
+    monkeypatch.setattr(restore, "Repository", Repository)
+    for other, strict, expected in (("GONE", True, "UNSURE"), ("GONE", False, ""), ("NO_REPOSITORY", True, "")):
+        settings = settings_in(tmp_path, repositories=("here", other))
+        assert code(lambda settings=settings, strict=strict: restore.find(settings, "mongodb", None, strict)) == expected
+
+
+@pytest.mark.parametrize(("other", "expected"), [((2, 4), ["own3", "other4"]), ((2, 4, 6), ["other6"])])
+def test_of_backups_that_end_at_the_same_second_the_last_is_taken(
+    tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, other: tuple[int, ...], expected: list[str]
+) -> None:
+    """So they do after MongoDB's clock was ahead. This host's own repository may lack the last one."""
+    restore, made = part("restore"), {"own": (1, 3), "other": other}
+
+    class Repository:
+        def __init__(self, _settings: object, _tier: str, path: str) -> None:
+            self.path = path
+
+        def snapshots(self) -> list[t.Any]:
+            return [part("repository").Snapshot(f"{self.path}{when}", NOW + when, 10, 20) for when in made[self.path]]
+
+    monkeypatch.setattr(restore, "Repository", Repository)
+    for moment in (None, 15):
+        found = restore.find(settings_in(tmp_path, repositories=tuple(made)), "mongodb", moment)
+        assert [snapshot.id for _repository, snapshot in found] == expected
+
+
+def test_a_restore_that_was_interrupted_is_repeated_from_the_same_backup(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The newest one may by then be a copy of what was half replaced."""
+    restore, asked, brought = part("restore"), [], []
+
+    def find(_settings: object, _tier: str, moment: float | None, all_answer: bool) -> t.Any:
+        asked.append((moment, all_answer))
+        return [(None, snapshots((10, 20 if moment is None else moment))[0])]
+
+    def bring(*_given: object) -> None:
+        brought.append(None)
+        if len(brought) == 1:
+            raise KeyboardInterrupt
+
+    monkeypatch.setattr(restore, "find", find)
+    monkeypatch.setitem(restore.SYSTEMS, "minio", types.SimpleNamespace(bring=bring))
+    bring_back = restore.bring_back
+    monkeypatch.setattr(restore, "bring_back", lambda *given: bring_back(*given)._replace(report={"moment": NOW, "wrong": [], "phases": {}}))
+    settings = settings_in(tmp_path, tiers={"minio": {}})
+
+    def again() -> None:
+        restore.into_place(settings, ["minio"], None, {"minio": {}}, "", False)
+
+    with pytest.raises(KeyboardInterrupt):
+        again()
+    again()
+    again()
+    assert asked == [(None, True), (20, False), (None, True)]
+
+
+@pytest.fixture
+def placed(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> t.Callable[..., list[str]]:
+    """What a restore into place does with MinIO and Redis, in order; whose snapshots all end at 20."""
+    restore, done = part("restore"), []
+
+    def find(_settings: object, tier: str, moment: float | None, all_answer: bool) -> t.Any:
+        done.append(f"find {tier} {moment or 'newest'}")
+        return [(None, snapshots((10, 20))[0])]
+
+    def back_up(_settings: object, tier: str) -> t.Any:
+        done.append(f"back up {tier}")
+        return {"kept": 1}
+
+    monkeypatch.setattr(restore, "find", find)
+    monkeypatch.setattr(restore, "back_up", back_up)
+    monkeypatch.setattr(restore, "bring_back", lambda *_given: restore.Restored(tmp_path, None, {"moment": NOW, "wrong": [], "phases": {}}))
+    for tier in ("minio", "redis"):
+        monkeypatch.setitem(restore.SYSTEMS, tier, types.SimpleNamespace(bring=lambda *_given, tier=tier: done.append(f"bring {tier}")))
+
+    def place(tiers: list[str], moment: float | None = None, only: str = "", safety: bool = False, recovers: bool = False) -> list[str]:
+        done.clear()
+        restore.into_place(settings_in(tmp_path, tiers={"minio": {}, "redis": {}}), tiers, moment, {"minio": {}, "redis": {}}, only, safety, recovers)
+        return list(done)
+
+    return place
+
+
+def test_a_recovery_that_is_repeated_leaves_alone_what_is_back(tmp_path: pathlib.Path, placed: t.Callable[..., list[str]]) -> None:
+    """People have written since, which is backed up again. What is still empty is not."""
+    file, settings = tmp_path / "recovery.json", settings_in(tmp_path, tiers={"minio": {}, "redis": {}})
+    (tmp_path / "sets").mkdir()
+    file.write_text('{"minio": null, "redis": null}')
+    assert placed(["minio"], recovers=True) == ["find minio newest", "bring minio"]
+    assert "disaster_recovery.yml" in part("jobs").back_up(settings, "redis", defers=True)["deferred"]
+    assert part("jobs").deferred(settings, "minio") == ""
+    assert placed(["minio", "redis"], recovers=True) == ["find redis newest", "bring redis"]
+    assert placed(["minio", "redis"], 15, recovers=True) == []
+    assert None not in json.loads(file.read_text()).values()
+    # Whoever wants it by hand has it all the same.
+    assert placed(["redis"]) == ["find redis newest", "bring redis"]
+
+
+def test_what_a_recovery_has_brought_back_is_restored_from_its_newest_backup(
+    tmp_path: pathlib.Path, placed: t.Callable[..., list[str]], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Also within a day, and while another system still waits: there are backups of it again."""
+
+    def fail(*_given: object) -> None:
+        raise Failure("FAILED", "It does not answer.")
+
+    with monkeypatch.context() as patched:
+        patched.setitem(part("restore").SYSTEMS, "redis", types.SimpleNamespace(bring=fail))
+        assert code(lambda: placed(["minio", "redis"], recovers=True)) == "FAILED"
+    assert placed(["minio"]) == ["find minio newest", "bring minio"]
+    assert placed(["redis"]) == ["find redis 20", "bring redis"]
+
+
+def test_a_recovery_whose_end_failed_is_forgotten_once_backups_go_on(tmp_path: pathlib.Path) -> None:
+    """It would take the platform for restored after the next loss."""
+    file, old = tmp_path / "recovery.json", time.time() - 90000
+    for back, stays in (({"minio": old, "redis": None}, True), ({"minio": old, "redis": time.time()}, True), ({"minio": old, "redis": old}, False)):
+        file.write_text(json.dumps(back))
+        part("restore").tidy(settings_in(tmp_path))
+        assert file.exists() == stays
+
+
+def test_a_copy_of_what_is_replaced_may_reach_to_the_moment_that_was_named(placed: t.Callable[..., list[str]]) -> None:
+    assert placed(["redis"], 15, safety=True) == ["back up redis", "find redis 15", "bring redis"]
+
+
+def test_an_abandoned_restore_of_something_else_leads_no_other_one(tmp_path: pathlib.Path, placed: t.Callable[..., list[str]]) -> None:
+    for only, named in (("a:*", False), ("", True)):
+        (tmp_path / "restoring.json").write_text(json.dumps({"redis": {"moment": 20, "time": time.time(), "only": only, "named": named}}))
+        assert code(lambda: placed(["redis"])) == "UNSURE"
+        assert placed(["redis"], 15) == ["find redis 15", "bring redis"]
+
+
+def test_a_drill_waits_for_a_rollout(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    restore = part("restore")
+    monkeypatch.setattr(restore, "rolled_until", lambda _settings, tier: NOW if tier == "redis" else 0)
+    monkeypatch.setattr(restore, "time", types.SimpleNamespace(sleep=lambda _seconds: 1 / 0))
+    with pytest.raises(ZeroDivisionError):
+        restore.drill(settings_in(tmp_path), ["mongodb", "redis"], None)
+
+
+def test_a_drill_restores_a_graph_that_is_no_newer_than_its_outbox(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    restore, asked = part("restore"), {}
+    monkeypatch.setattr(restore, "find", lambda _settings, tier, moment: asked.update({tier: moment}) or [()])
+    monkeypatch.setattr(restore, "build_graph", lambda *_arguments: 1 / 0)
+    with pytest.raises(ZeroDivisionError):
+        restore.drill(platform(tmp_path), ["mongodb", "minio", "neo4j"], None)
+    assert asked == {"mongodb": None, "minio": None, "neo4j": NOW}
+    assert engine.containers == {}
+
+
+def test_a_drill_without_a_copy_to_damage_or_an_api_has_failed(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """And says so: the result of the month before would stand."""
+    restore = part("restore")
+
+    class Silent:
+        def __init__(self, *_given: object, **_options: object) -> None: ...
+
+        def snapshots(self) -> t.Any:
+            raise Failure("GONE", "It says nothing.")
+
+    def run(*arguments: str, **_options: object) -> str:
+        if "no-such-image" in arguments:
+            raise Failure("FAILED", "There is no such image.")
+        return engine(*arguments)
+
+    found = {"moment": NOW, "newest": NOW, "phases": {}, "seconds": 1, "wrong": [], "lost": []}
+    monkeypatch.setattr(part("containers"), "docker", run)
+    monkeypatch.setattr(restore, "Repository", Silent)
+    monkeypatch.setattr(restore, "find", lambda *_given: [()])
+    monkeypatch.setattr(restore, "bring_back", lambda *_given: restore.Restored(tmp_path, part("containers").Revived("", [], []), dict(found)))
+    (tmp_path / "sets").mkdir()
+    (tmp_path / "sets/minio.drill.json").write_text('{"drill_result": 1}')
+    settings = settings_in(tmp_path, repositories=("own",), tiers={"minio": {}, "api": {"image": "no-such-image"}})
+    wrong = " ".join(restore.drill(settings, ["minio"], None)["wrong"])
+    assert "GONE" in wrong and "There is no such image" in wrong
+    assert 'restore_drill_last_result{tier="minio"} 0' in (tmp_path / "backup.prom").read_text()
+
+
+def test_report_of_a_drill(tmp_path: pathlib.Path) -> None:
+    good = {"moment": NOW, "phases": {"fetch": 1.0, "load": 2.5}, "seconds": 3.5, "bytes": 5 << 20, "wrong": [], "lost": []}
+    for number, wrong in enumerate([[], ["a.b has 1 documents,\n2 were <dumped>"]]):
+        report = {"time": NOW + number, "seconds": 4.0 + number, "systems": {"mongodb": {**good, "wrong": wrong}}, "wrong": wrong}
+        part("report").publish(tmp_path, report)
+    assert "| a.b has 1 documents, 2 were <dumped> |" in (tmp_path / "latest.md").read_text()
+    page = (tmp_path / "index.html").read_text()
+    assert "2 were &lt;dumped&gt;" in page and "in 2 drills" in page and "http" not in page
+
+
+class Engine:
+    """The container engine, as far as throw-away servers ask for it: containers by name with their network, and networks."""
+
+    def __init__(self) -> None:
+        self.containers: dict[str, str] = {}
+        self.networks: set[str] = set()
+
+    def __call__(self, *arguments: str, **_options: object) -> str:
+        given = dict(argument.partition("=")[::2] for argument in arguments if argument.startswith("--") and not argument.startswith("--filter"))
+        filtered = next((argument.split("=")[-1].strip("^$") for argument in arguments if argument.startswith("--filter")), "")
+        match arguments[:2]:
+            case ("network", "create"):
+                self.networks.add(arguments[-1])
+            case ("network", "ls"):
+                return "\n".join(self.networks & {filtered})
+            case ("network", "rm"):
+                assert arguments[-1] not in self.containers.values()
+                self.networks.remove(arguments[-1])
+            case ("ps", _):
+                return "\n".join(name for name, network in self.containers.items() if network == filtered)
+            case ("rm", _):
+                self.containers = {name: network for name, network in self.containers.items() if name not in arguments}
+            case ("run", _):
+                self.containers[given["--name"]] = given["--network"]
+            case ("inspect", name):
+                return json.dumps([{"NetworkSettings": {"Networks": {self.containers[name]: {"IPAddress": "192.0.2.9"}}}}])
+        return ""
+
+
+@pytest.fixture
+def engine(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> Engine:
+    """An engine, and a restore of one server a system; that of Redis cannot be read."""
+    found, restore = Engine(), part("restore")
+
+    def bring_back(_settings: object, tier: str, _copies: object, _moment: object, scratch: t.Any) -> t.Any:
+        address = scratch.start(tier, "image")
+        if tier == "redis":
+            raise Failure("TRUNCATED", "")
+        return restore.Restored(tmp_path, part("containers").Revived(address, [], []), {"moment": NOW, "wrong": []})
+
+    monkeypatch.setattr(part("containers"), "docker", found)
+    monkeypatch.setattr(restore, "bring_back", bring_back)
+    monkeypatch.setattr(restore, "find", lambda *_arguments: [])
+    monkeypatch.setattr(restore, "KEY", tmp_path / "key")
+    monkeypatch.setattr(restore.subprocess, "run", lambda command, **_options: subprocess.CompletedProcess(command, 0, "", ""))
+    return found
+
+
+def platform(directory: pathlib.Path) -> t.Any:
+    return part("settings").Settings("p", directory, directory, "", (), "", "", "", {}, {}, {})
+
+
+def test_servers_restored_beside_stay_until_they_are_ended_whatever_a_drill_does(engine: Engine, tmp_path: pathlib.Path) -> None:
+    restore, scratch = part("restore"), part("containers").Scratch
+    answer = restore.beside(platform(tmp_path), ["mongodb", "minio"], None, 8)
+    stay = dict(engine.containers)
+    assert len(stay) == 2 and "192.0.2.9" in answer["minio"]["reached"]
+    assert (tmp_path / "key").read_text() not in json.dumps(answer)
+    with scratch(tmp_path / "another") as drill:
+        drill.start("mongodb", "image")
+        assert len(engine.containers) == 3
+    assert engine.containers == stay
+    restore.end(platform(tmp_path))
+    assert (engine.containers, engine.networks, (tmp_path / "key").exists()) == ({}, set(), False)
+
+
+@pytest.mark.parametrize(
+    ("tier", "asks"), [("mongodb", "--keyFile=/key"), ("minio", "--env=MINIO_ROOT_PASSWORD_FILE=/key"), ("redis", "redis-server image /set/redis.conf")]
+)
+def test_a_restored_server_asks_for_a_password_from_its_start(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, tier: str, asks: str) -> None:
+    """Any account of the backup host reaches it, and can read commands."""
+    containers, commands = part("containers"), []
+
+    def run(*arguments: str, **_options: object) -> str:
+        commands.append(" ".join(arguments))
+        if arguments[0] == "run":
+            raise Failure("FAILED", "It is enough to have seen this.")
+        return ""
+
+    monkeypatch.setattr(containers, "docker", run)
+    monkeypatch.setattr(part("redis"), "examine", lambda *_given: 0)
+    key = tmp_path / "key"
+    with containers.Scratch(key) as scratch:
+        assert code(lambda: part(tier).revive(scratch, {"image": "image"}, tmp_path, {}, None)) == "FAILED"
+        assert asks in commands[-1] and f"--volume={key}:/key:ro" in commands[-1]
+        assert scratch.password not in " ".join(commands)
+        assert (key.read_text(), key.stat().st_mode & 0o077) == (scratch.password, 0)
+        if tier == "redis":
+            assert (tmp_path / "redis.conf").read_text() == f"requirepass {scratch.password}\n"
+    assert not key.exists()
+
+
+def test_nothing_stays_of_a_restore_beside_that_failed(engine: Engine, tmp_path: pathlib.Path) -> None:
+    assert code(lambda: part("restore").beside(platform(tmp_path), ["minio", "redis"], None, 8)) == "TRUNCATED"
+    assert (engine.containers, engine.networks) == ({}, set())
+
+
+def test_nothing_is_restored_beside_that_no_timer_would_end(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    restore = part("restore")
+    monkeypatch.setattr(restore.subprocess, "run", lambda command, **_options: subprocess.CompletedProcess(command, 1, "", "no bus"))
+    assert code(lambda: restore.beside(platform(tmp_path), ["minio"], None, 8)) == "FAILED"
+    assert engine.containers == {}

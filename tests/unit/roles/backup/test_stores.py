@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whom the queue of Redis and the buckets of MinIO are read from."""
+
+from __future__ import annotations
+
+import email.message
+import io
+import pathlib
+import typing as t
+import urllib.error
+
+import pytest
+from backup_program import NOW, Failure, code, part
+
+
+def test_a_bucket_that_is_younger_than_the_backup_is_left_as_it_is(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    system, synced = part("minio"), []
+    for name in ("old", "ledger"):
+        (tmp_path / name).mkdir()
+    monkeypatch.setattr(system, "reach", lambda config, _ca_file: (config, NOW))
+    monkeypatch.setattr(system, "rclone", lambda _config, _ca_file, _verb, _source, target, *_options: synced.append(target))
+
+    def bring(only: str) -> None:
+        system.bring({"buckets": ["old", "young"], "ledger": "ledger"}, "", tmp_path, None, {}, only)
+
+    bring("")
+    # In a new MinIO a drill would miss the ledger's entries.
+    assert synced == ["p:old", "p:ledger"]
+    assert code(lambda: bring("young")) == "NOT_THERE"
+
+
+@pytest.mark.parametrize(
+    ("replicas", "expected"),
+    [
+        ({"b": ("up", 100), "c": ("up", 120)}, "c"),  # the master had 110 when it was asked
+        ({"b": ("down", 0), "c": ("up", 110)}, "c"),
+        ({"b": ("down", 0)}, "BEHIND"),  # the master has to give it all its data
+        ({}, "a"),
+        ({"b": ("up", 100), "c": ("down", 120)}, "BEHIND"),
+    ],
+)
+def test_whom_the_queue_is_read_from(monkeypatch: pytest.MonkeyPatch, replicas: dict[str, tuple[str, int]], expected: str) -> None:
+    class Member:
+        def __init__(self, name: str) -> None:
+            self.name = name
+
+        def info(self, _section: str) -> dict[str, t.Any]:
+            if self.name == "a":
+                return {"master_repl_offset": 110}
+            return {"master_link_status": replicas[self.name][0], "slave_repl_offset": replicas[self.name][1]}
+
+    redis = part("redis")
+    monkeypatch.setattr(redis, "PATIENCE", 0)
+    monkeypatch.setattr(redis, "members", lambda *_arguments: (("a", 1), [(name, 1) for name in replicas]))
+    monkeypatch.setattr(redis, "connect", lambda _config, _ca_file, address: Member(address[0]))
+    try:
+        found = redis.source({}, "")[0]
+    except Failure as exc:
+        found = exc.code
+    assert found == expected
+
+
+@pytest.mark.parametrize(("able", "expected"), [({"a", "b"}, ""), ({"b"}, ""), (set(), "GONE")])
+def test_buckets_are_read_where_all_drives_can_be_read(monkeypatch: pytest.MonkeyPatch, able: set[str], expected: str) -> None:
+    """What a listing lacks would be taken for deleted."""
+
+    class Answer(io.BytesIO):
+        headers: t.ClassVar = {"Date": "Thu, 17 Dec 2026 14:30:00 GMT"}
+
+    def ask(url: str, **_options: object) -> Answer:
+        host, _, path = url.removeprefix("https://").partition("/")
+        if path == "minio/health/cluster/read" and host not in able:
+            raise urllib.error.HTTPError(url, 503, "Service Unavailable", email.message.Message(), None)
+        return Answer()
+
+    minio, found = part("minio"), []
+    monkeypatch.setattr(minio.urllib.request, "urlopen", ask)
+    monkeypatch.setattr(minio.ssl, "create_default_context", lambda **_options: None)
+    assert code(lambda: found.append(minio.reach({"members": ["a", "b"]}, "")[0]["endpoint"])) == expected
+    assert {endpoint.removeprefix("https://") for endpoint in found} <= able
