@@ -31,7 +31,7 @@ def authority(pki: pathlib.Path) -> x509.Certificate:
 
 @pytest.fixture(scope="module")
 def wanted(value: Value) -> set[str]:
-    return {tier for tier in (*value("tls_tiers"), *value("tls_extra_tiers")) if tier in value("__tls_groups")}
+    return {leaf["path"].rpartition("/")[2].removesuffix(".pem") for leaf in value("__tls_certificates")}
 
 
 @pytest.fixture(scope="module")

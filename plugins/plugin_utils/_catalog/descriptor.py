@@ -71,7 +71,7 @@ PORT: Spec = {
     "to": text("Address that they may connect to: the host's `own`, the virtual one (`vip`), or by default both.", choices=["", "own", "vip"]),
     "leaving": flag("A host that left the tier's group keeps this rule until the tier's directory on it is removed."),
     "tls": flag("The port shows the tier's certificate. A rotation of the CA checks it."),
-    "monitored": flag("Prometheus checks that the port answers, and when its certificate expires."),
+    "monitored": flag("Prometheus checks that the port answers, and when its certificate expires. The port of a slot must answer backend.health."),
 }
 
 CERTIFICATE: Spec = {
@@ -111,6 +111,38 @@ BACKEND: Spec = {
     "retry_errors": flag("GET, HEAD and OPTIONS requests that get 500, 502 or 503 are repeated on another member."),
 }
 
+AGENT: Spec = {
+    "name": required("str", "Name of its certificate, and its label `tier` in metrics."),
+    "port": required("int", "TLS port on each host's own address. Only the tier's hosts may connect."),
+    "purpose": text("What answers there, for messages."),
+}
+
+METRICS: Spec = {
+    "path": text("Path of the metrics.", "/metrics"),
+    "port": whole("Port of the metrics. By default the ports of both slots, or else the tier's first port."),
+    "job": text("Name of the job in Prometheus. By default the tier's."),
+}
+
+NEED: Spec = {
+    "name": required("str", "Name of the variable."),
+    "with": names("It is needed only where the inventory has one of these tiers. By default it is always needed."),
+}
+
+VALIDATION: Spec = {
+    "requires": names("Tiers that it cannot run without. A tier with routes requires the edge without saying so."),
+    "variables": rows("Variables and secrets that its hosts need, beside those that its argument specs require.", NEED),
+    "rule": text("Further checks that this collection has: the function check_<rule> in plugins/plugin_utils/_validation/<rule>.py."),
+    "stoppable": flag("A member must be stopped when its host leaves the tier. False where it has to run until the cluster lets it go.", True),
+    "processes": names("Names of its processes outside containers, at most 15 characters each. They may hold its ports."),
+}
+
+PROBE_KIND: Spec = {
+    "name": required("str", "A kind of request that the probe's client has. Its settings come from the role's templates/probe.yml.j2."),
+    "through": names("Other tiers that the request needs. Without one of them it is not sent."),
+    "also_through": names("Tiers that the request goes through where the inventory has them."),
+    "budget": table("What a rollout may cost: `failed` requests, and the longest `gap` in seconds."),
+}
+
 DESCRIPTOR: Spec = {
     "title": text("Name for people. By default the tier's."),
     "kind": text(
@@ -120,11 +152,14 @@ DESCRIPTOR: Spec = {
     "order": whole("Position in a rollout. The data tiers have 10 to 40, applications 50, the edge 60.", 45),
     "group": text("Inventory group of its hosts. By default the tier's name."),
     "members": section("How many members it needs.", MEMBERS),
-    "images": names("Keys of platform_images that it runs."),
+    "images": names("Keys of platform_images that it runs. `a|b` is a, or b where a is missing."),
     "memory": names("Variables with the memory limits of its containers."),
     "memory_mib": whole("Memory of a member beside those variables."),
     "packages": names("OS packages that its hosts need."),
     "sysctl": table("Kernel settings of its hosts."),
+    "units": names("Its systemd units, or patterns of them. Those that are enabled and running are in the host's fact ansible_local.platform.services."),
+    "agent": optional("A process of this tier that runs on every host of the inventory.", AGENT),
+    "validation": section("What validation checks beside members, images, memory and ports.", VALIDATION),
     "ports": rows("Ports that it takes, and who may connect. A port may be listed several times.", PORT),
     "certificate": optional("Each member gets a certificate of the private CA.", CERTIFICATE),
     "uses": names("Tiers that it connects to."),
@@ -133,11 +168,12 @@ DESCRIPTOR: Spec = {
     "gate": section("How its gate is asked.", GATE),
     "routes": rows("Requests that the edge passes to it.", ROUTE),
     "backend": optional("How the edge reaches its members.", BACKEND),
-    "metrics": optional("Prometheus scrapes its members over TLS.", {"path": text("Path of the metrics.", "/metrics")}),
+    "metrics": optional("Prometheus scrapes its members, over TLS where the tier has a certificate.", METRICS),
     "alerts": {"type": "list", "elements": "dict", "default": [], "description": "Alerting rules, as Prometheus takes them."},
     "probe": section(
         "What the probe asks during a rollout.",
         {
+            "kinds": rows("Requests in the tier's own protocol.", PROBE_KIND),
             "requests": rows(
                 "GET requests through the edge.",
                 {
@@ -145,7 +181,7 @@ DESCRIPTOR: Spec = {
                     "host": text("Host name. By default platform_domain."),
                     "below": whole("A status below this is a success.", 400),
                 },
-            )
+            ),
         },
     ),
 }

@@ -28,3 +28,20 @@ routes:
   - {path: /metrics, exact: true, hidden: true}
 backend: {health: /ready, headers: api}
 metrics: {path: /metrics}
+validation: {requires: [minio, redis]}
+probe:
+  kinds:
+    # Insights where something keeps them, and rows of a table, which the API also has while MinIO is away.
+    - {name: api_read, through: [edge], also_through: [mongodb], budget: {failed: 0, gap: 0}}
+    - {name: api_write, through: [edge, mongodb], budget: {failed: 0, gap: 2}}
+    - {name: websocket, through: [edge], budget: {failed: 0, gap: 2}}
+alerts:
+  # With few requests, a few errors are more than one of a hundred.
+  - alert: ApiFailing
+    expr: >-
+      sum(rate(haproxy_frontend_http_responses_total{proxy="api", code="5xx"}[5m]))
+      / sum(rate(haproxy_frontend_http_responses_total{proxy="api"}[5m])) > 0.01
+      and sum(increase(haproxy_frontend_http_responses_total{proxy="api", code="5xx"}[5m])) > 10
+    for: 5m
+    labels: {severity: critical, tier: api}
+    annotations: {summary: "More than one of a hundred requests has failed for 5 minutes."}

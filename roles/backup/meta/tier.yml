@@ -9,3 +9,10 @@ ports:
   - {port: 8440, purpose: repository, from: [self, ops, operations], tls: true}
 # Members of Neo4j Enterprise give a backup to a client with a certificate.
 certificate: {usages: [serverAuth, clientAuth]}
+units: [restic-rest-server.service, platform-backup*.timer]
+validation:
+  rule: backup
+  variables:
+    - {name: backup_minio_secret_key, with: [minio]}
+    - {name: backup_mongodb_password, with: [mongodb]}
+    - {name: backup_redis_password, with: [redis]}

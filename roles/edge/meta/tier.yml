@@ -23,3 +23,12 @@ ports:
   - {port: 9000, purpose: S3 for the app hosts, from: [self, clients, backup, ops, operations, containers], to: vip}
   - {port: 8404, purpose: metrics of HAProxy, from: [prometheus], to: own, tls: true}
 certificate: {domain: true, virtual_address: true}
+validation:
+  variables: [{name: platform_vip}]
+metrics: {job: haproxy, port: 8404}
+alerts:
+  - alert: EdgeUnmeasured
+    expr: max(up{job="haproxy"}) == 0
+    for: 3m
+    labels: {severity: critical, tier: edge}
+    annotations: {summary: "HAProxy's metrics cannot be read: nobody knows whether requests fail."}

@@ -109,7 +109,7 @@ argument_specs:
           tier:
             type: str
             required: true
-            description: Group of the hosts that the rule is for, or V(all).
+            description: Group, tier or application whose hosts the rule is for, or V(all).
           ports:
             type: list
             elements: int
@@ -125,8 +125,8 @@ argument_specs:
             elements: str
             default: []
             description: >-
-              Groups whose hosts may connect, and the words V(any), V(platform) (all hosts), V(operations) (C(platform_operations_networks)),
-              V(containers) (those on the same host).
+              Groups, tiers or applications whose hosts may connect, and the words V(any), V(platform) (all hosts),
+              V(operations) (C(platform_operations_networks)), V(containers) (those on the same host).
           networks:
             type: list
             elements: str

@@ -22,3 +22,12 @@ certificate: {usages: [serverAuth, clientAuth], virtual_address: true}
 # The nodes need the same release and settings, and some releases refuse to talk to others.
 update: {together: true}
 backend: {name: s3, mode: tcp, port: 9000, health: /minio/health/cluster/read, timeout_seconds: 300}
+validation:
+  rule: minio
+  stoppable: false
+  variables:
+    - {name: minio_api_secret_key, with: [api]}
+    - {name: minio_pipeline_secret_key, with: [worker, scheduler]}
+probe:
+  # A new release is started on all nodes at once.
+  kinds: [{name: s3, through: [edge], budget: {gap: 60}}]

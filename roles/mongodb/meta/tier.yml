@@ -17,3 +17,11 @@ ports:
   # The gate of Neo4j reads the outbox from the controller. A host that left the group must be reached to be removed from the set.
   - {port: 27017, purpose: MongoDB, from: [self, clients, backup, ops, operations, prometheus, containers], leaving: true, tls: true, monitored: true}
 certificate: {usages: [serverAuth, clientAuth]}
+validation:
+  rule: mongodb
+  stoppable: false
+  variables:
+    - {name: mongodb_api_password, with: [api]}
+    - {name: mongodb_applier_password, with: [api]}
+probe:
+  kinds: [{name: mongodb, budget: {gap: 5}}]

@@ -17,3 +17,4 @@ ports:
   - {port: 6362, purpose: backups of Enterprise, from: [backup]}
   - {port: 9102, purpose: metrics of the applier}
 certificate: {usages: [serverAuth, clientAuth]}
+validation: {rule: neo4j}

@@ -25,6 +25,12 @@ __platform_leaf: "{{ lookup('ansible.builtin.file', __platform_leaf_file) if __p
 platform_apps: {}
 platform_extra_tiers: {}
 __platform_catalog: "{{ lookup('novacorrente.platform.catalog') }}"
+# Names of the example application's tiers that this inventory has.
+__platform_example: "{{ __platform_catalog.values() | selectattr('example') | map(attribute='name') }}"
+# Values of the variables that replace ports in the descriptors.
+__platform_port_variables: >-
+  {%- set names = __platform_catalog.values() | map(attribute='ports') | flatten | map(attribute='variable') | select | unique | list -%}
+  {{ dict(names | zip(query('ansible.builtin.vars', *names, default=''))) }}
 platform_zones: []
 platform_allow_unpinned_images: false
 platform_accept_risks: []

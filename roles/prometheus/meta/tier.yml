@@ -9,3 +9,5 @@ ports:
   - {port: 9090, purpose: Prometheus, from: [ops, operations], tls: true}
   - {port: 9093, purpose: Alertmanager, from: [ops, operations], tls: true}
 certificate: {usages: [serverAuth]}
+units: [prometheus.service, prometheus-alertmanager.service, prometheus-blackbox-exporter.service]
+agent: {name: exporter, port: 9110, purpose: metrics of the host}

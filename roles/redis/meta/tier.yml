@@ -17,3 +17,10 @@ ports:
   - {port: 6380, purpose: queue, from: [self, clients, ops, containers, prometheus, backup], tls: true, monitored: true}
   - {port: 26379, purpose: Sentinel, from: [self, clients, ops, containers, operations, backup], tls: true}
 certificate: {usages: [serverAuth, clientAuth]}
+validation:
+  rule: redis
+  variables:
+    - {name: redis_api_password, with: [api]}
+    - {name: redis_pipeline_password, with: [worker, scheduler]}
+probe:
+  kinds: [{name: redis, budget: {gap: 5}}]

@@ -7,3 +7,6 @@ memory: [registry_memory_max]
 ports:
   - {port: 5000, purpose: image registry, variable: platform_registry, from: [platform, operations], tls: true, monitored: true}
 certificate: {usages: [serverAuth]}
+units: [docker-registry.service]
+validation:
+  variables: [{name: platform_registry_password}]

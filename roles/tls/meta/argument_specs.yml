@@ -38,9 +38,11 @@ argument_specs:
       tls_tiers:
         type: dict
         description:
-          - Tiers (groups) whose hosts get a leaf certificate. Each may have C(names) and C(addresses) beside those that every leaf has
+          - Tiers or groups whose hosts get a leaf certificate. By default what the tier descriptors ask for, which also holds for a tier that is left out.
+          - Each may have C(names) and C(addresses) beside those that every leaf has
             (host name, C(<tier>.<platform_domain>), C(localhost), the host's address, 127.0.0.1), and C(usages), V(serverAuth) and V(clientAuth).
           - C(ports) are where the host shows it. They are looked at before an old CA is forgotten.
+          - The edge's certificate always has the host names of all routes.
           - C(exporter) is for all hosts, where there is a group C(prometheus).
       tls_extra_tiers:
         type: dict
@@ -57,8 +59,9 @@ argument_specs:
       tls_acme_names:
         type: list
         elements: str
-        default: ["{{ platform_domain }}"]
-        description: Names in the public certificate. Each must lead to the edge's port 80, where the challenge (http-01) is answered.
+        description:
+          - Names in the public certificate. By default C(platform_domain) and the host names of all routes.
+          - Each must lead to the edge's port 80, where the challenge (http-01) is answered.
       tls_acme_renew_days:
         type: int
         default: 30
@@ -95,8 +98,9 @@ argument_specs:
       tls_acme_names:
         type: list
         elements: str
-        default: ["{{ platform_domain }}"]
-        description: Names in the public certificate. Each must lead to the edge's port 80, where the challenge (http-01) is answered.
+        description:
+          - Names in the public certificate. By default C(platform_domain) and the host names of all routes.
+          - Each must lead to the edge's port 80, where the challenge (http-01) is answered.
       tls_acme_renew_days:
         type: int
         default: 30

@@ -3,22 +3,15 @@ __tls_ca_certificate_file: "{{ platform_pki_dir }}/ca.crt"
 __tls_ca_key_file: "{{ platform_pki_dir }}/ca.key"
 __tls_acme_dir: "{{ platform_pki_dir }}/acme"
 
-# Where there is a Prometheus, each host has an exporter.
-__tls_groups: "{{ group_names + (['exporter'] if groups['prometheus'] | default([]) else []) }}"
-
+__tls_described: >-
+  {{ __platform_catalog | novacorrente.platform.tier_certificates(domain=platform_domain, vip=platform_vip | default(''),
+     variables=__platform_port_variables) }}
 # Leaf certificates of this host: what each must state, and the file that holds it with its encrypted key.
-__tls_certificates: >-
-  {%- set leaves = [] -%}
-  {%- for tier, leaf in (tls_tiers | combine(tls_extra_tiers)).items() if tier in __tls_groups -%}
-  {%- set _ = leaves.append({
-    'path': platform_pki_dir ~ '/hosts/' ~ inventory_hostname ~ '/' ~ tier ~ '.pem',
-    'names': ([inventory_hostname, tier ~ '.' ~ platform_domain, 'localhost'] + (leaf.names | default([]))) | unique | list,
-    'addresses': ([platform_address, '127.0.0.1'] + (leaf.addresses | default([]))) | unique | list,
-    'usages': leaf.usages | default(['serverAuth']),
-    'may_wait': tier == 'exporter',
-  }) -%}
-  {%- endfor -%}
-  {{ leaves }}
+__tls_host: >-
+  {{ __platform_catalog | novacorrente.platform.host_certificates(table=__tls_described | combine(tls_tiers, tls_extra_tiers), groups=groups,
+     host=inventory_hostname, address=platform_address, domain=platform_domain, directory=platform_pki_dir ~ '/hosts/' ~ inventory_hostname) }}
+__tls_certificates: "{{ __tls_host.certificates }}"
+__tls_route_hosts: "{{ __platform_catalog.values() | map(attribute='routes') | flatten | map(attribute='host') | select | sort }}"
 __tls_acme_file: "{{ __tls_acme_dir }}/platform.pem"
 __tls_acme_account_file: "{{ __tls_acme_dir }}/account.key"
 __tls_acme_webroot: "{{ platform_root }}/edge/live/acme"
@@ -37,8 +30,7 @@ __tls_acme_reason: >-
 
 # For rotate.yml. While a CA is replaced, the second certificate is that of the one that does not issue.
 __tls_other_ca: "{{ (platform_ca_certificate | regex_findall('(?s)-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----'))[1] | default('') }}"
-__tls_ports: "{{ tls_tiers | combine(tls_extra_tiers) | dict2items | selectattr('key', 'in', __tls_groups) | map(attribute='value.ports', default=[])
-  | flatten }}"
+__tls_ports: "{{ __tls_host.ports }}"
 __tls_phases:
   none: The private CA is not being replaced.
   trust: "Phase 1 of 3: all hosts and clients learn to trust the new CA beside the old one, which still issues."

@@ -412,14 +412,14 @@ def firewall(host: str, **changes: t.Any) -> str:
 
 
 def test_each_host_has_an_exporter_with_a_certificate_for_prometheus_alone() -> None:
-    here = {"group_names": ["worker"], "inventory_hostname": "app3"}
+    here = {"inventory_hostname": "app3"}
 
     def leaves(groups: dict[str, list[str]]) -> list[str]:
         found = evaluate("tls", "{{ __tls_certificates }}", groups=groups, **here)
         return [pathlib.Path(leaf["path"]).name for leaf in found]
 
-    assert (leaves(inventory()[0]), leaves(without("prometheus"))) == (["exporter.pem"], [])
-    assert "proto-dst { 9110 } ct original ip daddr 192.0.2.23 ip saddr @all_" in firewall("app3")
+    assert (leaves(inventory()[0]), leaves(without("prometheus"))) == (["api.pem", "exporter.pem"], ["api.pem"])
+    assert "proto-dst { 9110 } ct original ip daddr 192.0.2.23 ip saddr @exporter_" in firewall("app3")
     assert "9110" not in firewall("app3", groups=without("prometheus"))
     for groups, measured_too in ((["worker"], False), (["backup"], True)):
         unit = render("prometheus", "etc/systemd/system/platform-exporter.service", "exporter", group_names=groups, platform_address="192.0.2.23")

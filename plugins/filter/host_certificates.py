@@ -1,0 +1,74 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: host_certificates
+short_description: Leaf certificates of a host
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Selects the certificates that one host gets, and adds the names and addresses that every leaf has.
+options:
+  _input:
+    description: The tiers, as P(novacorrente.platform.catalog#lookup) gives them.
+    type: dict
+    required: true
+  table:
+    description: Certificates by tier or group, in the form of C(tls_tiers).
+    type: dict
+    required: true
+  groups:
+    description: The magic variable C(groups).
+    type: dict
+    required: true
+  host:
+    description: Inventory name of the host.
+    type: str
+    required: true
+  address:
+    description: Address of the host.
+    type: str
+    required: true
+  domain:
+    description: The platform's domain.
+    type: str
+    required: true
+  directory:
+    description: Directory of the host's certificates on the controller.
+    type: path
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Show the result
+  ansible.builtin.debug:
+    msg: "{{ lookup('novacorrente.platform.catalog') | novacorrente.platform.host_certificates(table=tls_tiers, groups=groups,
+      host='app1', address='192.0.2.21', domain='example.org', directory='pki/hosts/app1') }}"
+"""
+
+RETURN = r"""
+_value:
+  description: C(certificates), as M(novacorrente.platform.leaf_certificates) takes them, and the C(ports) on which the host shows them.
+  type: dict
+"""
+
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.certificates import host_leaves
+
+
+def host_certificates(catalog: t.Any, *, table: t.Any, groups: t.Any, host: str, address: str, domain: str, directory: str) -> dict[str, t.Any]:
+    leaves = host_leaves(catalog, table, groups, host, address, domain)
+    ports = [port for leaf in leaves.values() for port in leaf.pop("ports")]
+    return {"certificates": [{"path": f"{directory}/{name}.pem", **leaf} for name, leaf in leaves.items()], "ports": ports}
+
+
+class FilterModule:
+    """See DOCUMENTATION."""
+
+    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+        return {"host_certificates": host_certificates}
