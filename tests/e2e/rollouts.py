@@ -100,7 +100,7 @@ def assert_unnoticed() -> None:
 
 def lock_holder() -> str:
     """The run that holds the platform's lock; empty where none does."""
-    held = support.ssh("ops1", "cat /srv/platform/journal/lock.json", check=False)
+    held = support.ssh(support.group("ops")[0], "cat /srv/platform/journal/lock.json", check=False)
     return str(json.loads(held or "{}").get("run", ""))
 
 

@@ -25,7 +25,10 @@ INVENTORY = REPO / "inventories" / "lab"
 LAB = "novacorrente-lab"
 OUTPUT = REPO / "tests" / "output"
 BIN = pathlib.Path(sys.executable).parent
-INSPECT = "docker ps -aq | xargs -r docker inspect"
+# Tests that deploy something leave it there, and the next session goes on with it.
+KEEP = os.environ.get("E2E_KEEP") == "1"
+# The container of a job may end between the two commands.
+INSPECT = 'ids=$(docker ps -aq) || exit; [ -z "$ids" ] || docker inspect $ids 2>/dev/null || true'
 RECAP = re.compile(r"^(\S+)\s+: ok=(\d+)\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 
 
@@ -57,13 +60,15 @@ def environment(**extra: str) -> dict[str, str]:
     }
 
 
-def start_playbook(log: str, *args: str, playbook: str = "site.yml", inventory: pathlib.Path = INVENTORY, **extra: str) -> subprocess.Popen[bytes]:
+def start_playbook(
+    log: str, *args: str, playbook: str = "site.yml", inventory: pathlib.Path | None = None, checkout: pathlib.Path = REPO, **extra: str
+) -> subprocess.Popen[bytes]:
     """Start ansible-playbook in a process group of its own, its output going to tests/output/<log>.log."""
     OUTPUT.mkdir(parents=True, exist_ok=True)
     with open(OUTPUT / f"{log}.log", "wb") as stream:
         return subprocess.Popen(
-            [str(BIN / "ansible-playbook"), playbook, "-i", str(inventory), *args],
-            cwd=REPO,
+            [str(BIN / "ansible-playbook"), playbook, "-i", str(inventory or INVENTORY), *args],
+            cwd=checkout,
             env=environment(**extra),
             stdin=subprocess.DEVNULL,
             stdout=stream,
@@ -72,16 +77,23 @@ def start_playbook(log: str, *args: str, playbook: str = "site.yml", inventory: 
         )
 
 
-def playbook(log: str, *args: str, playbook: str = "site.yml", inventory: pathlib.Path = INVENTORY, timeout: int = 900, **extra: str) -> Run:
-    """Run ansible-playbook to its end."""
+def playbook(log: str, *args: str, timeout: int = 900, **options: t.Any) -> Run:
+    """Run ansible-playbook to its end. The options are those of start_playbook."""
     begin = time.monotonic()
-    process = start_playbook(log, *args, playbook=playbook, inventory=inventory, **extra)
+    process = start_playbook(log, *args, **options)
     try:
         code = process.wait(timeout)
     except subprocess.TimeoutExpired:
         kill(process)
         raise
     return Run(code, (OUTPUT / f"{log}.log").read_text(errors="replace"), time.monotonic() - begin)
+
+
+def succeed(log: str, *args: str, **options: t.Any) -> Run:
+    """A playbook that has to succeed."""
+    run = playbook(log, *args, **options)
+    assert run.code == 0, f"tests/output/{log}.log: {run.text[-4000:]}"
+    return run
 
 
 def gate(tier: str, phase: str = "preflight", target: str = "", wait: bool = False, seconds: int = 120) -> Run:
@@ -112,6 +124,19 @@ def inventory() -> dict[str, t.Any]:
     return dict(json.loads(out.replace("{{ inventory_dir }}", str(INVENTORY))))
 
 
+@contextlib.contextmanager
+def using(folder: pathlib.Path) -> t.Iterator[None]:
+    """All helpers work on another inventory meanwhile."""
+    global INVENTORY
+    before, INVENTORY = INVENTORY, folder
+    inventory.cache_clear()
+    try:
+        yield
+    finally:
+        INVENTORY = before
+        inventory.cache_clear()
+
+
 def hostvars(host: str) -> dict[str, t.Any]:
     return dict(inventory()["_meta"]["hostvars"][host])
 
@@ -129,11 +154,11 @@ def address(host: str) -> str:
 
 
 def vip() -> str:
-    return str(hostvars("edge1")["platform_vip"])
+    return str(hostvars(group("edge")[0])["platform_vip"])
 
 
 def domain() -> str:
-    return str(hostvars("edge1")["platform_domain"])
+    return str(hostvars(group("edge")[0])["platform_domain"])
 
 
 def ssh_command(host: str, command: str) -> list[str]:

@@ -23,23 +23,12 @@ import minio.versioningconfig
 import pytest
 import replica_set
 import support
-import urllib3
+from stores import Store, keeper, own_store, program, queue
 
 SETTINGS = "/etc/platform-backup/settings.json"
 ELSEWHERE = "/run/platform-backup-test"  # on the backup host
 KILLED = 137  # exit code after SIGKILL
 PRIVATE = support.REPO / ".lab"
-
-
-def keeper() -> str:
-    return support.group("backup")[0]
-
-
-def program(*arguments: str, before: str = "", timeout: int = 300) -> tuple[int, str]:
-    """Run platform-backup on its host; its exit code, and all that it said."""
-    out = support.ssh(keeper(), f"{before} platform-backup {' '.join(arguments)} 2>&1; echo $?", timeout=timeout)
-    said, _, code = out.rstrip().rpartition("\n")
-    return int(code), said
 
 
 def settings(name: str, **changes: t.Any) -> str:
@@ -319,22 +308,6 @@ def test_a_damaged_set_is_noticed_and_begun_anew() -> None:
     assert code == 0, said
 
 
-class Store(t.NamedTuple):
-    """A deployment of MinIO, and a key to all that it holds."""
-
-    endpoint: str
-    access_key: str
-    secret_key: str
-
-    def client(self) -> minio.Minio:
-        trust = urllib3.PoolManager(cert_reqs="CERT_REQUIRED", ca_certs=support.ca_file())
-        return minio.Minio(self.endpoint, self.access_key, self.secret_key, http_client=trust)
-
-
-def own_store() -> minio.Minio:
-    return Store(f"{support.address('data1')}:9000", "platform-root", support.secrets()["minio_root_password"]).client()
-
-
 @pytest.fixture
 def elsewhere() -> t.Iterator[Store]:
     """Another deployment of MinIO than the platform's. It lies on the backup host, and its key lives as long as the test."""
@@ -415,13 +388,6 @@ def test_a_bucket_is_replicated_to_another_deployment(elsewhere: Store) -> None:
     time.sleep(3 + 2 * took)
     assert name not in arrived()
     here.remove_object("bronze", name)
-
-
-def queue(command: str) -> list[str]:
-    """The answer of the first member of Redis' queue that takes a command. Its port is closed to this machine."""
-    members = support.group("redis")
-    ask = " || ".join(f"cli admin {support.address(host)} 6380 {command}" for host in members)
-    return support.ssh(members[0], f"docker exec redis-queue-1 sh -c {shlex.quote(f'. /etc/platform/lib.sh; {ask}')}").split()
 
 
 @contextlib.contextmanager

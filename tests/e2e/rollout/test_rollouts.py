@@ -156,3 +156,13 @@ def test_a_plan_touches_nothing_and_the_restart_goes_as_it_says(tmp_path: pathli
     assert run.code == 0, run.text[-4000:]
     assert rollouts.restarted_since(before) == [("redis", host) for host in plan["roll"]]
     rollouts.assert_unnoticed()
+
+
+@pytest.mark.long
+def test_a_new_image_of_the_api_restarts_no_database(tmp_path: pathlib.Path):
+    images, file = support.hostvars("ops1")["platform_images"], tmp_path / "plan.json"
+    # A plan starts nothing, so any other image will do.
+    asked = rollouts.extra(platform_images={**images, "api": images["pipeline"]}, plan_file=str(file))
+    support.succeed("plan-new-api", "-e", asked, playbook="playbooks/plan.yml")
+    rolled = {tier for tier, plan in json.loads(file.read_text())["tiers"].items() if plan["roll"]}
+    assert "api" in rolled and not rolled & {"minio", "mongodb", "neo4j", "redis"}

@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Fresh hosts in the lab, for tests that cannot use the converged ones."""
+
+from __future__ import annotations
+
+import json
+import pathlib
+import subprocess
+import typing as t
+
+import support
+import yaml
+
+# The last number of each address.
+OWN: dict[str, int] = yaml.safe_load((support.REPO / "roles" / "lab" / "defaults" / "main.yml").read_text())["lab_hosts"]
+
+
+def docker(*arguments: str) -> str:
+    return subprocess.run(["docker", *arguments], capture_output=True, text=True, check=True, timeout=300).stdout
+
+
+def present() -> dict[str, str]:
+    """The hosts that exist, each with the checkout that made it."""
+    labels = '{{.Label "novacorrente_lab_host"}} {{.Label "novacorrente_lab_checkout"}}'
+    return dict(line.split(" ", 1) for line in docker("ps", "--all", f"--filter=label=novacorrente_lab={support.LAB}", f"--format={labels}").splitlines())
+
+
+def remove(names: t.Iterable[str]) -> None:
+    there = present().keys() & set(names)
+    if there:
+        docker("rm", "--force", "--volumes", *(f"{support.LAB}-{name}" for name in there))
+
+
+def recreate() -> None:
+    """Replace the lab's hosts by empty ones. Secrets and the CA stay."""
+    remove(present())
+    support.succeed("fresh-hosts", playbook="playbooks/lab.yml", inventory=pathlib.Path("localhost,"))
+
+
+def add(hosts: dict[str, int], inventory: pathlib.Path) -> None:
+    """Start hosts beside the lab's own, and tell an inventory that has the lab's vault how to reach them. `make lab` removes them."""
+    # The role replaces hosts that another checkout has made.
+    variables = {"lab_hosts": {**OWN, **hosts}, "lab_inventory": str(inventory), "lab_root": present()["ops1"], "lab_secrets": []}
+    assert (inventory / "group_vars" / "all" / "vault.yml").exists(), "without a vault the role would make a new lab"
+    support.succeed("more-hosts", "-e", json.dumps(variables), playbook="playbooks/lab.yml", inventory=pathlib.Path("localhost,"))
+    generated = yaml.safe_load((inventory / "generated.yml").read_text())
+    generated["all"]["hosts"] = {name: generated["all"]["hosts"][name] for name in hosts}
+    (inventory / "generated.yml").write_text(yaml.safe_dump(generated))

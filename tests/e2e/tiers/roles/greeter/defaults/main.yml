@@ -1,0 +1,3 @@
+---
+greeter_text: hello
+greeter_status: 200

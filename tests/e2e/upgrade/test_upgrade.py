@@ -1,0 +1,156 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A platform that the last release has converged is converged by this checkout, with the release's inventory and images.
+
+This replaces the lab's hosts and their data. With E2E_ADOPT=1 it takes the lab as it is, which that release must have converged with the lab's images.
+"""
+
+from __future__ import annotations
+
+import io
+import json
+import os
+import pathlib
+import re
+import secrets
+import shutil
+import subprocess
+import typing as t
+
+import known_state
+import lab_hosts
+import load
+import pytest
+import replica_set
+import rollouts
+import stores
+import support
+
+pytestmark = pytest.mark.long
+
+RELEASED = "b96ef1f"
+CHECKOUT = support.REPO / ".cache" / f"released-{RELEASED}"
+INVENTORY = CHECKOUT / "inventories" / "lab"
+IMAGES = "group_vars/all/images.yml"
+ADOPT = os.environ.get("E2E_ADOPT") == "1"
+ROWS = 500
+
+
+def check_out() -> None:
+    """The released files from git, with the lab's hosts, secrets and CA."""
+    shutil.rmtree(CHECKOUT, ignore_errors=True)
+    CHECKOUT.mkdir(parents=True)
+    subprocess.run(["tar", "x", "-C", CHECKOUT], input=subprocess.check_output(["git", "archive", RELEASED], cwd=support.REPO), check=True)
+    (CHECKOUT / ".lab").symlink_to(support.REPO / ".lab")
+    for folder in ("pki", "reports"):
+        (support.INVENTORY / folder).mkdir(exist_ok=True)
+    for name in ("generated.yml", "pki", "reports", "group_vars/all/vault.yml"):
+        (INVENTORY / name).symlink_to(support.INVENTORY / name)
+
+
+def released(log: str, *args: str, playbook: str = "site.yml") -> support.Run:
+    return support.succeed(log, *args, playbook=playbook, inventory=INVENTORY, checkout=CHECKOUT, timeout=rollouts.ALL_TIERS)
+
+
+def install() -> None:
+    # In a folder of their own: the lab's inventory refers to the layouts of its images.
+    state = pathlib.Path(os.environ.get("LAB_STATE", "/var/lib/novacorrente-lab")) / "images" / f"released-{RELEASED}"
+    subprocess.run([support.BIN / "python", "tools/images.py"], cwd=CHECKOUT, env=support.environment(LAB_STATE=str(state)), check=True, timeout=3600)
+    lab_hosts.recreate()
+    released("upgrade-released")
+    released("upgrade-released-pipeline", playbook="playbooks/run_pipeline.yml")
+
+
+def adopt() -> None:
+    shutil.copy(support.INVENTORY / IMAGES, INVENTORY / IMAGES)
+    plan = CHECKOUT / "plan.json"
+    released("upgrade-released-plan", "-e", f"plan_file={plan}", playbook="playbooks/plan.yml")
+    assert json.loads(plan.read_text())["changes"] == 0, f"{RELEASED} has not converged this lab: leave out E2E_ADOPT"
+
+
+@pytest.fixture(scope="module", autouse=True)
+def converged_lab() -> t.Iterator[None]:
+    """Converged by the release. Where the lab's own inventory differs from that one, the next file converges it."""
+    check_out()
+    adopt() if ADOPT else install()
+    with support.using(INVENTORY):
+        yield
+    if not known_state.RECORD.exists():
+        known_state.RECORD.write_text("{}")
+
+
+class Data:
+    """Something in each store, under a name of its own."""
+
+    def __init__(self) -> None:
+        self.name = f"upgrade-{secrets.token_hex(4)}"
+        with replica_set.client() as client:
+            client["upgrade_test"][self.name].insert_many({"_id": number} for number in range(ROWS))
+        stores.own_store().put_object("bronze", f"e2e/{self.name}", io.BytesIO(self.name.encode()), len(self.name))
+        assert stores.queue(f"SET {self.name} kept EX 86400")[-1] == "OK"
+
+    def found(self) -> dict[str, bool]:
+        with replica_set.client() as client:
+            rows = client["upgrade_test"][self.name].count_documents({})
+        objects = stores.own_store()
+        return {
+            "mongodb": rows == ROWS,
+            "minio": [objects.get_object("bronze", str(one.object_name)).read() for one in objects.list_objects("bronze", f"e2e/{self.name}")]
+            == [self.name.encode()],
+            "redis": "kept" in stores.queue(f"GET {self.name}"),
+        }
+
+    def remove(self) -> None:
+        with replica_set.client() as client:
+            client["upgrade_test"][self.name].delete_many({})
+        stores.own_store().remove_object("bronze", f"e2e/{self.name}")
+        stores.queue(f"DEL {self.name}")
+
+
+def table(token: str) -> list[dict[str, t.Any]]:
+    code, answer = load.ask(token, "GET", "/api/v1/tables/weather?limit=1000&order_by=date")
+    assert code == 200 and answer["rows"], answer
+    return answer["rows"]
+
+
+def assert_there(traffic: load.Load) -> None:
+    """Every acknowledged insight is in MongoDB, and the last link in the graph."""
+    token = load.token()
+    assert [number for number in range(traffic.written) if load.ask(token, "GET", f"/api/v1/insights/{traffic.name(number)}")[0] != 200] == []
+    neighbours = f"/api/v1/insights/{traffic.name(traffic.written - 1)}/neighbours?depth=1"
+    support.wait_for("the last link in the graph", lambda: repr(traffic.name(traffic.written - 2)) in repr(load.ask(token, "GET", neighbours)[1]), 120)
+
+
+def snapshots() -> set[str]:
+    """Short ids of the snapshots in the repositories of all backup hosts."""
+    command = "find /srv/platform/backup/repositories -path '*/snapshots/*' -type f -printf '%f\\n'"
+    return {name[:8] for host in support.group("backup") for name in support.ssh(host, command).split()}
+
+
+def test_an_upgrade_fails_no_request_loses_no_data_and_the_old_backup_restores():
+    with load.Load(load.token()) as earlier:
+        pass
+    data, rows = Data(), table(load.token())
+    moment = stores.back_up()
+    old_snapshots, before = snapshots(), rollouts.running()
+    everywhere = dict.fromkeys(("mongodb", "minio", "redis"), True)
+
+    with load.Load(load.token(), pause=0.3) as traffic:
+        run = support.succeed("upgrade", timeout=rollouts.ALL_TIERS)
+    print(f"upgrade: {run.seconds:.0f} s, {len(traffic.failures)} failed of {traffic.written} insights and {traffic.reads} reads")
+    print(f"restarted: {rollouts.restarted_since(before)}")
+    assert traffic.failures == [], traffic.failures[:5]
+    assert (data.found(), table(load.token())) == (everywhere, rows)
+    assert_there(earlier)
+    assert_there(traffic)
+    assert support.succeed("upgrade-again").changed() == {}
+
+    data.remove()
+    assert data.found() == dict.fromkeys(everywhere, False)
+    run = stores.restore("upgrade-restore", moment, *everywhere)
+    used = set(re.findall(r'snapshot\\?": \\?"([0-9a-f]{8})', run.text))
+    assert len(used) == len(everywhere) and used <= old_snapshots, f"the restore has used {used}, which {RELEASED} has not all made"
+    assert (data.found(), table(load.token())) == (everywhere, rows)
+    assert_there(earlier)
+    data.remove()
+    with replica_set.client() as client:
+        client.drop_database("upgrade_test")
