@@ -3,6 +3,7 @@ requires_ansible: ">=2.19.0"
 action_groups:
   # The options that all gates share can be given once, by module_defaults of group/novacorrente.platform.gates.
   gates:
+    - app_gate
     - container_gate
     - http_gate
     - minio_gate

@@ -9,7 +9,7 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._render import pack, read_extra, render_tree, role_path
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._render import pack, read_extra, read_variable, render_tree, role_path
 
 
 class ActionModule(ActionBase):
@@ -31,6 +31,7 @@ class ActionModule(ActionBase):
                 "mode": {"type": "str", "default": "0644"},
                 "modes": {"type": "dict", "default": {}},
                 "extra_files": {"type": "list", "elements": "dict", "default": []},
+                "files_from": {"type": "str"},
                 "absent": {"type": "list", "elements": "str", "default": []},
                 "directories": {"type": "list", "elements": "dict", "default": []},
                 "validate": {"type": "dict", "default": {}},
@@ -44,7 +45,8 @@ class ActionModule(ActionBase):
 
         base = os.path.join(role_path(self), "templates", args.pop("tree", "files"))
         files = render_tree(self, base, task_vars, mode_of) + read_extra(valid["extra_files"], mode_of)
-        for name in ("mode", "modes", "extra_files"):
+        files += read_variable(self, valid["files_from"], task_vars, mode_of)
+        for name in ("mode", "modes", "extra_files", "files_from"):
             args.pop(name, None)
         args.setdefault("name", os.path.basename(role_path(self)))
         args["payload"] = pack(files)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import functools
 import os
 import typing as t
@@ -13,13 +14,15 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._render import pack, read_extra, render_tree, role_path
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._render import pack, read_extra, read_variable, render_tree, role_path
 
 COMPOSE = "release/compose.yml"
 
 
 def mode_of(path: str) -> str:
     """Secrets and private keys can be read by their owner only, scripts can be run, the rest can be read."""
+    if path.startswith("release/secrets/shared/"):
+        return "0440"
     if path.startswith("release/secrets/") or "/private/" in path or path.endswith(".key"):
         return "0400"
     return "0555" if path.endswith(".sh") else "0444"
@@ -59,7 +62,8 @@ class ActionModule(ActionBase):
                 for item in render_tree(self, os.path.join(templates, top), task_vars, functools.partial(mode_below, top))
             ]
             extra = [{**item, "path": f"release/{item['path']}"} for item in args.pop("extra_files", None) or []]
-            files += read_extra(extra, mode_of)
+            files += read_extra(extra, mode_of) + read_variable(self, args.pop("files_from", None), task_vars, mode_of)
+            files = [dataclasses.replace(item, secret=item.secret or item.path.startswith("release/secrets/")) for item in files]
             args["services"] = compose_services(files)
             args["payload"] = pack(files)
         result.update(self._execute_module(module_name="novacorrente.platform.release", module_args=args, task_vars=task_vars))

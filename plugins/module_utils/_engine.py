@@ -17,8 +17,10 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._redaction import advice, shown
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import (
     LABEL_TIER,
+    SLOTS,
     Container,
     Place,
     moment,
@@ -91,10 +93,14 @@ class Engine:
         code, out, err = self.compose(place, ["up", "--detach", "--wait", "--wait-timeout", str(timeout), "--remove-orphans"])
         if code != 0:
             _code, logs, _err = self.compose(place, ["logs", "--no-color", "--tail", str(LOG_LINES)])
+            logs = shown(logs, self.releases.root).strip()[-4000:]
             raise TreeError(
-                f"tier {self.tier}: release {place.release} did not become healthy within {timeout} s: "
-                f"{(err or out).strip()[-1500:]}\nLast lines of its logs:\n{logs.strip()[-4000:]}"
+                f"tier {self.tier}: release {place.release} did not become healthy within {timeout} s:{self.advice(place.release, logs)} "
+                f"{(err or out).strip()[-1500:]}\nLast lines of its logs:\n{logs}"
             )
+
+    def advice(self, release: str, log: str) -> str:
+        return advice(log, self.releases.recorded(release).get("hints", {}))
 
     def stop(self, containers: list[Container]) -> None:
         code, out, err = self.docker(["stop", *(c.name for c in containers)])
@@ -105,6 +111,13 @@ class Engine:
         """Remove the containers that are not in the slot that is kept. Each has the time to stop in that its release gave it."""
         for slot in sorted({c.slot for c in containers if c.slot != here.slot}):
             code, out, err = self.compose(Place(here.release, slot), ["down", "--remove-orphans"])
+            if code != 0:
+                raise TreeError(f"tier {self.tier}: what runs in slot {slot} could not be removed: {(err or out).strip()[-1500:]}")
+
+    def remove_all(self) -> None:
+        """Remove the containers and networks of both slots, also where their release is no longer on disk."""
+        for slot in SLOTS:
+            code, out, err = self.docker(["compose", "--project-name", project_of(self.tier, slot), "down", "--remove-orphans"])
             if code != 0:
                 raise TreeError(f"tier {self.tier}: what runs in slot {slot} could not be removed: {(err or out).strip()[-1500:]}")
 

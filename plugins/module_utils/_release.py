@@ -22,6 +22,7 @@ CURRENT = "current"
 
 LABEL_TIER = "novacorrente.tier"
 LABEL_RELEASE = "novacorrente.release"
+LABEL_APP = "novacorrente.app"
 LABEL_PROJECT = "com.docker.compose.project"
 LABEL_SERVICE = "com.docker.compose.service"
 LABEL_ONEOFF = "com.docker.compose.oneoff"

@@ -59,6 +59,7 @@ class Record(t.TypedDict, total=False):
     validate: list[dict[str, t.Any]]
     owner: str
     slots: dict[str, int] | None
+    hints: dict[str, str]
 
 
 class Switch:
@@ -246,6 +247,25 @@ class Releases:
             going = self.path(f"{PARTIAL}{name}-{os.getpid()}")
             os.rename(self.path(name), going)
             shutil.rmtree(going, ignore_errors=True)
+        return self.needed_by_none(unused)
+
+    def own_paths(self) -> list[str]:
+        """All that is in the member's directory but its data, the live files last."""
+        names = [name for name in os.listdir(self.base) if not name.startswith("data")] if os.path.isdir(self.base) else []
+        return [os.path.join(self.base, name) for name in sorted(names, key=lambda name: name == "live") if name != "mounts.json"]
+
+    def remove(self) -> list[str]:
+        """Remove all releases and live files. Returns the images that no release on this host has any more."""
+        names = os.listdir(self.folder) if os.path.isdir(self.folder) else []
+        unused = {image for name in names for image in self.recorded(name).get("images", [])}
+        for path in self.own_paths():
+            if os.path.isdir(path) and not os.path.islink(path):
+                shutil.rmtree(path)
+            else:
+                os.unlink(path)
+        return self.needed_by_none(unused)
+
+    def needed_by_none(self, unused: set[str]) -> list[str]:
         # Releases of other tiers may have the same image.
         for record in glob.glob(os.path.join(self.root, "*", "releases", "[!.]*", RECORD)) if unused else ():
             unused -= set(json.loads(read_file(record) or b"{}").get("images", []))

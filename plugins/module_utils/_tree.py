@@ -238,8 +238,9 @@ def read_tree(base: str) -> list[TreeFile]:
     """All files under a directory; none where there is no such directory."""
     found = []
     for path in list_files(base):
-        mode = format(stat.S_IMODE(os.stat(os.path.join(base, path)).st_mode), "04o")
-        found.append(TreeFile(path, read_file(os.path.join(base, path)) or b"", mode, is_secret(mode)))
+        mode = stat.S_IMODE(os.stat(os.path.join(base, path)).st_mode)
+        # Some secrets of a release can be read by their group.
+        found.append(TreeFile(path, read_file(os.path.join(base, path)) or b"", format(mode, "04o"), not mode & stat.S_IROTH))
     return found
 
 

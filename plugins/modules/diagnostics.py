@@ -77,11 +77,11 @@ import re
 import tarfile
 import time
 import typing as t
-import urllib.parse
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, is_secret, list_files, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._redaction import cleaned, secrets_below
+from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, read_file, write_file
 
 LARGEST = 5_000_000
 # What the archive's own headers take at most, all files together.
@@ -90,51 +90,6 @@ KEPT = 5
 LINES = 200
 # Seconds that a command may take: on a host that is not well some never end.
 PATIENCE = "20"
-REMOVED = "<secret>"
-# Shorter values than this are words that occur everywhere, unless they are all that is in a file.
-SHORTEST = 6
-# What looks like a credential, wherever it came from; the first group stays.
-CREDENTIALS = (
-    re.compile(r"(://)[^/\s@]+(?=@)"),
-    re.compile(r"(\b(?:basic|bearer)\s+)[\w.~+/=-]{8,}", re.IGNORECASE),
-    re.compile(r"""((?:password|passwd|secret|token|api_?key)["'\\]*\s*[=:]\s*["'\\]*)[^\s"',}\\&]+""", re.IGNORECASE),
-    re.compile(r"()\beyJ[\w-]+\.[\w-]+\.[\w-]+"),
-)
-
-
-def values_of(content: str) -> set[str]:
-    """What may be secret in a secret file: a password alone, lines of a key, values of settings, passwords of an access list."""
-    lines = [line.strip() for line in content.splitlines() if line.strip() and not line.startswith("# ")]
-    found = set()
-    for line in lines:
-        value = re.split(r"\s*[=:\s]\s*", line, maxsplit=1)[-1].strip("\"'")
-        words = [word.strip("\"'") for word in line.split()]
-        found |= {line, value, *(word.lstrip(">#") for word in words if word[0:1] in (">", "#"))}
-        # Words in small letters are the language of the file.
-        found |= {word for word in words if len(word) >= 8 and re.search(r"[A-Z0-9]", word)}
-    return {value for value in found if len(value) >= SHORTEST or [value] == lines}
-
-
-def secrets_below(root: str) -> list[str]:
-    """All secret values of the platform on this host, those of earlier releases too, the longest first; each as JSON and addresses write it as well."""
-    found = set()
-    for tier in os.listdir(root) if os.path.isdir(root) else ():
-        for folder in ("releases", "live", "staged-live"):
-            base = os.path.join(root, tier, folder)
-            for path in (os.path.join(base, name) for name in list_files(base)):
-                if not os.path.islink(path) and is_secret(f"{os.stat(path).st_mode & 0o777:o}"):
-                    found |= values_of((read_file(path) or b"").decode("utf-8", "replace"))
-    # A value that is part of the path is public.
-    plain = {value for value in found if value not in root}
-    return sorted({form for value in plain for form in (value, json.dumps(value)[1:-1], urllib.parse.quote(value, safe=""))}, key=len, reverse=True)
-
-
-def cleaned(text: str, secrets: t.Iterable[str]) -> str:
-    for value in secrets:
-        text = text.replace(value, REMOVED)
-    for pattern in CREDENTIALS:
-        text = pattern.sub(rf"\g<1>{REMOVED}", text)
-    return text
 
 
 def without_values(container: dict[str, t.Any]) -> dict[str, t.Any]:

@@ -71,6 +71,10 @@ options:
         description: Path on the controller.
         type: str
         required: true
+  files_from:
+    description: Name of a variable that has further files, as a dictionary of paths relative to C(/) and contents.
+    type: str
+    version_added: 0.3.0
   absent:
     description: Absolute paths of files that must not exist.
     type: list
@@ -315,6 +319,7 @@ def main() -> t.NoReturn:
             "tree": {"type": "str", "default": "files"},
             "mode": {"type": "str", "default": "0644"},
             "modes": {"type": "dict", "default": {}},
+            "files_from": {"type": "str"},
             "extra_files": {
                 "type": "list",
                 "elements": "dict",

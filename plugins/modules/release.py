@@ -16,7 +16,7 @@ description:
   - A release is an immutable directory that holds all that a member runs from (Compose file, configuration, secrets, image digests),
     named by the hash of its content. This module brings it to the host, says how what runs differs from it, and switches to it.
   - In O(state=staged) the action plugin renders the role's C(templates/release/) and C(templates/live/) on the controller. Files under
-    C(release/secrets/) and private keys get mode 0400 and belong to O(owner).
+    C(release/secrets/) and private keys get mode 0400 and belong to O(owner); those under C(release/secrets/shared/) get 0440.
   - Files under C(live/) are not part of the release. They are what a server re-reads without a restart, such as certificates.
   - Staging touches nothing that runs. All that O(state=active) needs is then on the host, so that a run which was killed can be
     finished by another.
@@ -48,8 +48,9 @@ options:
         old one is healthy. Where nothing was activated since the last V(staged), what runs stays.
       - V(proven) writes down that the current release passed the final gate as part of the release set O(set).
       - V(reported) reads what the member runs and changes nothing.
+      - V(removed) stops the member and removes its containers, releases and live files. Its directories C(data*) stay.
     type: str
-    choices: [staged, active, retired, stopped, reverted, proven, reported]
+    choices: [staged, active, retired, stopped, reverted, proven, reported, removed]
     default: staged
   tier:
     description: Name of the tier, which is the name of the Compose project and of the directory under O(root).
@@ -96,6 +97,17 @@ options:
         description: Path on the controller.
         type: str
         required: true
+  files_from:
+    description:
+      - Name of a variable that has further files, as a dictionary of paths (C(release/...), C(live/...)) and contents. Used by the action plugin.
+      - It is the name and not the value, so that secrets among them are in no task's arguments.
+    type: str
+    version_added: 0.3.0
+  hints:
+    description: Regular expressions and sentences. Where the release does not start, the error has the sentences whose expression is found in its log.
+    type: dict
+    default: {}
+    version_added: 0.3.0
   images:
     description: References of the images, with digest, that are pulled before anything is switched.
     type: list
@@ -553,6 +565,14 @@ class Release:
         between = {} if self.last_switch.way_back() is None else {"current": ""}
         return {**self.answer(state, False, reasons, release), **between, "proven": self.versions()}
 
+    def remove(self) -> dict[str, t.Any]:
+        there = bool(self.engine.containers() or self.releases.own_paths())
+        if there and not self.module.check_mode:
+            self.engine.remove_all()
+            self.engine.remove_images(self.releases.remove())
+            self.journal.note("removed", tier=self.tier)
+        return self.answer(CHANGED if there else CURRENT, there, [], "")
+
     # What the member is and should be
 
     def seen(self, live_differs: bool) -> Seen:
@@ -569,7 +589,8 @@ class Release:
     def record(self) -> Record:
         """What is given with the release that is staged."""
         names = ("images", "services", "reload", "validate", "owner", "slots")
-        return t.cast(Record, {name: self.params[name] for name in names})
+        hints = {"hints": self.params["hints"]} if self.params.get("hints") else {}
+        return t.cast(Record, {**{name: self.params[name] for name in names}, **hints})
 
     def versions(self) -> list[dict[str, str]]:
         """The proven releases, each with the version of its server."""
@@ -628,6 +649,9 @@ class Release:
             self.last_switch.begin(here)
         self.journal.note("activating", tier=self.tier, release=place.release)
         begin = time.time()
+        if not self.releases.slots(place.release):
+            # The release before may have had slots.
+            self.engine.remove_others(place, list(seen.containers))
         there = [c for c in seen.containers if (c.release, c.slot) == place]
         recreate = [c.service for c in there if c.unhealthy or c.blind_to or older(c, wanted.since)]
         self.engine.start(place, recreate, self.params["wait_timeout"])
@@ -692,7 +716,7 @@ def _since(begin: float) -> float:
 def main() -> t.NoReturn:
     module = AnsibleModule(
         argument_spec={
-            "state": {"type": "str", "choices": ["staged", "active", "retired", "stopped", "reverted", "proven", "reported"], "default": "staged"},
+            "state": {"type": "str", "choices": ["staged", "active", "retired", "stopped", "reverted", "proven", "reported", "removed"], "default": "staged"},
             "tier": {"type": "str", "required": True},
             "root": {"type": "path", "default": "/srv/platform"},
             "owner": {"type": "str", "default": "0"},
@@ -737,7 +761,9 @@ def main() -> t.NoReturn:
             "keep_releases": {"type": "int", "default": 3},
             "services": {"type": "list", "elements": "str", "default": []},
             "payload": {"type": "str", "no_log": True},
+            "hints": {"type": "dict", "default": {}},
             # The action plugin's own, resolved on the controller.
+            "files_from": {"type": "str"},
             "extra_files": {
                 "type": "list",
                 "elements": "dict",
@@ -759,6 +785,7 @@ def main() -> t.NoReturn:
         "reverted": member.revert,
         "proven": member.prove,
         "reported": member.report,
+        "removed": member.remove,
     }
     try:
         result = states[module.params["state"]]()

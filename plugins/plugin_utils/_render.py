@@ -90,6 +90,15 @@ def read_extra(items: t.Sequence[t.Mapping[str, str]], mode_of: ModeOf) -> list[
     return files
 
 
+def read_variable(action: ActionBase, name: str | None, task_vars: dict[str, t.Any], mode_of: ModeOf) -> list[TreeFile]:
+    """Files that a variable has, by path."""
+    if not name:
+        return []
+    if name not in task_vars:
+        raise AnsibleActionFail(f"files_from is {name!r}, and there is no such variable. Accepted is the name of a dictionary of paths and contents.")
+    return [_tree_file(path, to_bytes(content), mode_of(path)) for path, content in action._templar.template(task_vars[name]).items()]
+
+
 def pack(files: t.Sequence[TreeFile]) -> str:
     """The files as one opaque string (the only module argument that holds their content, marked no_log)."""
     return encode_payload(files)

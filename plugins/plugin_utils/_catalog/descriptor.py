@@ -105,6 +105,7 @@ BACKEND: Spec = {
     "mode": text("`http` for routes, `tcp` for a port on the virtual address.", "http", choices=["http", "tcp"]),
     "port": whole("Port of members without slots. In mode tcp also the port on the virtual address."),
     "health": text("Path on which a member answers 200 over TLS while it takes requests.", "/"),
+    "through": text("A public path that answers 200. Where it did through a member of the edge before that member's update, it must do so afterwards."),
     "timeout_seconds": whole("Seconds that a member may take for an answer.", 15),
     "max_body_mib": whole("Largest request body. By default edge_max_body_mib."),
     "headers": text("`api` replaces the security headers by strict ones. `own` keeps the tier's.", "own", choices=["own", "api"]),
@@ -143,6 +144,27 @@ PROBE_KIND: Spec = {
     "budget": table("What a rollout may cost: `failed` requests, and the longest `gap` in seconds."),
 }
 
+PROXY: Spec = {
+    "listen": required("int", "Port on which the application finds it, under the service's name and without TLS."),
+    "check": names("Lines of HAProxy's configuration that find the members to use. Without them any member that accepts a connection is used."),
+    "single": flag("New connections wait until exactly one member passes the check."),
+}
+
+OFFERS: Spec = {
+    "name": required("str", "Name of the service in `uses` and in ${name.value}."),
+    "port": whole("Port of the members, for the field {members} and the proxy."),
+    "options": table("Options by name, each with `default` (a text, or a list for an option that takes several), `pattern` and `accepted`."),
+    "variables": table("Fields that are variables of the tier's first member, with a plain default in its role."),
+    "choices": table("Fields that depend on another field, each with `by` (its name) and `cases` (the value for each of its values)."),
+    "values": table("The ${...} values. One that has {password} is a secret."),
+    "account": {
+        **table("An account, as the lookup app_accounts gives it to the tier's role."),
+        "default": {"name": "{username}", "password": "{password}", "state": "{state}"},
+    },
+    "two_logins": flag("The service knows one password a user, so the user's name follows platform_logins.", True),
+    "proxy": optional("The proxy beside each member of the application passes connections on, and adds TLS.", PROXY),
+}
+
 DESCRIPTOR: Spec = {
     "title": text("Name for people. By default the tier's."),
     "kind": text(
@@ -163,7 +185,7 @@ DESCRIPTOR: Spec = {
     "ports": rows("Ports that it takes, and who may connect. A port may be listed several times.", PORT),
     "certificate": optional("Each member gets a certificate of the private CA.", CERTIFICATE),
     "uses": names("Tiers that it connects to."),
-    "offers": text("Name under which applications ask for it in `uses`."),
+    "offers": optional("What applications get by `uses`. Its texts are templates: docs/guides/add-a-tier.md lists their {fields}.", OFFERS),
     "update": section("How its members change.", UPDATE),
     "gate": section("How its gate is asked.", GATE),
     "routes": rows("Requests that the edge passes to it.", ROUTE),

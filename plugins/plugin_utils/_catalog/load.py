@@ -18,6 +18,8 @@ import yaml
 from ansible import constants as C
 from ansible.errors import AnsibleError
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Source, build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import problems
 
@@ -110,12 +112,44 @@ class Inventory:
         found = self.templar.template(self.variables[name]) if name in self.variables else None
         return default if found is None else found
 
+    def applications(self) -> dict[str, t.Any]:
+        """platform_apps by name. Their keys may still be templates."""
+        given = self.outer(self.variables.get("platform_apps")) or {}
+        if not isinstance(given, t.Mapping):
+            raise CatalogError("platform_apps", f"a {type(given).__name__}", "that is no dictionary", "a dictionary of applications by name")
+        return {str(name): entry for name, entry in given.items()}
+
+    def application(self, name: str, keys: t.Container[str]) -> t.Any:
+        """An entry of platform_apps with these keys resolved. The others may need the variables of a role, or of another host."""
+        entry = self.outer(self.applications()[name])
+        return {key: self.templar.template(value) if key in keys else value for key, value in entry.items()} if isinstance(entry, t.Mapping) else entry
+
+    def outer(self, value: t.Any) -> t.Any:
+        return self.templar.template(value) if isinstance(value, str) else value
+
 
 def sources_of(inventory: Inventory) -> list[Source]:
+    """The tiers that come from roles."""
     return [*own_sources(), *extra_sources(inventory.value("platform_extra_tiers", {}))]
 
 
+def survey(inventory: Inventory) -> tuple[Catalog, list[Problem]]:
+    """The catalog, and what is wrong with the applications as tiers. Raises CatalogError."""
+    sources = sources_of(inventory)
+    given = {name: inventory.application(name, SHAPING) for name in inventory.applications()}
+    if not given:
+        return build(sources, inventory.groups), []
+    return with_applications(
+        sources, given, os.path.join(ROLES, "app"), inventory.groups, inventory.value("platform_images", {}), inventory.value("platform_domain", "")
+    )
+
+
 def catalog_of(variables: t.Mapping[str, t.Any], templar: t.Any) -> Catalog:
-    """The catalog for a plugin's variables. Raises CatalogError. Empty while a playbook is read, when there are no hosts yet."""
+    """The catalog for a plugin's variables. Raises AnsibleError. Empty while a playbook is read, when there are no hosts yet."""
     inventory = Inventory(variables, templar)
-    return build(sources_of(inventory), inventory.groups)
+    if not inventory.groups.get("all"):
+        return {}
+    catalog, wrong = survey(inventory)
+    if wrong:
+        raise AnsibleError("\n".join(map(str, wrong)))
+    return catalog

@@ -26,7 +26,7 @@ routes:
   # Otherwise the frontend's page would be sent in their place, and be taken for an answer.
   - {path: /ready, exact: true, hidden: true}
   - {path: /metrics, exact: true, hidden: true}
-backend: {health: /ready, headers: api}
+backend: {health: /ready, through: /health, headers: api}
 metrics: {path: /metrics}
 validation: {requires: [minio, redis]}
 probe:

@@ -2,7 +2,6 @@
 # Tier descriptor: docs/reference/tier-descriptor.md.
 title: MinIO
 order: 10
-offers: s3
 members: {minimum: 4, noun: NODES, why: "with fewer than 4 the loss of one stops writes, or leaves them no drive to spare"}
 images: [minio]
 memory: [minio_memory_limit]
@@ -31,3 +30,41 @@ validation:
 probe:
   # A new release is started on all nodes at once.
   kinds: [{name: s3, through: [edge], budget: {gap: 60}}]
+offers:
+  name: s3
+  port: 9000
+  options:
+    buckets:
+      default: ["{app_with_hyphens}"]
+      pattern: (?!(probe|ledger)$)[a-z0-9][a-z0-9-]{1,61}[a-z0-9]
+      accepted: 3 to 63 small letters, digits and hyphens, other than probe and ledger
+  variables: {region: minio_region}
+  values:
+    endpoint: s3:9000
+    url: http://s3:9000
+    access_key: "{username}"
+    secret_key: "{password}"
+    region: "{region}"
+  account:
+    state: "{state}"
+    buckets: ["{buckets}"]
+    user: {access_key: "{username}", secret_key: "{password}", policies: ["{username}"], state: "{state}"}
+    policy:
+      name: "{username}"
+      state: "{state}"
+      statements:
+        - Effect: Allow
+          Action: [s3:ListBucket, s3:GetBucketLocation, s3:ListBucketMultipartUploads]
+          Resource: ["arn:aws:s3:::{buckets}"]
+        - Effect: Allow
+          Action: [s3:GetObject, s3:PutObject, s3:DeleteObject, s3:AbortMultipartUpload, s3:ListMultipartUploadParts, s3:GetObjectTagging, s3:PutObjectTagging]
+          Resource: ["arn:aws:s3:::{buckets}/*"]
+        # No older version is removed or overwritten.
+        - {Effect: Deny, Action: [s3:DeleteObjectVersion], Resource: ["arn:aws:s3:::*"]}
+        - {Effect: Deny, Action: [s3:PutObject], Resource: ["arn:aws:s3:::*"], Condition: {StringLike: {"s3:versionid": ["?*"]}}}
+  proxy:
+    listen: 9000
+    check:
+      - option httpchk
+      - http-check send meth GET uri /minio/health/cluster/read ver HTTP/1.1 hdr Host s3
+      - http-check expect status 200

@@ -8,12 +8,16 @@
     access_key: "{{ minio_root_user }}"
     secret_key: "{{ minio_root_password }}"
     region: "{{ minio_region }}"
-    buckets: "{{ minio_buckets }}"
+    buckets: "{{ minio_buckets + __minio_app_buckets | map('community.general.dict_kv', 'name') | map('combine', {'noncurrent_days': 30}) | list }}"
     replication: "{{ minio_replication or omit }}"
-    policies: "{{ minio_policies }}"
-    users: "{{ minio_users + __platform_ended_logins | map('community.general.dict_kv', 'access_key') | map('combine', {'state': 'absent'}) | list }}"
+    policies: "{{ minio_policies + __minio_apps | map(attribute='policy') | list }}"
+    users: "{{ minio_users + __minio_apps | map(attribute='user') | list
+      + __platform_ended_logins | map('community.general.dict_kv', 'access_key') | map('combine', {'state': 'absent'}) | list }}"
   delegate_to: localhost
   become: false
   vars:
+    __minio_apps: "{{ query('novacorrente.platform.app_accounts', 's3') }}"
+    __minio_app_buckets: "{{ __minio_apps | selectattr('state', 'eq', 'present') | map(attribute='buckets') | flatten | unique
+      | reject('in', minio_buckets | map(attribute='name') | list) | list }}"
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"

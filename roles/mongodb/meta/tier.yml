@@ -2,7 +2,6 @@
 # Tier descriptor: docs/reference/tier-descriptor.md.
 title: MongoDB
 order: 30
-offers: mongodb
 members: {minimum: 3, noun: MEMBERS, why: a majority must be left after the loss of one to elect a primary and to acknowledge writes}
 images: [mongodb]
 memory: [mongodb_memory_limit]
@@ -25,3 +24,23 @@ validation:
     - {name: mongodb_applier_password, with: [api]}
 probe:
   kinds: [{name: mongodb, budget: {gap: 5}}]
+# Drivers find the primary by themselves, so there is no proxy.
+offers:
+  name: mongodb
+  port: 27017
+  options:
+    database:
+      default: "{app}"
+      pattern: (?i)(?!(admin|config|local|ledger)$)[a-z0-9_-]{1,63}
+      accepted: at most 63 letters, digits, _ and -, other than admin, config, local and ledger
+  variables: {set_name: mongodb_set_name}
+  values:
+    url: mongodb://{username}:{password}@{members}/{database}?replicaSet={set_name}&authSource=admin&tls=true&tlsCAFile={ca_file}
+    database: "{database}"
+    username: "{username}"
+    password: "{password}"
+  account:
+    name: "{username}"
+    password: "{password}"
+    roles: [{role: readWrite, db: "{database}"}, {role: dbAdmin, db: "{database}"}]
+    state: "{state}"

@@ -9,7 +9,8 @@
     members: "{{ mongodb_members }}"
     settings: "{{ mongodb_replication_settings }}"
     roles: "{{ mongodb_roles }}"
-    users: "{{ mongodb_users + __platform_ended_logins | map('community.general.dict_kv', 'name') | map('combine', {'state': 'absent'}) | list }}"
+    users: "{{ mongodb_users + query('novacorrente.platform.app_accounts', 'mongodb')
+      + __platform_ended_logins | map('community.general.dict_kv', 'name') | map('combine', {'state': 'absent'}) | list }}"
     indexes: "{{ mongodb_indexes }}"
     profilers: "{{ mongodb_profilers }}"
     sync_timeout: "{{ mongodb_sync_timeout }}"

@@ -2,7 +2,6 @@
 # Tier descriptor: docs/reference/tier-descriptor.md.
 title: Neo4j
 order: 40
-offers: neo4j
 members: {minimum: 1, noun: NODES}
 images: [neo4j, api]
 memory: [neo4j_memory_mib, neo4j_applier_memory_mib]
@@ -18,3 +17,16 @@ ports:
   - {port: 9102, purpose: metrics of the applier}
 certificate: {usages: [serverAuth, clientAuth]}
 validation: {rule: neo4j}
+offers:
+  name: neo4j
+  port: 7687
+  variables: {edition: neo4j_edition}
+  choices:
+    # A cluster passes writes on to its leader only for clients that ask for routing.
+    scheme: {by: edition, cases: {community: bolt, enterprise: neo4j}}
+  values:
+    url: "{scheme}://neo4j:7687"
+    username: "{username}"
+    password: "{password}"
+    database: neo4j
+  proxy: {listen: 7687}

@@ -34,6 +34,11 @@ argument_specs:
         type: dict
         default: {}
         description: Your applications by name, the same on all hosts. C(docs/reference/applications.md) lists their keys.
+      platform_app_secret:
+        type: str
+        no_log: true
+        default: "{{ platform_ca_passphrase }}"
+        description: The passwords that applications get by C(uses) are derived from this. Change it together with O(platform_logins).
       platform_extra_tiers:
         type: dict
         default: {}

@@ -2,7 +2,6 @@
 # Tier descriptor: docs/reference/tier-descriptor.md.
 title: Redis
 order: 20
-offers: redis
 members: {minimum: 3, noun: NODES, why: Sentinels need a majority after the loss of one to elect a new primary}
 images: [redis]
 memory: [redis_cache_memory_limit, redis_queue_memory_limit, redis_sentinel_memory_limit]
@@ -24,3 +23,31 @@ validation:
     - {name: redis_pipeline_password, with: [worker, scheduler]}
 probe:
   kinds: [{name: redis, budget: {gap: 5}}]
+offers:
+  name: redis
+  options:
+    instance: {default: queue, pattern: queue|cache, accepted: "queue, which keeps its data, or cache, which evicts keys"}
+    key_prefix: {default: "", pattern: "[A-Za-z0-9_.:-]*", accepted: "letters, digits and _.:-"}
+  choices:
+    port: {by: instance, cases: {queue: 6380, cache: 6379}}
+  values:
+    url: redis://{username}:{password}@redis:6379/0
+    host: redis
+    port: "6379"
+    username: "{username}"
+    password: "{password}"
+  account:
+    name: "{username}"
+    password: "{password}"
+    instance: "{instance}"
+    rules: ~{key_prefix}* resetchannels &{key_prefix}* -@all +@all -@admin -@dangerous +info +role +keys +sort +sort_ro
+    state: "{state}"
+  # A user can have a second password: redis_second_passwords.
+  two_logins: false
+  proxy:
+    listen: 6379
+    single: true
+    check:
+      - option tcp-check
+      - tcp-check send "AUTH {username} {password}\r\nROLE\r\nQUIT\r\n"
+      - tcp-check expect string master

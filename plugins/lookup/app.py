@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lookup: an application of platform_apps as the role app needs it."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: app
+short_description: An application's settings, or the files of its release
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Reads an entry of C(platform_apps) for the current host, and fails with all that is wrong with it. For use in the role C(app).
+options:
+  _terms:
+    description: Names of applications.
+    required: true
+  part:
+    description:
+      - V(settings) gives its keys with their defaults, without C(env) and the secrets.
+      - V(release) gives C(images) and C(files), the Compose files and secrets by path. The image's tag is resolved to a digest once per run.
+    type: str
+    choices: [settings, release]
+    default: settings
+"""
+
+EXAMPLES = r"""
+- name: Show the host ports of an application
+  ansible.builtin.debug:
+    msg: "{{ lookup('novacorrente.platform.app', 'backend').slots }}"
+"""
+
+RETURN = r"""
+_list:
+  description: One dictionary for each name.
+  type: list
+  elements: dict
+"""
+
+import typing as t
+
+from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
+
+
+class LookupModule(LookupBase):
+    """See DOCUMENTATION."""
+
+    def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[t.Any]:
+        self.set_options(direct=kwargs)
+        applications = Applications(variables or {}, self._templar)
+        read = applications.release if self.get_option("part") == "release" else applications.settings_for_role
+        return [read(str(name)) for name in terms]

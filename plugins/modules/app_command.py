@@ -1,0 +1,147 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+---
+module: app_command
+short_description: Run the before_deploy command of an application's release
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Runs the Compose file C(before_deploy.yml) of a staged release to its end, beside the running member, and removes its containers.
+  - A success is recorded with the release on this host, so the command is not run again for it.
+  - Where an interrupted run left the command running, this waits for its end before it starts again. A migration is not cut off halfway.
+  - The output in the result has no secret of this host's releases.
+attributes:
+  check_mode:
+    support: full
+    description: Nothing is run.
+  diff_mode:
+    support: none
+    description: There is nothing to show.
+requirements:
+  - Docker Engine with the Compose plugin (v2) on the host
+options:
+  tier:
+    description: Name of the application.
+    type: str
+    required: true
+  root:
+    description: Directory under which all tiers are stored.
+    type: path
+    default: /srv/platform
+  release:
+    description: Name of the release.
+    type: str
+    required: true
+  timeout:
+    description: Seconds after which the command is stopped, and has failed.
+    type: int
+    default: 1800
+"""
+
+EXAMPLES = r"""
+- name: Run before_deploy
+  novacorrente.platform.app_command:
+    tier: backend
+    release: 0c9e1f2a3b4c5d6e
+"""
+
+RETURN = r"""
+output:
+  description: The last lines that the command wrote.
+  returned: when the command ran
+  type: str
+"""
+
+import os
+import subprocess
+import typing as t
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._redaction import advice, shown
+from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import Releases
+from ansible_collections.novacorrente.platform.plugins.module_utils._tree import ROOT, TreeFile, read_file, write_file
+
+LINES = 30
+
+
+class Command:
+    """The Compose project in which the command runs."""
+
+    def __init__(self, releases: Releases, release: str) -> None:
+        self.project = f"{releases.tier}-once"
+        self.container = f"{self.project}-app"
+        self.file = os.path.join(releases.path(release), "before_deploy.yml")
+
+    def docker(self, *words: str, timeout: int | None = None) -> tuple[int | None, str]:
+        """Exit code and output. The code is None after the timeout."""
+        try:
+            done = subprocess.run(["docker", *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=timeout, check=False)
+        except subprocess.TimeoutExpired:
+            return None, ""
+        return done.returncode, done.stdout.decode("utf-8", "replace")
+
+    def compose(self, *words: str) -> tuple[int | None, str]:
+        return self.docker("compose", "--project-name", self.project, "--file", self.file, *words)
+
+    def clear(self) -> None:
+        self.docker("stop", self.container)
+        self.docker("rm", "--force", "--volumes", self.container)
+        self.compose("down", "--remove-orphans")
+
+    def run(self, timeout: int) -> tuple[str, str]:
+        """Why it failed, if it did, and what it wrote."""
+        self.docker("wait", self.container, timeout=timeout)
+        self.clear()
+        try:
+            code, said = self.compose("run", "--detach", "--name", self.container, "-T", "app")
+            if code != 0:
+                return "could not be started", said
+            code, status = self.docker("wait", self.container, timeout=timeout)
+            output = self.docker("logs", "--tail", str(LINES), self.container)[1]
+            if code is None:
+                return f"did not end within {timeout} s (before_deploy_seconds)", output
+            return ("" if (code, status.strip()) == (0, "0") else f"ended with code {status.strip()}"), output
+        finally:
+            self.clear()
+
+
+def main() -> t.NoReturn:
+    module = AnsibleModule(
+        argument_spec={
+            "tier": {"type": "str", "required": True},
+            "root": {"type": "path", "default": "/srv/platform"},
+            "release": {"type": "str", "required": True},
+            "timeout": {"type": "int", "default": 1800},
+        },
+        supports_check_mode=True,
+    )
+    params = module.params
+    releases, release = Releases(params["root"], params["tier"]), params["release"]
+    # Only the last one counts: a release that comes again after another one meets other data.
+    marker = os.path.join(releases.base, "before-deploy")
+    due = read_file(marker) != release.encode()
+    if module.check_mode or not due:
+        module.exit_json(changed=due)
+    journal = Journal(params["root"])
+    journal.claim()
+    failure, output = Command(releases, release).run(params["timeout"])
+    output = shown(output, params["root"]).strip()
+    if failure:
+        hints = advice(output, releases.recorded(release).get("hints", {}))
+        module.fail_json(msg=f"before_deploy {failure}. No member was changed.{hints}\nLast lines of its output:\n{output}", output=output)
+    write_file(marker, TreeFile("before-deploy", release.encode(), "0644"), ROOT)
+    journal.note("before_deploy", tier=params["tier"], release=release)
+    module.exit_json(changed=True, output=output)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,194 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+---
+module: app_gate
+short_description: Whether the member of an application on this host runs and takes requests
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Checks the containers in the member's current slot as M(novacorrente.platform.container_gate) does, and asks the proxy beside them whether they are
+    healthy and have passed the smoke test. The application's image does not take part.
+  - V(before) wants another member to take requests, where there are O(peers).
+  - Lines of logs in the result have no secret of this host's releases.
+extends_documentation_fragment:
+  - novacorrente.platform.gate
+notes:
+  - C(CONTAINER_NOT_READY) the application does not listen on its port, or its health path fails. The text names the key.
+  - C(CONTAINER_SMOKE_TEST) it is healthy, but a path of the key C(probe) fails. It gets no requests.
+  - C(APP_LAST_MEMBER) no other member takes requests. Bring one back.
+  - C(APP_CANARY_ERRORS) the canary has at least 5 server errors, and their share is above 1.5 times that of the others plus 2 %.
+  - C(APP_CANARY_SLOW) its mean response time is above 3 times that of the others plus 100 ms.
+requirements:
+  - Docker Engine and its command line on the host
+options:
+  tier:
+    description: Name of the application.
+    type: str
+    required: true
+  root:
+    description: Directory under which all tiers are stored.
+    type: path
+    default: /srv/platform
+  member:
+    description: This host, where the application has a port.
+    type: dict
+    suboptions:
+      name:
+        description: Its name in the inventory, which its certificate has.
+        type: str
+        required: true
+      address:
+        description: Its address.
+        type: str
+        required: true
+  peers:
+    description: Other hosts of the application.
+    type: dict
+    default: {}
+  slots:
+    description: Host ports of the slots V(a) and V(b).
+    type: dict
+    default: {}
+  canary:
+    description: Whether the member's errors and response times are compared with those of O(peers).
+    type: bool
+    default: false
+  hints:
+    description: Regular expressions and sentences. A finding has the sentences whose expression is found in the container's log.
+    type: dict
+    default: {}
+"""
+
+EXAMPLES = r"""
+- name: Wait until the member takes requests
+  novacorrente.platform.app_gate:
+    phase: after
+    target: app1
+    tier: backend
+    member: {name: app1, address: 192.0.2.21}
+    peers: {app2: 192.0.2.22}
+    slots: {a: 15000, b: 15001}
+"""
+
+RETURN = r"""
+verdict:
+  description: V(pass), V(wait), V(fail) or V(unknown).
+  returned: always
+  type: str
+  sample: pass
+reasons:
+  description: What keeps the gate from passing.
+  returned: always
+  type: list
+  elements: dict
+  sample:
+    - code: CONTAINER_STARTING
+      key: CONTAINER_STARTING cache
+      subject: cache
+      text: is starting; its health check has not succeeded yet.
+      verdict: wait
+tolerated:
+  description: Keys of findings that O(policy) overruled.
+  returned: always
+  type: list
+  elements: str
+observed:
+  description: Each container's status, and what the proxy says.
+  returned: always
+  type: dict
+margin:
+  description: Always none.
+  returned: always
+  type: int
+progress:
+  description: Always none.
+  returned: always
+  type: float
+elapsed:
+  description: Seconds that the gate took.
+  returned: always
+  type: float
+polls:
+  description: How many times the gate looked.
+  returned: always
+  type: int
+history:
+  description: Each change of what was found, the last 30, with the seconds since the gate began.
+  returned: always
+  type: list
+  elements: dict
+  sample:
+    - {elapsed: 0.1, reasons: ["MEMBER_AWAY data2: does not answer"]}
+    - {elapsed: 4.2, reasons: []}
+"""
+
+import os
+import typing as t
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates import app, container, contract, https
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates.addresses import AddressError
+from ansible_collections.novacorrente.platform.plugins.module_utils._redaction import shown
+from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import Releases
+
+TIMEOUT = 3.0
+LOG_LINES = 12
+
+
+def clients(params: dict[str, t.Any]) -> tuple[https.Client | None, dict[str, https.Client]]:
+    """Of the member's own proxy, and of the others' where the question needs them."""
+    releases = Releases(params["root"], params["tier"])
+    here = releases.here()
+    if not params["member"] or not here.release:
+        return None, {}
+    context = https.tls_context(os.path.join(releases.path(here.release), "config", "ca.crt"))
+
+    def client(name: str, address: str, port: int) -> https.Client:
+        return https.Client(https.Place(address, int(port), name, name), context, TIMEOUT)
+
+    own = client(params["member"]["name"], params["member"]["address"], (releases.slots(here.release) or params["slots"])[here.slot])
+    peers = params["peers"] if params["canary"] or params["phase"] == contract.BEFORE else {}
+    return own, {f"{name}-{slot}": client(name, address, port) for name, address in peers.items() for slot, port in params["slots"].items()}
+
+
+def main() -> t.NoReturn:
+    module = AnsibleModule(
+        argument_spec={
+            **gate.OPTIONS,
+            "tier": {"type": "str", "required": True},
+            "root": {"type": "path", "default": "/srv/platform"},
+            "member": {"type": "dict", "options": gate.MEMBER},
+            "peers": {"type": "dict", "default": {}},
+            "slots": {"type": "dict", "default": {}},
+            "canary": {"type": "bool", "default": False},
+            "hints": {"type": "dict", "default": {}},
+        },
+        supports_check_mode=True,
+    )
+    params = module.params
+    try:
+        own, peers = clients(params)
+    except AddressError as exc:
+        module.fail_json(msg=str(exc))
+    engine = container.Fetcher(
+        module.get_bin_path("docker") or "docker", params["tier"], params["root"], [], [], params["phase"] == contract.PREFLIGHT, LOG_LINES
+    )
+    fetcher = app.Fetcher(engine, own, peers, lambda log: shown(log, params["root"]))
+
+    def evaluate(snapshot: app.Snapshot, question: contract.Question, earlier: contract.Earlier[app.Snapshot]) -> contract.Evaluation:
+        return app.evaluate(snapshot, question, earlier, params["canary"], params["hints"])
+
+    gate.run(module, params["tier"], fetcher.fetch, evaluate)
+
+
+if __name__ == "__main__":
+    main()

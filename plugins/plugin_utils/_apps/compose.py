@@ -1,0 +1,203 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The Compose files and secret files of an application's release. Pure.
+
+A member is the application's containers and, where it has a port or needs one, a proxy. The application is started by a launcher, which runs in the host's
+static BusyBox and puts the secret files into the environment. So the image needs no shell, and the engine never sees a secret.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+import yaml
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import LABEL_APP, LABEL_RELEASE, LABEL_TIER
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import PROXY_MEMORY_MIB
+
+# Runs the proxy, and an image whose own user is root. Its group may read the release's secrets and write the volumes.
+UID = 10100
+BUSYBOX = "/.platform/busybox"
+LAUNCHER = [BUSYBOX, "sh", "/.platform/launch.sh"]
+# What programs that start as root use to set up their files and become another user.
+ROOT_CAPABILITIES = ["CHOWN", "DAC_OVERRIDE", "FOWNER", "KILL", "NET_BIND_SERVICE", "SETGID", "SETUID"]
+PROXY_PORT = 8443
+HEALTHCHECK = {"interval": "30s", "start_period": "60s", "start_interval": "1s", "timeout": "5s", "retries": 3}
+CONFINED = {"init": True, "cap_drop": ["ALL"], "security_opt": ["no-new-privileges:true"]}
+SHARED_MOUNTS = [
+    # Not in the short form, with which the engine makes a directory where the package is missing.
+    {"type": "bind", "source": "/usr/bin/busybox", "target": BUSYBOX, "read_only": True},
+    "./config/launch.sh:/.platform/launch.sh:ro",
+    "./config/ca.crt:/.platform/ca.crt:ro",
+]
+
+Service = dict[str, t.Any]
+
+
+@dataclasses.dataclass(frozen=True)
+class Member:
+    """An application on one host. ``uses`` has the fields of each service, ``proxy_image`` is empty where it needs no proxy."""
+
+    app: App
+    image: ImageConfig
+    host: str
+    address: str
+    domain: str
+    providers: services.Providers
+    uses: t.Mapping[str, services.Fields]
+    proxy_image: str
+
+    @property
+    def proxied(self) -> list[str]:
+        return services.proxied(self.app, self.providers)
+
+
+def names_of(app: App) -> list[str]:
+    """Services of the application's containers."""
+    return ["app", *(f"app{number}" for number in range(2, app["replicas"] + 1))]
+
+
+def literal(value: t.Any) -> t.Any:
+    """Users' text, which Compose must not take for its own variables."""
+    return [literal(item) for item in value] if isinstance(value, list) else value.replace("$", "$$")
+
+
+def environment_of(member: Member) -> tuple[dict[str, str], dict[str, str]]:
+    """The plain and the secret variables."""
+    templates = services.templates_of(member.app, member.providers)
+    own = {"domain": member.domain, "host": member.host}
+    values = {name: services.fill(template, member.uses.get(name.partition(".")[0], own)) for name, template in templates.items()}
+    plain, secret = {}, dict(member.app["secrets"])
+    for name, value in member.app["env"].items():
+        (secret if services.is_secret(value, templates) else plain)[name] = services.expand(value, values)
+    return plain, secret
+
+
+def is_root(user: str) -> bool:
+    return user.partition(":")[0] in ("", "0", "root")
+
+
+def command_of(member: Member, command: list[str] | None) -> list[str]:
+    """All words of the process, as the engine would put them together."""
+    entrypoint = member.app["entrypoint"]
+    if entrypoint is not None:
+        return [*entrypoint, *(command or ())]
+    return [*member.image.entrypoint, *(member.image.command if command is None else command)]
+
+
+def app_service(member: Member, words: list[str]) -> Service:
+    app = member.app
+    plain, secret = environment_of(member)
+    user = app["user"] or ("" if is_root(member.image.user) else member.image.user)
+    scratch = f"size={max(4, app['memory_mib'] // 2)}m,mode=1777,exec"
+    mounts = [*SHARED_MOUNTS, *(f"../../data/{name}:{path}" for name, path in app["volumes"].items())]
+    mounts += ["./secrets/shared/env:/.platform/env:ro"] if secret else []
+    mounts += ["./secrets/shared/files:/run/secrets:ro"] if app["secret_files"] else []
+    return {
+        **CONFINED,
+        "image": member.image.reference,
+        "entrypoint": LAUNCHER,
+        "command": literal(words),
+        "user": user or f"{UID}:{UID}",
+        "group_add": [str(UID)],
+        "cap_add": sorted({*app["capabilities"], *(ROOT_CAPABILITIES if user and is_root(user) else ())}),
+        "read_only": app["read_only"],
+        "tmpfs": [f"{path}:{scratch}" for path in dict.fromkeys(["/tmp", *app["writable"]]) if path not in app["volumes"].values()],
+        "volumes": mounts,
+        # The image has no home for the platform's user.
+        "environment": {name: literal(value) for name, value in {**({} if user else {"HOME": "/tmp"}), **plain}.items()},
+        "mem_limit": f"{app['memory_mib']}m",
+        "cpus": app["cpus"],
+        "pids_limit": 1024,
+        "stop_grace_period": f"{app['stop_seconds']}s",
+        # Instead of the image's, which may need curl or ask a port that a worker does not have. Compose stops waiting as soon as such a container exits.
+        "healthcheck": {"test": ["CMD", BUSYBOX, "true"], **HEALTHCHECK},
+        # Compose stops them in the other order, so the application has its services to the end.
+        **({"depends_on": {"proxy": {"condition": "service_healthy"}}} if member.proxy_image else {}),
+    }
+
+
+def proxy_service(member: Member, inbound: bool) -> Service:
+    files = ["-f", "/etc/platform/proxy.cfg", *(["-f", "/etc/platform/inbound.cfg"] if inbound else [])]
+    mounts = [*SHARED_MOUNTS, "./config/proxy:/etc/platform:ro"]
+    mounts += ["./secrets/proxy:/.platform/env:ro"] if member.proxied else []
+    mounts += ["../../live/tls:/live/tls:ro"] if inbound else []
+    return {
+        **CONFINED,
+        "image": member.proxy_image,
+        "entrypoint": LAUNCHER,
+        "command": ["haproxy", "-db", *files],
+        "user": f"{UID}:{UID}",
+        "read_only": True,
+        "volumes": mounts,
+        "networks": {"default": {"aliases": member.proxied}},
+        "mem_limit": f"{PROXY_MEMORY_MIB}m",
+        "pids_limit": 32,
+        # The application has stopped by then.
+        "stop_signal": "SIGTERM",
+        "healthcheck": {"test": ["CMD", BUSYBOX, "wget", "-q", "-Y", "off", "-O", "/dev/null", "http://127.0.0.1:8405/live"], **HEALTHCHECK},
+    }
+
+
+def member_services(member: Member) -> dict[str, Service]:
+    """What runs all the time."""
+    app = member.app
+    service = app_service(member, command_of(member, app["command"]))
+    # While a container is away the engine asks other name servers for its name, and none of them knows this one.
+    found = {name: {**service, "networks": {"default": {"aliases": [f"{name}.invalid"]}}} for name in names_of(app)}
+    if app["kind"] == "job":
+        # Between two runs a container only holds the image, and shows that the command is there.
+        waiting = {key: value for key, value in found["app"].items() if key != "depends_on"}
+        found = {"app": {**waiting, "entrypoint": [*LAUNCHER, "--wait"]}}
+    elif member.proxy_image:
+        found["proxy"] = proxy_service(member, app["kind"] == "web")
+    if app["kind"] == "web":
+        found["proxy"]["ports"] = [f"{member.address}:{'${SLOT_PORT}' if app['starts_first'] else app['slots']['a']}:{PROXY_PORT}"]
+    labels = {LABEL_TIER: app["name"], LABEL_RELEASE: "${RELEASE_ID}", LABEL_APP: app["name"]}
+    return {name: {**service, "restart": "unless-stopped", "labels": labels} for name, service in found.items()}
+
+
+def once_services(member: Member, command: list[str] | None) -> dict[str, Service]:
+    """What runs a command to its end, in a Compose project of its own. It has no labels, so it is not taken for a part of the member."""
+    found = {"app": app_service(member, command_of(member, command))}
+    return {**found, "proxy": proxy_service(member, inbound=False)} if member.proxy_image else found
+
+
+class Dumper(yaml.SafeDumper):
+    """Writes no anchors, since a plan compares the files line by line. Quotes all texts that another YAML version could take for a number."""
+
+    def ignore_aliases(self, data: t.Any) -> bool:
+        return True
+
+    def represent_text(self, data: str) -> yaml.Node:
+        return self.represent_scalar("tag:yaml.org,2002:str", data, style=None if data[:1].isalpha() and data.isascii() and data.isprintable() else '"')
+
+
+Dumper.add_multi_representer(str, Dumper.represent_text)
+Dumper.add_representer(str, Dumper.represent_text)
+
+
+def document(found: t.Mapping[str, Service]) -> str:
+    return "# Managed by novacorrente.platform, role app.\n" + yaml.dump({"services": dict(found)}, Dumper=Dumper, width=10**6)
+
+
+def files_of(member: Member) -> dict[str, str]:
+    """The generated files of the release, by path. Those below secrets/shared can be read by the group, whatever user the image has."""
+    app = member.app
+    files = {"compose.yml": document(member_services(member))}
+    if app["before_deploy"]:
+        files["before_deploy.yml"] = document(once_services(member, app["before_deploy"]))
+    if app["kind"] == "job":
+        files["job.yml"] = document(once_services(member, app["command"]))
+    files.update({f"secrets/shared/env/{name}": value for name, value in environment_of(member)[1].items()})
+    files.update({f"secrets/shared/files/{name}": value for name, value in app["secret_files"].items()})
+    # Each password by itself too, so that it is known and taken out of logs.
+    files.update({f"secrets/proxy/{name.upper()}_PASSWORD": fields["password"] for name, fields in member.uses.items()})
+    return {f"release/{path}": content for path, content in files.items()}

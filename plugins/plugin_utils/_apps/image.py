@@ -1,0 +1,98 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Resolves an application's image to a digest, once per run, and reads what it starts and as whom.
+
+skopeo asks the registry from the controller. Private to this collection.
+"""
+
+from __future__ import annotations
+
+import base64
+import dataclasses
+import fcntl
+import hashlib
+import json
+import os
+import subprocess
+import tempfile
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Image, parse_image
+
+TIMEOUT = 120
+
+
+class ImageError(Exception):
+    """The image cannot be had. The message says why."""
+
+
+@dataclasses.dataclass(frozen=True)
+class ImageConfig:
+    """``reference`` has the digest, and the tag where one was given."""
+
+    reference: str
+    entrypoint: t.Sequence[str] = ()
+    command: t.Sequence[str] = ()
+    user: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class Access:
+    """``ca_file`` is trusted at the platform's own ``registry``. ``logins`` has user and password by registry."""
+
+    registry: str = ""
+    ca_file: str = ""
+    logins: t.Mapping[str, tuple[str, str]] = dataclasses.field(default_factory=dict)
+
+
+def image_of(reference: str) -> Image:
+    """Reads a reference as Docker does: without a registry it is at Docker Hub."""
+    found = parse_image(reference) or parse_image(f"docker.io/{reference}" if "/" in reference else f"docker.io/library/{reference}")
+    if found is None:
+        raise ImageError("it is not a reference of the form [registry/]name[:tag][@sha256:digest]")
+    return found
+
+
+def inspect(image: Image, access: Access, folder: str, skopeo: str = "skopeo") -> ImageConfig:
+    """Asks the registry. The login goes by a file in ``folder``."""
+    name = f"{image.registry}/{image.name}"
+    with tempfile.TemporaryDirectory(dir=folder) as private:
+        auths = {registry: {"auth": base64.b64encode(":".join(login).encode()).decode()} for registry, login in access.logins.items()}
+        with open(os.path.join(private, "auth.json"), "w", encoding="utf-8") as stream:
+            json.dump({"auths": auths}, stream)
+        options = ["--authfile", stream.name, "--retry-times", "2"]
+        environment = dict(os.environ)
+        if image.registry == access.registry:
+            environment["NO_PROXY"] = environment["no_proxy"] = "*"
+            if os.path.isfile(access.ca_file):
+                os.symlink(os.path.abspath(access.ca_file), os.path.join(private, "ca.crt"))
+                options += ["--cert-dir", private]
+
+        def ask(what: str, version: str) -> bytes:
+            words = [skopeo, "--override-os", "linux", "inspect", *options, what, f"docker://{name}{version}"]
+            try:
+                done = subprocess.run(words, capture_output=True, timeout=TIMEOUT, env=environment, stdin=subprocess.DEVNULL, check=False)
+            except (OSError, subprocess.TimeoutExpired) as error:
+                raise ImageError(f"skopeo, which the controller needs, did not run to its end ({type(error).__name__})") from None
+            if done.returncode:
+                raise ImageError(done.stderr.decode(errors="replace").strip().rpartition("msg=")[2].strip('"').replace('\\"', '"'))
+            return done.stdout
+
+        digest = image.digest or "sha256:" + hashlib.sha256(ask("--raw", f":{image.version}")).hexdigest()
+        config = json.loads(ask("--config", f"@{digest}")).get("config") or {}
+    tag = image.tag or ("" if image.digest else "latest")
+    return ImageConfig(f"{name}{':' if tag else ''}{tag}@{digest}", config.get("Entrypoint") or [], config.get("Cmd") or [], config.get("User") or "")
+
+
+def resolve(reference: str, access: Access, folder: str) -> ImageConfig:
+    """The same answer for all hosts, also where the tag moves meanwhile. ``folder`` lasts as long as the run, and its processes share it."""
+    image = image_of(reference)
+    with open(os.path.join(folder, f"image-{hashlib.sha256(repr(image).encode()).hexdigest()}.json"), "a+", encoding="utf-8") as stream:
+        fcntl.flock(stream, fcntl.LOCK_EX)
+        stream.seek(0)
+        if known := stream.read():
+            return ImageConfig(**json.loads(known))
+        config = inspect(image, access, folder)
+        json.dump(dataclasses.asdict(config), stream)
+        return config

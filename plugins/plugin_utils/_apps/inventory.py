@@ -1,0 +1,116 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads applications, and what their services offer, from the variables of a run.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+import yaml
+from ansible import constants as C
+from ansible.errors import AnsibleError
+
+from ansible_collections.novacorrente.platform.plugins.filter.addresses import addresses
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, cron, image, services, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import LOADER, Inventory, catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import registry_logins
+
+REGISTRY_VARIABLES = ("platform_registry", "platform_registry_username", "platform_registry_password", "docker_registry_logins", "platform_pki_dir")
+
+
+def access_of(values: t.Mapping[str, t.Any]) -> image.Access:
+    """How registries are asked, from the REGISTRY_VARIABLES of a host."""
+    return image.Access(str(values.get("platform_registry") or ""), f"{values.get('platform_pki_dir')}/ca.crt", registry_logins({"": values}))
+
+
+def resolve(reference: str, access: image.Access) -> image.ImageConfig:
+    """Ansible makes its temporary directory once a run, and removes it at the end."""
+    return image.resolve(reference, access, C.config.get_config_value("DEFAULT_LOCAL_TMP"))
+
+
+class Applications:
+    """The applications as a task of a role sees them."""
+
+    def __init__(self, variables: t.Mapping[str, t.Any], templar: t.Any) -> None:
+        self.inventory = Inventory(variables, templar)
+        self.providers = services.providers_of(catalog_of(variables, templar))
+        self.settings: dict[str, services.Fields] = {}
+
+    def read(self, name: str, only: t.Container[str] = spec.KEYS) -> spec.App:
+        app, problems = spec.parse(name, self.inventory.application(name, only), only)
+        problems = problems or list(services.problems(app, self.providers))
+        if problems:
+            raise AnsibleError("\n".join(map(str, problems)))
+        return app
+
+    def settings_of(self, service: str) -> services.Fields:
+        """The provider's addresses, and the variables that its descriptor names, as its first member has them."""
+        if service not in self.settings:
+            entry, hostvars = self.providers[service], self.inventory.variables["hostvars"]
+            first, named = hostvars[entry["hosts"][0]], entry["offers"]["variables"]
+            found = {field: first[name] if name in first else default_of(entry["path"], name) for field, name in named.items()}
+            # By name, since AWX does not keep the order of a group and another order would be another release.
+            hosts = sorted(entry["hosts"])
+            self.settings[service] = {**found, "addresses": dict(zip(hosts, addresses(hosts, hostvars), strict=True))}
+        return self.settings[service]
+
+    def fields(self, name: str, service: str, given: t.Mapping[str, t.Any] | None, login: str = "__platform_login") -> services.Fields:
+        value = self.inventory.value
+        return services.fields_of(name, given, self.providers[service]["offers"], self.settings_of(service), value("platform_app_secret", ""), value(login, ""))
+
+    def settings_for_role(self, name: str) -> dict[str, t.Any]:
+        """What the role's tasks and templates need. It has no secret."""
+        app = self.read(name, set(spec.KEYS) - {"env", "secrets", "secret_files"})
+        proxied = services.proxied(app, self.providers)
+        ways = [services.way_through(self.providers[each]["offers"], self.fields(name, each, app["uses"][each])) for each in proxied]
+        settings = {**app, "services": compose.names_of(app), "proxied": ways, "owner": str(compose.UID)}
+        if app["schedule"]:
+            due = cron.parse(app["schedule"])
+            settings.update(due=due._asdict(), on_calendar=cron.on_calendar(due, self.inventory.value("platform_time_zone", "Etc/UTC")))
+        return settings
+
+    def release(self, name: str) -> dict[str, t.Any]:
+        """The images and generated files of the member on this host."""
+        app, value = self.read(name), self.inventory.value
+        try:
+            config = resolve(app["image"], access_of({each: value(each, "") for each in REGISTRY_VARIABLES}))
+        except image.ImageError as error:
+            raise AnsibleError(f"platform_apps.{name}.image ({app['image']!r}) cannot be had: {error}. Accepted is an image in a registry.") from None
+        needs_proxy = app["kind"] == "web" or services.proxied(app, self.providers)
+        member = compose.Member(
+            app,
+            config,
+            value("inventory_hostname", ""),
+            value("platform_address", ""),
+            value("platform_domain", ""),
+            self.providers,
+            {service: self.fields(name, service, given) for service, given in app["uses"].items()},
+            value("app_proxy_image", "") if needs_proxy else "",
+        )
+        if not compose.command_of(member, app["command"]):
+            raise AnsibleError(f"platform_apps.{name}.command is missing, and the image has none. Accepted is a text or a list of words.")
+        return {"images": list(filter(None, [config.reference, member.proxy_image])), "files": compose.files_of(member)}
+
+    def accounts(self, service: str) -> list[t.Any]:
+        """The accounts that a service must have, and those that it must no longer have."""
+        if service not in self.providers:
+            return []
+        offer, value = self.providers[service]["offers"], self.inventory.value
+        uses = {name: self.read(name, spec.SHAPING)["uses"] for name in self.inventory.applications()}
+        users = {name: given[service] for name, given in uses.items() if service in given}
+        found = [services.account_of(offer, self.fields(name, service, given)) for name, given in users.items()]
+        logins = ["__platform_login", "__platform_other_login"][: 2 if offer["two_logins"] else 1]
+        ended = [(name, login) for name in value("__platform_removed_apps", []) for login in logins]
+        if users and value("__platform_ended_logins", []):
+            ended += [(name, login) for name in users for login in logins[1:]]
+        return found + [services.account_of(offer, self.fields(name, service, None, login), "absent") for name, login in ended]
+
+
+def default_of(role: str, name: str) -> t.Any:
+    with open(os.path.join(role, "defaults", "main.yml"), encoding="utf-8") as stream:
+        return yaml.load(stream, Loader=LOADER)[name]

@@ -1,0 +1,166 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The tier that an application is, and what does not fit among the tiers of a platform. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, App, Problem, parse, suggestion
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import OWN_PATH
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Groups, Source, build
+
+ROLE = "novacorrente.platform.app"
+READY = f"{OWN_PATH}/ready"
+METRICS = f"{OWN_PATH}/metrics"
+PROXY_MEMORY_MIB = 96
+# Directories in platform_root and words of the firewall that are no tiers.
+RESERVED = ("all", "any", "app", "clients", "containers", "exporter", "host", "journal", "operations", "ops", "platform", "probe", "self")
+
+
+def prefix_of(name: str) -> str:
+    return "app_" + name.replace("-", "_")
+
+
+def with_applications(
+    sources: t.Sequence[Source], given: t.Mapping[str, t.Any], path: str, groups: Groups, images: t.Container[str], domain: str
+) -> tuple[Catalog, list[Problem]]:
+    """The catalog of ``sources`` and the applications that can be read, and all problems. ``path`` is the role's. ``images`` is platform_images."""
+    parsed = [parse(name, entry, SHAPING) for name, entry in given.items()]
+    apps = [app for app, _problems in parsed if "kind" in app and app["hosts"]]
+    examples = {source.name: source for source in sources if source.descriptor.get("example")}
+    # Who names a group of their own applications api or worker, and has no image of the example, does not ask for the example.
+    unwanted = {name for name, source in examples.items() if any(app["hosts"] == name for app in apps) and source.descriptor["images"][0] not in images}
+    kept = [source for source in sources if source.name not in unwanted]
+    taken = {source.name for source in sources} - set(examples)
+    providers = services.providers_of(build(kept, groups))
+    catalog = build([*kept, *(source_of(app, path, groups, providers) for app in apps if app["name"] not in taken)], groups)
+    return catalog, [*(problem for _app, problems in parsed for problem in problems), *misfits(apps, groups, catalog, taken, domain)]
+
+
+def source_of(app: App, path: str, groups: Groups, providers: services.Providers) -> Source:
+    """``providers`` has the tiers that offer services, by the name of the service."""
+    hosts = groups.get(app["hosts"], ())
+    hooks = {
+        "main": True,
+        "gate": True,
+        "canary": app["kind"] != "job",
+        "drain": bool(app["routes"]),
+        "undrain": bool(app["routes"]),
+        "migrate": app["migrates"],
+        "settle": app["kind"] == "job",
+    }
+    return Source(
+        app["name"],
+        ROLE,
+        path,
+        descriptor_of(app, providers),
+        tuple(hook for hook, applies in hooks.items() if applies),
+        prefix_of(app["name"]),
+        # By name, since AWX does not keep the order of a group.
+        tuple(sorted(hosts)[:1] if app["kind"] == "job" else hosts),
+    )
+
+
+def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
+    proxied = app["kind"] == "web" or bool(services.proxied(app, providers))
+    descriptor: dict[str, t.Any] = {
+        "kind": "application",
+        "order": 50,
+        "group": app["hosts"],
+        "images": ["haproxy"] if proxied else [],
+        "memory_mib": app["replicas"] * app["memory_mib"] + (PROXY_MEMORY_MIB if proxied else 0),
+        "packages": ["busybox-static"],
+        "uses": [providers[name]["name"] for name in app["uses"] if name in providers],
+        "update": {"slots": app["slots"], "canary": app["kind"] != "job"},
+        "gate": {"scope": "member"},
+        "alerts": job_alerts(app["name"]) if app["kind"] == "job" else [],
+    }
+    if app["kind"] == "web":
+        allowed = ["self", "edge", "ops", "prometheus", "containers"]
+        descriptor.update(
+            # Docker never tries again to start a container whose port was bound before the host had its address.
+            sysctl={"net.ipv4.ip_nonlocal_bind": 1},
+            ports=[{"port": port, "purpose": f"slot {slot}", "from": allowed, "tls": True, "monitored": True} for slot, port in app["slots"].items()],
+            certificate={},
+            metrics={"path": METRICS} if app["metrics"] else None,
+        )
+    if app["routes"]:
+        backend = {"name": prefix_of(app["name"]), "health": READY, "retry_errors": True}
+        descriptor.update(
+            routes=[{**route, "websocket": True} for route in app["routes"]],
+            backend={**backend, "timeout_seconds": app["timeout_seconds"], "max_body_mib": app["max_body_mib"]},
+            probe={"requests": app["requests"]},
+        )
+    return descriptor
+
+
+def job_alerts(name: str) -> list[dict[str, t.Any]]:
+    job, labels = f'{{app="{name}"}}', {"severity": "critical", "tier": name}
+    due = f"platform_job_next_run_timestamp_seconds{job}"
+    look = f"See journalctl -u platform-job-{name} on its host."
+    return [
+        {
+            "alert": "JobFailed",
+            "expr": f"platform_job_last_success{job} == 0",
+            "labels": labels,
+            "annotations": {"summary": f"The last run of the job {name} failed. {look}"},
+        },
+        {
+            "alert": "JobMissed",
+            # The series goes away with its host, and the time at which the job was due must not.
+            "expr": f"time() - max(last_over_time({due}[1d])) > 60 or absent_over_time({due}[1d])",
+            "for": "15m",
+            "labels": labels,
+            "annotations": {"summary": f"The job {name} did not start when it was due. {look}"},
+        },
+    ]
+
+
+def misfits(apps: t.Sequence[App], groups: Groups, catalog: Catalog, taken: t.Container[str], domain: str) -> t.Iterator[Problem]:
+    """What is wrong with applications that are right by themselves. ``taken`` are the names of the tiers that no application may replace."""
+    prefixes: dict[str, str] = {}
+    for app in apps:
+        name = app["name"]
+        twin = prefixes.setdefault(prefix_of(name), name)
+        if name in taken or name in RESERVED or twin != name:
+            yield Problem(name, "", None, f"has the name of {'the application ' + twin if twin != name else 'a part of the platform'}", "another name")
+        if not groups.get(app["hosts"]):
+            known = [group for group, hosts in groups.items() if hosts]
+            yield Problem(name, "hosts", app["hosts"], f"is no group with hosts{suggestion(app['hosts'], known)}", f"one of {', '.join(known)}", "APP_HOSTS")
+        if app["routes"] and not any(entry["kind"] == "edge" for entry in catalog.values()):
+            yield Problem(name, "routes", None, "needs an edge, and the inventory has none", "routes with hosts in the group edge", "APP_ROUTE")
+        yield from services.problems(app, services.providers_of(catalog))
+    names = {app["name"] for app in apps}
+    yield from route_collisions(catalog, names, domain)
+    yield from port_collisions(catalog, names)
+
+
+def route_collisions(catalog: Catalog, apps: t.Container[str], domain: str) -> t.Iterator[Problem]:
+    owners: dict[tuple[str, str], str] = {}
+    # Applications last, so that the problem names one of them.
+    for name, entry in sorted(catalog.items(), key=lambda item: item[0] in apps):
+        for route in entry["routes"]:
+            key = ("" if route["host"] == domain else route["host"], route["path"].rstrip("/"))
+            if key in owners and name in apps:
+                shown = route["host"] + route["path"]
+                yield Problem(name, "routes", shown, f"is also a route of {owners[key]}", "a route that no other has; a longer one wins", "APP_ROUTE")
+            if not route["hidden"]:
+                owners.setdefault(key, name)
+
+
+def port_collisions(catalog: Catalog, apps: t.Container[str]) -> t.Iterator[Problem]:
+    owners: dict[int, list[str]] = {}
+    for name, entry in sorted(catalog.items(), key=lambda item: item[0] in apps):
+        ports = sorted({each["port"] for each in entry["ports"]})
+        others = [(port, other) for port in ports for other in owners.get(port, ()) if set(catalog[other]["hosts"]) & set(entry["hosts"])]
+        if others and name in apps:
+            problem = f"takes this host port and the next, and {others[0][1]} has {others[0][0]} on the same host"
+            yield Problem(name, "host_port", ports[0], problem, "a host_port that is free, as is the one after it", "APP_PORT")
+        for port in ports:
+            owners.setdefault(port, []).append(name)

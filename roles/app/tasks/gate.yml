@@ -1,0 +1,17 @@
+---
+# The question (phase, target, ...) comes by module_defaults of group/novacorrente.platform.gates.
+- name: Ask the gate of the application
+  block:
+    - name: Ask the gate of the member
+      novacorrente.platform.app_gate:
+        tier: "{{ tier }}"
+        root: "{{ platform_root }}"
+        member: "{{ {'name': inventory_hostname, 'address': platform_address} if __app_tier.ports else omit }}"
+        peers: "{{ dict(__app_others | zip(__app_others | novacorrente.platform.addresses(hostvars))) }}"
+        slots: "{{ __app_tier.update.slots }}"
+        hints: "{{ __app_hints }}"
+      register: __app_gate
+  always:
+    - name: Hand the answer to the rollout
+      ansible.builtin.set_fact:
+        "{{ __app_tier.prefix }}_gate": "{{ __app_gate }}"

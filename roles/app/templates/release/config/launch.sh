@@ -1,0 +1,31 @@
+# shellcheck shell=dash
+# Managed by novacorrente.platform, role app. Runs in BusyBox: puts the secret files into the environment, and becomes the command.
+if [ "$1" = --wait ]; then __platform_waits=yes; shift; fi
+for __platform_file in /.platform/env/*; do
+  [ -f "$__platform_file" ] || continue
+  # The dot keeps newlines at the end.
+  __platform_value=$(/.platform/busybox cat "$__platform_file" && echo .) || exit 126
+  export "${__platform_file##*/}=${__platform_value%.}"
+done
+
+# By its path, or BusyBox would run its own program of that name instead of the image's.
+__platform_program=$1
+shift
+case $__platform_program in
+  */*) ;;
+  *)
+    __platform_name=$__platform_program __platform_program='' IFS=:
+    for __platform_folder in $PATH; do
+      if [ -f "$__platform_folder/$__platform_name" ] && [ -x "$__platform_folder/$__platform_name" ]; then
+        __platform_program=$__platform_folder/$__platform_name
+        break
+      fi
+    done
+    ;;
+esac
+if [ ! -e "$__platform_program" ]; then
+  echo "The image has no program ${__platform_name:-$__platform_program}. Check the keys command and entrypoint." >&2
+  exit 127
+fi
+[ -z "${__platform_waits:-}" ] || exec /.platform/busybox sleep 2147483647
+exec "$__platform_program" "$@"

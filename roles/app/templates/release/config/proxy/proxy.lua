@@ -1,0 +1,58 @@
+-- Managed by novacorrente.platform, role app.
+
+-- Holds a new connection while a service has no server for it, as during a failover, or more than `most`, as while two claim to be the master.
+core.register_action("hold", { "tcp-req" }, function(txn, backend, most)
+  for _ = 1, 500 do
+    local up = txn.f:nbsrv(backend)
+    if up >= 1 and up <= tonumber(most) then
+      return
+    end
+    core.msleep(50)
+  end
+  return act.DENY
+end, 2)
+
+-- The containers that have been healthy and have passed the smoke test. HAProxy itself takes a server for up until its first check.
+local admitted = {}
+
+-- Whether the last check of a server passed, and the same with its details as JSON.
+local function check(server)
+  if server == nil then
+    return true, '{"passed":true}'
+  end
+  local stats = server:get_stats()
+  local result = string.match(stats.check_status or "", "%w+") or ""
+  local passed = result == "L4OK" or result == "L7OK"
+  local step = string.gsub(stats.last_chk or "", '[%c"\\\128-\255]', "")
+  return passed, string.format('{"passed":%s,"result":"%s","status":%d,"step":"%s","seconds":%d}',
+    passed, result, tonumber(stats.check_code) or 0, step, tonumber(stats.lastchg) or 0)
+end
+
+-- 200 while a container takes requests. The body is for the gate (module app_gate).
+core.register_service("ready", "http", function(applet)
+  local serves, replicas = false, {}
+  for name, server in pairs(core.backends.app.servers) do
+    local smoke = core.backends.smoke and core.backends.smoke.servers[name]
+    local healthy, health = check(server)
+    local works, test = check(smoke)
+    if healthy and works and not admitted[name] then
+      admitted[name] = true
+      if smoke then
+        smoke:check_disable()
+      end
+    end
+    local ready = admitted[name] == true and string.sub(server:get_stats().status, 1, 2) == "UP"
+    serves = serves or ready
+    table.insert(replicas, string.format('"%s":{"ready":%s,"health":%s,"smoke":%s}', name, ready, health, test))
+  end
+  local stats, requests = core.backends.app:get_stats(), 0
+  for class = 1, 5 do
+    requests = requests + stats["hrsp_" .. class .. "xx"]
+  end
+  local body = string.format('{"replicas":{%s},"requests":%d,"errors":%d,"milliseconds":%d}', table.concat(replicas, ","), requests, stats.hrsp_5xx, stats.rtime)
+  applet:set_status(serves and 200 or 503)
+  applet:add_header("content-type", "application/json")
+  applet:add_header("content-length", string.len(body))
+  applet:start_response()
+  applet:send(body)
+end)
