@@ -14,8 +14,10 @@
   delegate_to: localhost
   become: false
   vars:
+    # The role architect reads and writes data, indexes and constraints.
+    __neo4j_all: "{{ neo4j_users + query('novacorrente.platform.app_accounts', 'neo4j') | map('combine', {'roles': ['architect']}) }}"
     # Community has no roles.
-    __neo4j_present: "{{ neo4j_users if neo4j_edition == 'enterprise' else neo4j_users | map('combine', {'roles': []}) | list }}"
+    __neo4j_present: "{{ __neo4j_all if neo4j_edition == 'enterprise' else __neo4j_all | map('combine', {'roles': []}) | list }}"
     # A host that is lost does not keep the others from what they need. Outside of a rollout nobody was asked.
     __neo4j_silent: "{{ __neo4j_planned | dict2items | selectattr('value.state', 'eq', 'silent') | map(attribute='key')
       | novacorrente.platform.addresses(hostvars) }}"

@@ -13,6 +13,8 @@ import yaml
 from plays import HERE, run_playbook, write_files
 from templates import argument, evaluate, inventory, render
 
+from ansible_collections.novacorrente.platform.plugins.module_utils import _neo4j
+
 REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
 
 
@@ -148,6 +150,16 @@ def test_direct_mode_needs_nothing_of_the_example() -> None:
     assert list(yaml.safe_load(render("neo4j", "compose.yml", **known))["services"]) == ["neo4j"]
     assert argument("neo4j", "main.yml", "images", **known) == ["neo4j@sha256:1"]
     assert argument("neo4j", "settle.yml", "users", **known) == []
+
+
+@pytest.mark.parametrize(("edition", "roles"), [("community", []), ("enterprise", ["architect"])])
+def test_an_application_gets_a_user_that_may_write(edition: str, roles: list[str]) -> None:
+    app = {"image": "registry.example.org/own:1", "hosts": "api"}
+    apps = {"my-app": {**app, "uses": {"neo4j": {}}}, "other": app}
+    known = changed(platform_apps=apps, neo4j_applier=False, neo4j_edition=edition, platform_ca_passphrase="a passphrase")
+    (user,) = argument("neo4j", "settle.yml", "users", **known)
+    assert _neo4j.NAME.fullmatch(user["name"]) and len(user["password"]) >= 8
+    assert (user["roles"], user["state"]) == (roles, "present")
 
 
 @pytest.mark.parametrize(("members", "risks", "remain"), [(1, ["NEO4J_SINGLE"], 0), (1, [], "default"), (2, ["NEO4J_SINGLE"], "default")])
