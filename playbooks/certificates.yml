@@ -5,12 +5,13 @@
 # new passwords too, which those at the other end do not have before site.yml: run that at once after a change of a secret.
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml
+  vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one"}
 
 - name: Issue certificates of the private CA
   import_playbook: tls.yml
 
 - name: Obtain the public certificate of the edge
-  hosts: edge
+  hosts: "{{ lookup('novacorrente.platform.catalog').values() | selectattr('kind', 'eq', 'edge') | map(attribute='hosts') | flatten | join(',') or 'nobody' }}"
   gather_facts: false
   become: false
   vars_files: [../roles/rollout/vars/main.yml]
@@ -26,7 +27,7 @@
         - name: Note what went wrong
           ansible.builtin.set_fact:
             rollout_problems: ["The public certificate was not obtained: {{ __rollout_cause }}"]
-          when: inventory_hostname == groups['edge'] | first
+          when: inventory_hostname == ansible_play_hosts_all | first
 
 - name: Hand its certificate to the registry
   import_playbook: registry.yml
@@ -40,38 +41,25 @@
   import_playbook: backup_host.yml
   vars: {service_told_later: true}
 
+# A tier that has to wait, as a single member does until somebody announces its restart, does not keep the others from their certificates.
 - name: Stage the certificates with all members
   import_playbook: internal/prepare.yml
-  vars: &renewed
-    rollout_tiers: [minio, redis, mongodb, neo4j, edge, api]
-    # Neo4j Community reads its certificate at its start only, so a renewed one is another release. What else differs is left for site.yml.
-    rollout_acts_on: {minio: [reload], redis: [reload], mongodb: [reload], neo4j: [certificate], api: [reload], edge: [reload]}
-    # A tier that has to wait, as a single member of Neo4j does until somebody announces its restart, does not keep the others from their certificates.
-    rollout_apart: true
+  vars: &renewal {rollout_renews: true}
 
 - name: Hand their certificates to the members
-  import_playbook: internal/roll_tiers.yml
-  vars: {rollout_settles: false, rollout_apart: true}
+  import_playbook: internal/roll.yml
+  vars: *renewal
 
 # They would expire while nobody looks.
-- name: Name the certificates that have to wait
+- name: Report the certificates that have to wait
   hosts: all
   gather_facts: false
-  vars:
-    <<: *renewed
-    certificates_wait: |-
-      {%- set found = (tls_leaves | default({})).waiting | default([]) | list -%}
-      {%- for tier, members in (rollout_tiers | novacorrente.platform.rollout_members(groups, hostvars, rollout_acts_on)).items() -%}
-      {%- if (members[inventory_hostname] | default({}, true)).certificate_waits | default(false) -%}
-      {%- set _ = found.append(tier ~ ' on ' ~ inventory_hostname ~ ' keeps its old certificate, as another change waits there, too: run site.yml.') -%}
-      {%- endif -%}
-      {%- endfor -%}
-      {{ found }}
+  vars: *renewal
   tasks:
-    - name: Name the certificates that have to wait
+    - name: Report the certificates that have to wait
       ansible.builtin.set_fact:
-        rollout_problems: "{{ rollout_problems | default([]) + certificates_wait }}"
-      when: certificates_wait | length > 0
+        rollout_problems: "{{ rollout_problems + tls_leaves.waiting | default([]) + lookup('novacorrente.platform.rollout', 'old_certificates')
+          | product([' on ' ~ inventory_hostname ~ ' keeps its old certificate, as another change waits there, too: run site.yml.']) | map('join') }}"
 
 - name: Report and release the lock
   import_playbook: internal/close.yml

@@ -19,10 +19,8 @@
       run_once: true
 
     - name: Demand a verified backup
-      ansible.builtin.include_role:
-        name: novacorrente.platform.rollout
-        tasks_from: backed_up.yml
-        rolespec_validate: false
+      ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: backed_up.yml}
+      vars: {backup_of: mongodb}
       run_once: true
 
 - name: Take the lock of the platform
@@ -72,12 +70,8 @@
         - name: Note its schemas
           ansible.builtin.set_fact:
             # A release from before there were migrations has schema 1.
-            contract_schemas: |-
-              {%- set found = [] -%}
-              {%- for asked in contract_releases.results -%}
-              {%- set _ = found.append((asked.stdout | from_json).schema if asked.rc == 0 else 1) -%}
-              {%- endfor -%}
-              {{ found }}
+            contract_schemas: "{{ contract_releases.results | selectattr('rc', 'eq', 0) | map(attribute='stdout') | map('from_json') | map(attribute='schema')
+              + [1] * contract_releases.results | selectattr('rc') | length }}"
       rescue:
         - name: Note why it did not tell
           ansible.builtin.set_fact:

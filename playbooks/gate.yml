@@ -7,13 +7,14 @@
   vars: {options_needed: [tier], options_whole: true}
 
 - name: Ask the gate of the tier
-  hosts: "{{ gate_alone | join(',') if tier | default('') in ['worker', 'scheduler'] else gate_observer }}"
+  hosts: "{{ gate_alone | join(',') if gate_tier.gate.scope | default('') == 'member' else gate_observer }}"
   gather_facts: false
   become: true
   vars:
-    gate_members: "{{ groups[tier | default('')] | default([]) }}"
+    gate_tier: "{{ lookup('novacorrente.platform.catalog')[tier | default('')] | default({}) }}"
+    gate_members: "{{ gate_tier.hosts | default([]) }}"
     gate_about: "{{ [gate_target | default('')] | select | list }}"
-    # These do not know each other: each is asked about itself.
+    # Members that do not know each other are each asked about themselves.
     gate_alone: "{{ gate_about or gate_members }}"
     # From another member than the one it is about, where there is one.
     gate_observer: "{{ ([gate_from | default('')] + gate_members | difference(gate_about) + gate_members) | select | first | default('nobody') }}"
@@ -30,10 +31,7 @@
       required: false
   tasks:
     - name: Ask the gate
-      ansible.builtin.include_role:
-        name: "novacorrente.platform.{{ tier }}"
-        tasks_from: gate.yml
-        rolespec_validate: false
+      ansible.builtin.include_role: {name: "{{ gate_tier.role }}", tasks_from: gate.yml, rolespec_validate: false}
 
     - name: Say what it answered
       ansible.builtin.assert:
@@ -41,4 +39,4 @@
         success_msg: "{{ gate_answer.msg.splitlines() }}"
         fail_msg: "{{ gate_answer.msg.splitlines() }}"
       vars:
-        gate_answer: "{{ lookup('ansible.builtin.vars', tier ~ '_gate') }}"
+        gate_answer: "{{ lookup('ansible.builtin.vars', gate_tier.prefix ~ '_gate') }}"

@@ -9,14 +9,14 @@
 
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml
+  vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one"}
 
 - name: See what the hosts wait for
   hosts: "{{ maintenance_hosts | default('all', true) }}"
   gather_facts: false
   become: true
-  vars_files: [tiers.yml]
   vars: &maintenance
-    rollout_tiers: "{{ all_tiers }}"
+    rollout_walks: hosts
     host_maintain_packages: "{{ maintenance_packages | default('none', true) }}"
     host_maintain_reboot: "{{ maintenance_reboot | default('') | string | lower or 'if_needed' }}"
   tasks:
@@ -34,73 +34,26 @@
     - name: Begin nothing where a host cannot tell
       ansible.builtin.set_fact:
         rollout_problems: "{{ rollout_problems | default([]) + [inventory_hostname ~ ': ' ~ host_due.msg] }}"
-        rollout_outcomes: "{{ rollout_outcomes | default({}) | combine({'host': 'unclear'}) }}"
+        rollout_outcomes: "{{ rollout_outcomes | default({}) | combine({'the host': 'unclear'}) }}"
         host_due: {due: {}}
       when: host_due is failed or host_due is unreachable
 
 # The plan is that of a rollout in which every tier of such a host restarts.
-- name: Look at the members of all hosts
-  hosts: "{{ rollout_tiers | join(':') }}"
-  gather_facts: false
-  become: true
-  strategy: ansible.builtin.free
-  vars_files: [tiers.yml]
-  vars:
-    <<: *maintenance
-    host_reasons: "{{ (host_due | default({'due': {}})).due.values() | flatten }}"
-  tasks:
-    # What else the inventory asks for is left to site.yml.
-    - name: Read the releases of the members
-      ansible.builtin.include_role:
-        name: novacorrente.platform.rollout
-        tasks_from: recall.yml
-        rolespec_validate: false
-      loop: "{{ rollout_tiers | select('in', group_names) }}"
-      loop_control:
-        loop_var: rollout_tier
-
-    - name: Have the tiers of the host take part
-      ansible.builtin.set_fact:
-        "{{ item }}_release": "{{ host_member | combine(host_part) }}"
-      loop: "{{ rollout_tiers | select('in', group_names) }}"
-      vars:
-        host_member: "{{ lookup('ansible.builtin.vars', item ~ '_release') }}"
-        # What restarts is what runs.
-        host_part: "{{ host_restarts if host_reasons and host_member.current else {'state': 'current'} }}"
-        host_restarts: {state: changed, release: "{{ host_member.current }}", reasons: "{{ host_reasons }}", starts_first: false}
-
 - name: Plan the work
-  import_playbook: internal/decide.yml
-  vars:
-    rollout_tiers: "{{ all_tiers }}"
+  import_playbook: internal/recall.yml
+  vars: {rollout_wants: restarts}
 
 - name: Put the hosts in order
   hosts: all
   gather_facts: false
-  vars:
-    host_members: |-
-      {%- set found = {} -%}
-      {%- for host in groups['all'] if hostvars[host].host_due is defined -%}
-      {%- set reasons = hostvars[host].host_due.due.values() | flatten -%}
-      {%- set _ = found.update({host: {'state': 'changed' if reasons else 'current', 'reasons': reasons}}) -%}
-      {%- endfor -%}
-      {{ found }}
-    # Who leads in any tier goes last.
-    host_leaders: |-
-      {%- set found = [] -%}
-      {%- for planned in rollout.plan.tiers.values() -%}
-      {%- set _ = found.extend(planned.members | dict2items | selectattr('value.leader') | map(attribute='key')) -%}
-      {%- endfor -%}
-      {{ found }}
-    # The tiers' gates have been asked.
-    host_gates: {hosts: {verdict: pass, margin: 1}}
-    host_zones: "{{ dict(groups['all'] | zip(groups['all'] | map('extract', hostvars, 'platform_zone') | map('default', ''))) }}"
   tasks:
+    # What speaks against the plan is reported at the end, and nothing is changed.
+    - name: End the play if the plan is refused
+      ansible.builtin.meta: end_play
+      when: rollout.plan.refused | length > 0
+
     - name: Put the hosts in order
-      ansible.builtin.set_fact:
-        host_plan: "{{ {'hosts': host_members} | novacorrente.platform.rollout_plan(host_gates, host_zones, {'hosts': host_leaders}) }}"
-      # What speaks against the plan is told at the end, and nothing is changed.
-      when: rollout.plan.refused | length == 0
+      ansible.builtin.set_fact: {host_plan: "{{ lookup('novacorrente.platform.rollout', 'host_plan') }}"}
       run_once: true
 
     # On all of them before the first one goes, so that the next run knows of those that an interrupted one did not come to. Once more is once too often.
@@ -108,41 +61,16 @@
       ansible.builtin.raw: touch /run/platform-reboot-pending
       become: true
       changed_when: false
-      when:
-        - not ansible_check_mode
-        - maintenance_reboot | default('') | string | lower == 'true'
-        - host_plan is defined
-        - inventory_hostname in host_plan.tiers.hosts.roll
+      when: not ansible_check_mode and maintenance_reboot | default('') | string | lower == 'true' and inventory_hostname in host_plan.tiers.hosts.roll
 
     - name: Say what is done to whom, in which order, and why
       ansible.builtin.debug:
         msg: "{{ host_plan.text.splitlines() }}"
-      when: host_plan is defined
       run_once: true
 
 - name: Take the hosts through their work
-  hosts: "{{ host_order | join(',') or 'nobody' }}"
-  gather_facts: false
-  become: true
-  serial: 1
-  # The critical section notices a lost host itself: the play would end without anything being told or undone.
-  ignore_unreachable: true
-  vars_files: [tiers.yml]
-  vars:
-    <<: *maintenance
-    # While a playbook's syntax is checked there are no hosts yet.
-    host_plans: "{{ groups['all'] | map('extract', hostvars | default({}), 'host_plan') | select('defined') | list }}"
-    host_order: "{{ host_plans[0].tiers.hosts.roll if host_plans and not ansible_check_mode else [] }}"
-    platform_release: "{{ lookup('ansible.builtin.vars', tier ~ '_release') }}"
-    host_stopped: "{{ groups['all'] | map('extract', hostvars, 'rollout_outcomes') | select('defined') | map('dict2items') | flatten
-      | selectattr('value', 'ne', 'done') | list }}"
-  tasks:
-    - name: Take the host through its work
-      ansible.builtin.include_role:
-        name: novacorrente.platform.rollout
-        tasks_from: host.yml
-        rolespec_validate: false
-      when: not host_stopped
+  import_playbook: internal/walk.yml
+  vars: *maintenance
 
 - name: Report and release the lock
   import_playbook: internal/close.yml

@@ -27,10 +27,8 @@
       run_once: true
 
     - name: Demand a verified backup
-      ansible.builtin.include_role:
-        name: novacorrente.platform.rollout
-        tasks_from: backed_up.yml
-        rolespec_validate: false
+      ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: backed_up.yml}
+      vars: {backup_of: mongodb}
       run_once: true
 
 - name: Take the lock of the platform

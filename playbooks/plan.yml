@@ -6,6 +6,4 @@
 
 - name: Plan a rollout
   import_playbook: internal/prepare.yml
-  vars:
-    plan_only: true
-    rollout_tiers: "{{ [tier] if tier is defined else all_tiers }}"
+  vars: {plan_only: true, rollout_only: "{{ tier | default('') }}"}

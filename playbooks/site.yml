@@ -5,6 +5,7 @@
 
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml
+  vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one"}
 
 - name: Prepare the hosts
   import_playbook: host.yml
@@ -25,11 +26,9 @@
 
 - name: Prepare all members and plan the rollout
   import_playbook: internal/prepare.yml
-  vars:
-    rollout_tiers: "{{ all_tiers }}"
 
 - name: Roll the tiers
-  import_playbook: internal/roll_tiers.yml
+  import_playbook: internal/roll.yml
 
 - name: Provide the backups
   import_playbook: backup_host.yml

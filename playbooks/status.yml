@@ -4,7 +4,7 @@
 #   ansible-playbook playbooks/status.yml -i inventories/prod -e status_file=/var/lib/monitoring/platform.json
 - name: Check the options
   import_playbook: internal/options.yml
-  vars: {options_whole: true}
+  vars: {options_whole: true, options_no_tier: "the status is about all tiers, and gate.yml checks one"}
 
 - name: Look at the members
   hosts: all
@@ -14,7 +14,7 @@
   tasks:
     - name: Look at the members of the host
       novacorrente.platform.status:
-        tiers: "{{ group_names }}"
+        tiers: "{{ lookup('novacorrente.platform.rollout', 'mine') | map(attribute='tier') }}"
         root: "{{ platform_root | default('/srv/platform') }}"
         backups: "{{ backup_directory | default(platform_root | default('/srv/platform') ~ '/backup') }}"
       register: platform_members
@@ -33,26 +33,20 @@
       phase: preflight
       wait: false
       required: false
-  vars_files: [tiers.yml]
   vars: &views
-    status_wanted: "{{ groups | dict2items | selectattr('key', 'in', all_tiers) | selectattr('value') | items2dict }}"
     status_members: "{{ dict(groups['all'] | zip(groups['all'] | map('extract', hostvars, ['platform_members', 'tiers']) | map('default', none))) }}"
     status_observers: "{{ status_members | novacorrente.platform.observers }}"
   tasks:
     - name: Ask the gate of the cluster
-      ansible.builtin.include_role:
-        name: "novacorrente.platform.{{ tier }}"
-        tasks_from: gate.yml
-        rolespec_validate: false
-      loop: "{{ status_observers[inventory_hostname] | default([]) }}"
-      loop_control:
-        loop_var: tier
+      ansible.builtin.include_role: {name: "{{ rollout_do.role }}", tasks_from: gate.yml, rolespec_validate: false}
+      loop: "{{ lookup('novacorrente.platform.rollout', 'mine') | selectattr('tier', 'in', status_observers[inventory_hostname] | default([])) }}"
+      loop_control: {loop_var: rollout_do, label: "{{ rollout_do.tier }}"}
+      vars: {tier: "{{ rollout_do.tier }}"}
 
 - name: Report
   hosts: localhost
   gather_facts: false
   become: false
-  vars_files: [tiers.yml]
   vars: *views
   tasks:
     - name: Put the report together
@@ -60,14 +54,8 @@
         status_report: "{{ status_members | novacorrente.platform.status_report(status_wanted, status_gates, status_backups) }}"
       vars:
         status_backups: "{{ groups['backup'] | default([]) | map('extract', hostvars, ['platform_members', 'backups']) | select('defined') | combine }}"
-        status_gates: |-
-          {%- set found = {} -%}
-          {%- for host, tiers in status_observers.items() -%}
-          {%- for tier in tiers -%}
-          {%- set _ = found.update({tier: hostvars[host][tier ~ '_gate'] | default({})}) -%}
-          {%- endfor -%}
-          {%- endfor -%}
-          {{ found }}
+        status_wanted: "{{ lookup('novacorrente.platform.rollout', 'members') }}"
+        status_gates: "{{ lookup('novacorrente.platform.rollout', 'gates', observers=status_observers) }}"
 
     - name: Write the report as JSON
       ansible.builtin.copy:

@@ -6,14 +6,10 @@
 
 - name: Prepare the members and plan the rollout
   import_playbook: internal/prepare.yml
-  vars:
-    rollout_tiers: ["{{ tier }}"]
+  vars: {rollout_only: "{{ tier | default('') }}"}
 
 - name: Roll the tier
   import_playbook: internal/roll.yml
-
-- name: Take its members back where one failed
-  import_playbook: internal/take_back.yml
 
 - name: Report and release the lock
   import_playbook: internal/close.yml

@@ -7,7 +7,6 @@
   gather_facts: false
   become: true
   any_errors_fatal: true
-  vars_files: [../vars/tiers.yml]
   tasks:
     - name: Make sure that no host is missing
       ansible.builtin.assert:
@@ -20,14 +19,10 @@
 
     # What runs against what is wanted, as every converge asks it. Nothing is staged or switched.
     - name: Compare the members with their releases
-      ansible.builtin.include_role:
-        name: "novacorrente.platform.{{ tier }}"
-        rolespec_validate: false
-        apply:
-          check_mode: true
-      loop: "{{ all_tiers | intersect(group_names) if tls_completed_phase != 'none' else [] }}"
-      loop_control:
-        loop_var: tier
+      ansible.builtin.include_role: {name: "{{ rollout_do.role }}", rolespec_validate: false, apply: {check_mode: true}}
+      loop: "{{ lookup('novacorrente.platform.rollout', 'mine') if tls_completed_phase != 'none' else [] }}"
+      loop_control: {loop_var: rollout_do, label: "{{ rollout_do.tier }}"}
+      vars: {tier: "{{ rollout_do.tier }}"}
 
     - name: Make sure that all members have taken the phase up
       ansible.builtin.assert:
@@ -36,13 +31,7 @@
           {{ ca_behind | join(', ') }} on {{ inventory_hostname }}: not at the release that this phase asks for. Run this again once site.yml has brought it
           there.
         quiet: true
-      vars:
-        ca_behind: |-
-          {%- set found = [] -%}
-          {%- for name in all_tiers | intersect(group_names) if lookup('ansible.builtin.vars', name ~ '_release').state != 'current' -%}
-          {%- set _ = found.append(name) -%}
-          {%- endfor -%}
-          {{ found }}
+      vars: {ca_behind: "{{ lookup('novacorrente.platform.rollout', 'behind') }}"}
       when: tls_completed_phase != 'none'
 
     - name: Take the rotation on

@@ -12,19 +12,10 @@
   vars_files: [../vars/keeper.yml]
   vars:
     # What was seen is old where a rollout died since: then all hosts are asked.
-    __open_dirty: |-
-      {%- set found = [] -%}
-      {%- for host in ansible_play_hosts -%}
-      {%- set seen = hostvars[host].validate_asked.left_open | default((hostvars[host].__open_left | default({})).stdout_lines | default([])) -%}
-      {%- if seen or __open_lock.taken_over | default({}) -%}{%- set _ = found.append(host) -%}{%- endif -%}
-      {%- endfor -%}
-      {{ found }}
-    __open_faults: |-
-      {%- set found = [] -%}
-      {%- for host in ansible_play_hosts if hostvars[host].__open_undone | default({}) is failed -%}
-      {%- set _ = found.append(host ~ ': what a dead rollout left open could not be undone. ' ~ hostvars[host].__open_undone.msg) -%}
-      {%- endfor -%}
-      {{ found }}
+    __open_dirty: "{{ __open_lock.taken_over | default({})
+      or ansible_play_hosts | map('extract', hostvars, ['validate_asked', 'left_open']) | select('defined') | flatten
+      or ansible_play_hosts | map('extract', hostvars, ['__open_left', 'stdout_lines']) | select('defined') | flatten }}"
+    __open_faults: "{{ ansible_play_hosts | map('extract', hostvars, '__open_fault') | select('defined') }}"
   tasks:
     - name: Take the lock of the platform
       novacorrente.platform.rollout_lock:
@@ -60,8 +51,7 @@
         # A playbook may have several rollouts, as playbooks/ca_rotation.yml has.
         rollout_outcomes: {}
         rollout_problems: []
-        rollout_settled: []
-        rollout_passed: []
+        rollout_open: ""
       run_once: true
 
     # By the shell, as an execution of the module costs each host a second.
@@ -87,11 +77,15 @@
         root: "{{ platform_root | default('/srv/platform') }}"
       become: true
       ignore_unreachable: true
-      when: inventory_hostname in __open_dirty
+      when: (__open_lock.taken_over | default({}) or validate_asked.left_open | default(__open_left.stdout_lines | default([]))) | length > 0
       register: __open_undone
       ignore_errors: true
 
-    # Whoever mends it runs again, maybe from elsewhere.
+    - name: Record what could not be undone
+      ansible.builtin.set_fact: {__open_fault: "{{ inventory_hostname }}: what a dead rollout left open could not be undone. {{ __open_undone.msg }}"}
+      when: __open_undone is failed
+
+    # Whoever fixes it runs again, maybe from elsewhere.
     - name: Release the lock where something is still open
       novacorrente.platform.rollout_lock:
         state: released

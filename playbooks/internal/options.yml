@@ -1,15 +1,14 @@
 ---
 # Refuses what was given by `-e` or --limit and cannot work, before anything is done: a run that ends once open.yml has taken the lock keeps it.
 # An option that is empty was not given (so AWX sends a question that was left blank), but for `options_clear`.
-# In: options_needed, names of those that must be given; options_whole, where no host may be missing.
+# In: options_needed, names of those that must be given; options_whole, where no host may be missing; options_no_tier, why `tier` must not be given.
 - name: Check the options
   hosts: all
   gather_facts: false
   any_errors_fatal: true
   tags: [always]
-  vars_files: [../vars/tiers.yml]
   vars:
-    options_tiers: "{{ all_tiers | select('in', groups | dict2items | selectattr('value') | map(attribute='key')) }}"
+    options_tiers: "{{ lookup('novacorrente.platform.rollout', 'tiers') }}"
     options_accepted:
       tier: "{{ options_tiers }}"
       rollback_tier: "{{ options_tiers }}"
@@ -26,7 +25,8 @@
     options_given: "{{ dict(options_defined | zip(query('ansible.builtin.vars', *options_defined))) }}"
     options_missing: "{{ groups['all'] | difference(ansible_play_hosts_all) | sort if options_whole | default(false) else [] }}"
     options_refused: "{{ options_given | novacorrente.platform.option_problems(options_accepted, options_hosts, options_clear, groups,
-      options_needed | default([]), options_missing) }}"
+      options_needed | default([]), options_missing)
+      + (['tier is ' ~ tier ~ '; ' ~ options_no_tier ~ '.'] if options_no_tier is defined and tier is defined else []) }}"
   tasks:
     - name: Refuse options that cannot work
       ansible.builtin.fail:

@@ -14,7 +14,8 @@ author:
 description:
   - Shows a line whenever a step of a member begins, with the time since the rollout began and a guess of what is left, made from the members that are done.
   - "An example: C([03:12] mongodb data2 (2 of 3): gate after ... about 40 s left)."
-  - A step is a task, or a block or an include of tasks, with the variable C(rollout_step). Runs without one are silent, and so are steps that are skipped.
+  - A step is a task, or a block or an include of tasks, with the variable C(rollout_step), or a step of a rollout's turn.
+    Runs without one are silent, and so are steps that are skipped.
   - Names and times are all that is shown and written, so no secret can be among them.
 options:
   path:
@@ -110,7 +111,11 @@ def about(seconds: float) -> str:
 
 def step_of(task: t.Any) -> str:
     """The step that a task belongs to, by its own variables or those of what it was included by."""
-    return str(task.get_vars().get("rollout_step") or "")
+    variables = task.get_vars()
+    if "rollout_planned" in variables:
+        # Here rollout_step is a template. The loop's own variable has the name without the cost of templating.
+        return str(variables.get("rollout_do", {}).get("step") or "")
+    return str(variables.get("rollout_step") or "")
 
 
 class CallbackModule(CallbackBase):
@@ -124,6 +129,7 @@ class CallbackModule(CallbackBase):
     def __init__(self, *args: t.Any, **kwargs: t.Any) -> None:
         super().__init__(*args, **kwargs)
         self.play: t.Any = None
+        self.turn: t.Any = None
         self.steps: dict[str, Step] = {}
         self.course: Course | None = None
         self.rollout = ""
@@ -142,6 +148,10 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_start(self, host: t.Any, task: t.Any) -> None:
         name = step_of(task)
+        turn = task.get_vars().get("rollout_planned") if name else self.turn
+        if turn != self.turn:
+            self._end_all()
+            self.turn = turn
         running = self.steps.get(host.get_name())
         # Tasks without a step lie between steps, or within the way back.
         if name and (running is None or running.name != name):
@@ -191,7 +201,7 @@ class CallbackModule(CallbackBase):
         if self.course is None or (run, course.rounds) != (self.rollout, self.course.rounds):
             self.course, self.rollout, self.started = course, run, float(rollout.get("started") or now)
             self.forward = True
-        place = (str(value("tier", "")), member)
+        place = (str(value("rollout_tier", value("tier", ""))), member)
         step = self.steps[member] = Step(place, name, now, now)
         self.forward = self.forward and name != BACK
         position = self.course.position(place)

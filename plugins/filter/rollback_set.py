@@ -45,7 +45,7 @@ _value:
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._plan import rollback_set
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.rollback import rollback_set
 
 
 class FilterModule:

@@ -15,9 +15,10 @@ description:
 positional: groups, hostvars, acts_on
 options:
   _input:
-    description: Tiers, in the order of the rollout. One without hosts is left out.
-    type: list
-    elements: str
+    description:
+      - Names of tiers, in the order of the rollout. One without hosts is left out.
+      - Or entries of P(novacorrente.platform.catalog#lookup) by name. Applications need this form, as their groups have other names.
+    type: raw
     required: true
   groups:
     description: The magic variable C(groups).
@@ -55,11 +56,16 @@ _value:
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._plan import collected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import collected
+
+
+def rollout_members(tiers: t.Any, groups: t.Any, hostvars: t.Any, acts_on: t.Any = None) -> dict[str, t.Any]:
+    catalog = tiers if isinstance(tiers, t.Mapping) else {tier: {"hosts": groups.get(tier) or (), "prefix": tier} for tier in tiers}
+    return collected(catalog, hostvars, acts_on)
 
 
 class FilterModule:
     """See DOCUMENTATION."""
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        return {"rollout_members": collected}
+        return {"rollout_members": rollout_members}

@@ -53,6 +53,10 @@ options:
     description: Whether a tier that is refused is left as it is and the others go on, as for a renewal of certificates. Otherwise nothing is changed then.
     type: bool
     default: false
+  catalog:
+    description: The result of P(novacorrente.platform.catalog#lookup). By default the descriptors of the collection's own tiers are used.
+    type: dict
+    version_added: 0.3.0
 seealso:
   - plugin: novacorrente.platform.rollback_set
     plugin_type: filter
@@ -99,14 +103,17 @@ import typing as t
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
 
 
 def rollout_plan(
-    members: t.Any, gates: t.Any, zones: t.Any = None, leaders: t.Any = None, policy: str = "strict", dry: bool = False, apart: bool = False
+    members: t.Any, gates: t.Any, zones: t.Any = None, leaders: t.Any = None, policy: str = "strict", dry: bool = False, apart: bool = False, catalog: t.Any = None
 ) -> dict[str, t.Any]:
+    descriptors = catalog or {source.name: complete(source.descriptor) for source in own_sources()}
     try:
-        return _plan.plan(members, gates, zones or {}, leaders or {}, policy or "strict", dry, apart)
+        return plan(descriptors, members, gates, zones or {}, leaders or {}, policy or "strict", dry, apart)
     except ValueError as exc:
         raise AnsibleFilterError(f"rollout_plan: {exc}") from exc
 

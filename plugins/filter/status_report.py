@@ -62,7 +62,7 @@ _value:
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._plan import clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import clusters_of
 
 Values = t.Mapping[str, t.Any]
 

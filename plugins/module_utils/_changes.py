@@ -4,7 +4,7 @@
 """What changed between two versions of configuration files, in words for a plan. Pure, without any I/O.
 
 Files are read by their indentation and not by a parser of their format: a host has no YAML library, and what is said here informs.
-Little is decided by it: _release.RENEWED and _plan.REORDERED.
+Little is decided by it: _release.RENEWED and update.refused of a tier's descriptor.
 
 Private to this collection.
 """
@@ -96,7 +96,7 @@ def describe(path: str, old: bytes, new: bytes) -> list[str]:
             changes.append(f"{name} changed")
         else:
             changes.append(f"{name} {change(gone, come)}".strip())
-    # First, as a plan refuses some of these (_plan.REORDERED).
+    # First, as a plan refuses some of these (update.refused of a descriptor).
     changes = moved + changes
     if not images and not changes:
         return [f"{path}: {changed_lines(old, new)} lines"]

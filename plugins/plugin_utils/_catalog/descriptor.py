@@ -84,11 +84,36 @@ UPDATE: Spec = {
     "slots": table("Host ports of the slots a and b, where a new release starts beside the old one. 0 is a slot without a port."),
     "together": flag("All members restart at once for a new release."),
     "canary": flag("The first new member is compared with the others before they follow."),
+    "check_reload": flag("The gate is asked after a reload too, and a failure restores the files from before. For live files that come from outside."),
+    "checks_data": flag("The hook migrate checks whether a release fits the data. A dry run says that it has left this out."),
+    "drain_first": flag("The drain may take long, so maintenance drains the member before it asks the gates of the host's tiers."),
+    "holds": text("What the plan calls a member that the hook leader reports.", "leader"),
+    "renewal": text("How a member takes up a renewed certificate in certificates.yml.", "reload", choices=["reload", "restart"]),
+    "downgrade": text(
+        "Whether an older server can open the data: `always`, `never`, or while it is `compatible` with the feature compatibility version that the gate sees.",
+        "always",
+        choices=["always", "never", "compatible"],
+    ),
+    "refused": rows(
+        "Differences between two releases that the plan always refuses.",
+        {"difference": required("str", "The difference, as the plan names it."), "advice": required("str", "Why, and what to do.")},
+    ),
+}
+
+FINDING: Spec = {
+    "code": required("str", "Code of a finding of the gate."),
+    "advice": text("What to do, where the plan is refused for it."),
+    "refuses": flag("The plan is refused for it under every policy."),
+    "fixed": flag("A rollout fixes it, as it makes all members equal."),
+    "follows": text("It follows from members of this tier being down (`self`, or a name), so it does not stop a rollout that brings them back."),
+    "unrelated": flag("It says nothing about a release, so it never causes a rollback while it keeps another member from going."),
 }
 
 GATE: Spec = {
     "scope": text("`cluster`: one member answers for all. `member`: each answers for itself.", "cluster", choices=["cluster", "member"]),
     "not_before": flag("After a switch the gate gets not_before, since the old process answers beside the new one."),
+    "start_time": flag("The gate can tell when a member started, so it gets not_before after a reboot. not_before implies this."),
+    "findings": rows("How the plan treats findings of the gate. Others count by their verdict.", FINDING),
 }
 
 ROUTE: Spec = {

@@ -16,7 +16,7 @@ ports:
   - {port: 8001, purpose: slot a, from: [self, edge, ops, prometheus, containers], tls: true}
   - {port: 8002, purpose: slot b, from: [self, edge, ops, prometheus, containers], tls: true}
 certificate: {usages: [serverAuth, clientAuth]}
-update: {slots: {a: 8001, b: 8002}, canary: true}
+update: {slots: {a: 8001, b: 8002}, canary: true, checks_data: true}
 gate: {not_before: true}
 routes:
   - {path: /api/}

@@ -32,3 +32,4 @@ alerts:
     for: 3m
     labels: {severity: critical, tier: edge}
     annotations: {summary: "HAProxy's metrics cannot be read: nobody knows whether requests fail."}
+update: {check_reload: true, holds: virtual address}

@@ -13,18 +13,14 @@
         docker exec "$container" bash -c 'kill -HUP 1'
       done
   delegate_to: "{{ item }}"
-  loop: "{{ __edge_running if migrate_phase == 'expand' and 'new' in __edge_states.values() else [] }}"
+  loop: "{{ __edge_running if migrate_phase == 'expand' and 'new' in __edge_states else [] }}"
   register: __edge_told
+  ignore_unreachable: true
   changed_when: true
   vars:
     # Nothing is known of a member that did not answer.
-    __edge_states: |-
-      {%- set found = {} -%}
-      {%- for host in groups['edge'] if 'state' in hostvars[host].edge_release | default({}) -%}
-      {%- set _ = found.update({host: hostvars[host].edge_release.state}) -%}
-      {%- endfor -%}
-      {{ found }}
-    __edge_running: "{{ __edge_states | dict2items | rejectattr('value', 'eq', 'new') | map(attribute='key') | list }}"
+    __edge_states: "{{ groups['edge'] | map('extract', hostvars, ['edge_release', 'state']) | map('default', '') }}"
+    __edge_running: "{{ groups['edge'] | zip(__edge_states) | rejectattr(1, 'in', ['', 'new']) | map('first') }}"
 
 - name: Start no host that another one does not know
   ansible.builtin.fail:

@@ -19,7 +19,13 @@ ports:
 # The edge passes S3 through as it is, so the members answer on the virtual address too.
 certificate: {usages: [serverAuth, clientAuth], virtual_address: true}
 # The nodes need the same release and settings, and some releases refuse to talk to others.
-update: {together: true}
+update:
+  together: true
+  refused:
+    - difference: minio.command in another order
+      advice: >-
+        its nodes are listed in another order than when they were started, and would refuse their drives. AWX does not keep the order of a group. Set
+        minio_members to their addresses as the current release lists them (minio/current/compose.yml in platform_root), and run again.
 backend: {name: s3, mode: tcp, port: 9000, health: /minio/health/cluster/read, timeout_seconds: 300}
 validation:
   rule: minio
@@ -68,3 +74,15 @@ offers:
       - option httpchk
       - http-check send meth GET uri /minio/health/cluster/read ver HTTP/1.1 hdr Host s3
       - http-check expect status 200
+gate:
+  start_time: true
+  findings:
+    - {code: MINIO_DETAILS_UNSEEN, follows: self}
+    - {code: MINIO_QUORUM, follows: self}
+    - {code: MINIO_VERSIONS_MIXED, fixed: true}
+    - {code: MINIO_HEALING, unrelated: true}
+    - code: MINIO_MEMBERS
+      refuses: true
+      advice: >-
+        The nodes are what the cluster was made of, whatever a policy says. A host that takes the place of another one needs its address, and more room is
+        another cluster: undo the change in the inventory.

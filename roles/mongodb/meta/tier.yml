@@ -44,3 +44,18 @@ offers:
     password: "{password}"
     roles: [{role: readWrite, db: "{database}"}, {role: dbAdmin, db: "{database}"}]
     state: "{state}"
+update: {downgrade: compatible}
+gate:
+  start_time: true
+  findings:
+    - {code: MDB_CONFIG_UNSEEN, follows: self}
+    - {code: MDB_INDEX_BUILD, unrelated: true}
+    - code: MDB_NOT_ASKED
+      advice: >-
+        The set still has a member that the inventory has no more. Take other changes of MongoDB out of the inventory, remove the member by
+        ansible-playbook playbooks/tier.yml -e tier=mongodb, and run again with them.
+    - code: MDB_UPGRADE_PATH
+      refuses: true
+      advice: >-
+        Name an image in the inventory that can follow, and run again. Between two major series comes playbooks/mongodb_finalize.yml; from behind it only a
+        backup leads back.

@@ -30,3 +30,11 @@ offers:
     password: "{password}"
     database: neo4j
   proxy: {listen: 7687}
+update: {downgrade: never, renewal: restart}
+gate:
+  start_time: true
+  findings:
+    - {code: NEO_OUTBOX_UNKNOWN, follows: mongodb}
+    - {code: NEO_STATUS, follows: self}
+    - {code: NEO_STATUS_CHECK, follows: self}
+    - {code: NEO_VERSION_PATH, advice: "Name an image in the inventory that can follow, and run again, or try it by -e rollout_policy=no_worse."}

@@ -51,3 +51,8 @@ offers:
       - option tcp-check
       - tcp-check send "AUTH {username} {password}\r\nROLE\r\nQUIT\r\n"
       - tcp-check expect string master
+gate:
+  start_time: true
+  findings:
+    - {code: REDIS_NO_MASTER, follows: self}
+    - {code: REDIS_SENTINEL_QUORUM, follows: self}

@@ -1,5 +1,5 @@
 ---
-# Before a point of no return: demands a backup of MongoDB that was verified by a restore and is at most `backup_max_age` seconds old (a day).
+# Before a point of no return: demands a backup of the tier `backup_of` that was verified by a restore and is at most `backup_max_age` seconds old (a day).
 # Who makes the backup writes that down on the controller, in the file `platform_verified_backup` (verified_backup.json beside the inventory),
 # with times in seconds since 1970:
 #   {"mongodb": {"tier": "mongodb", "time": 1797487200, "verified": 1797490800}}
@@ -17,4 +17,4 @@
   vars:
     backup_oldest: "{{ backup_max_age | default('') | string or 86400 }}"
     backup_file: "{{ platform_verified_backup | default(inventory_dir ~ '/verified_backup.json') }}"
-    backup_last: "{{ (lookup('ansible.builtin.file', backup_file) | from_json).mongodb | default({}) if backup_file is file else {} }}"
+    backup_last: "{{ (lookup('ansible.builtin.file', backup_file) | from_json)[backup_of] | default({}) if backup_file is file else {} }}"

@@ -1,25 +1,17 @@
 ---
 # Whether the first new member of a tier, this host, does as well as those that are still to come. A task that fails here has the gate's
-# result: verdict `fail` is a bad release, `unknown` is a question for a person, and no reason to take anything back.
+# result: verdict `fail` is a bad release, `unknown` is a question for a person, and no reason to roll anything back.
 - name: Note since when the canary serves
   ansible.builtin.set_fact:
     rollout_serves_since: "{{ now().timestamp() }}"
 
 - name: Compare the canary with the members that are still to come
-  when: platform_prometheus_url | length > 0 and tier in platform_canary_metrics
+  when: platform_prometheus_url | length > 0 and rollout_tier in platform_canary_metrics
   delegate_to: localhost
   become: false
   vars:
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
-    # A member is known by its slot too, where the tier has slots: what the old one did on this host is no part of the comparison.
-    rollout_watched: >-
-      {%- set found = [] -%}
-      {%- for name in [inventory_hostname] + rollout_steps.compared -%}
-      {%- set slot = (rollout_switched if name == inventory_hostname else hostvars[name][tier ~ '_release'] | default({})).slot | default('') -%}
-      {%- set _ = found.append({'name': name, 'label': [name, slot] | select | join('-')}) -%}
-      {%- endfor -%}
-      {{ found }}
   module_defaults:
     novacorrente.platform.prometheus_gate:
       phase: after
@@ -30,9 +22,9 @@
       password: "{{ platform_prometheus_password }}"
       since: "{{ rollout_serves_since }}"
       scrape_interval: "{{ platform_scrape_seconds }}"
-      up: up{job="{{ tier }}"}
-      members: "{{ rollout_watched }}"
-      metrics: "{{ platform_canary_metrics[tier] }}"
+      up: up{job="{{ rollout_tier }}"}
+      members: "{{ lookup('novacorrente.platform.rollout', 'watched', compared=rollout_steps.compared, prefix=rollout_do.prefix) }}"
+      metrics: "{{ platform_canary_metrics[rollout_tier] }}"
       # The first look is two scrapes after the start, the others are one apart: a second less, or the last comes a scrape late.
       min_healthy_time: "{{ [0, platform_canary_seconds | int - 2 * platform_scrape_seconds | int - 1] | max }}"
       successes: 2
@@ -65,23 +57,5 @@
       when: rollout_canary.verdict != 'pass'
 
 - name: Watch the canary by the gate of its tier, as nothing is measured
-  when: platform_prometheus_url | length == 0 or tier not in platform_canary_metrics
-  module_defaults:
-    group/novacorrente.platform.gates:
-      phase: after
-      target: "{{ inventory_hostname }}"
-      # Of the API the old process answers beside the new one.
-      not_before: "{{ rollout_switched.begun | default(omit) if tier == 'api' else omit }}"
-      policy: "{{ rollout_policy }}"
-      forced_because: "{{ rollout_forced_because }}"
-      baseline: "{{ rollout_steps.baseline | default([]) }}"
-      interval: "{{ rollout_gate_interval }}"
-      min_healthy_time: "{{ platform_canary_seconds }}"
-      healthy_deadline: "{{ [platform_canary_patience | int, platform_canary_seconds | int + 1] | max }}"
-      required: true
-  block:
-    - name: Ask the gate of the tier
-      ansible.builtin.include_role:
-        name: "novacorrente.platform.{{ tier }}"
-        tasks_from: gate.yml
-        rolespec_validate: false
+  ansible.builtin.include_tasks: hook.yml
+  when: platform_prometheus_url | length == 0 or rollout_tier not in platform_canary_metrics

@@ -1,13 +1,15 @@
 ---
-# Stages the release of the host's member of `tier`. One that fails has no state, so that the plan refuses; why is told at the end, as the run goes on to it.
+# A member that cannot be staged has no state, so the plan refuses. The run goes on to its end, and reports the cause there.
 - name: Stage the member
+  vars: {tier: "{{ rollout_do.tier }}"}
+  module_defaults:
+    novacorrente.platform.release:
+      restarted_since: "{{ rollout.started | default(now().timestamp()) if rollout_do.tier == platform_restart else omit }}"
   block:
+    # playbooks/validate.yml has checked the role's variables.
     - name: Stage the release
-      ansible.builtin.include_role:
-        name: "novacorrente.platform.{{ tier }}"
-        # playbooks/validate.yml has checked every variable of every host once.
-        rolespec_validate: false
+      ansible.builtin.include_role: {name: "{{ rollout_do.role }}", rolespec_validate: false}
   rescue:
-    - name: Note that the member is not staged
+    - name: Record that the member is not staged
       ansible.builtin.set_fact:
-        rollout_problems: "{{ rollout_problems | default([]) + [tier ~ ' on ' ~ inventory_hostname ~ ': ' ~ __rollout_cause] }}"
+        rollout_problems: "{{ rollout_problems | default([]) + [rollout_do.tier ~ ' on ' ~ inventory_hostname ~ ': ' ~ __rollout_cause] }}"

@@ -2,11 +2,27 @@
 # What went wrong, for a rescue; playbooks load this file by `vars_files`. A task in a loop has an answer for each item.
 __rollout_answers: "{{ (ansible_failed_result.results | default([ansible_failed_result])) | selectattr('failed', 'defined') | selectattr('failed') | list }}"
 __rollout_cause: "{{ (__rollout_answers or [ansible_failed_result]) | map(attribute='msg', default='no reason is known') | join('; ') }}"
-# Nobody knows of a fault where a gate could not tell: nothing is taken back then.
-__rollout_unclear: "{{ __rollout_answers | map(attribute='verdict', default='fail') | unique | list == ['unknown'] }}"
-# Who makes the backups, and where he keeps their sets.
+# The host that makes the backups, and the directory of their sets.
 __rollout_backup_host: "{{ groups['backup'] | default([inventory_hostname], true) | first }}"
 __rollout_backup_home: "{{ hostvars[__rollout_backup_host].backup_directory
   | default(hostvars[__rollout_backup_host].platform_root | default('/srv/platform') ~ '/backup') }}"
-# Seconds for which a rollout waits for a backup that runs. People want to be rid of what is taken back.
-__rollout_backup_patience: "{{ 0 if (rollout | default({})).back_to | default('') else 300 }}"
+# Seconds for which a rollout waits for a running backup. A rollback does not wait.
+__rollout_backup_patience: "{{ 0 if rollout_do.hurried | default(false) or rollout.back_to | default('') else 300 }}"
+# What the step `rollout_do` asks of gates.
+__rollout_question:
+  phase: "{{ rollout_do.phase }}"
+  target: "{{ omit if rollout_do.phase == 'final' else inventory_hostname }}"
+  not_before: "{{ rollout_switched.begun | default(omit) if rollout_do.since | default('') == 'switch'
+    else host_maintained.time if rollout_do.since | default('') == 'reboot' and host_reboot.rebooted | default(false) else omit }}"
+  policy: "{{ rollout_policy }}"
+  forced_because: "{{ rollout_forced_because }}"
+  baseline: "{{ rollout_steps.baseline | default([]) }}"
+  interval: "{{ rollout_gate_interval }}"
+  healthy_deadline: "{{ rollout_gate_deadline }}"
+__rollout_timing:
+  # After a reload nothing has started that could fall over later.
+  gate after: {min_healthy_time: "{{ 0 if rollout_do.reloads | default(false) else rollout_gate_healthy_time }}"}
+  canary:
+    min_healthy_time: "{{ platform_canary_seconds }}"
+    healthy_deadline: "{{ [platform_canary_patience | int, platform_canary_seconds | int + 1] | max }}"
+    required: true

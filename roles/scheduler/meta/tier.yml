@@ -8,7 +8,7 @@ members: {minimum: 2}
 images: [pipeline]
 memory: [scheduler_memory_mib]
 uses: [edge, redis]
-gate: {scope: member}
+gate: {scope: member, start_time: true}
 validation: {requires: [redis]}
 alerts:
   # It has no port. The API knows from Redis when one was last there; what it knew before Redis went away says nothing.

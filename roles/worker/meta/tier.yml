@@ -8,8 +8,8 @@ members: {minimum: 2}
 images: [pipeline]
 memory: [worker_memory_mib]
 uses: [edge, redis]
-update: {slots: {a: 0, b: 0}, canary: true}
-gate: {scope: member}
+update: {slots: {a: 0, b: 0}, canary: true, drain_first: true}
+gate: {scope: member, start_time: true}
 validation: {requires: [edge, minio, redis]}
 alerts:
   # It has no port. The API knows from Redis when one was last there; what it knew before Redis went away says nothing.

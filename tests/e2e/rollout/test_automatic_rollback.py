@@ -38,7 +38,7 @@ def test_a_release_that_never_gets_healthy_is_taken_back():
     before = state()
     run = converge("bad", **BAD)
     assert run.code != 0
-    assert "was taken back to release" in run.text
+    assert "was rolled back to release" in run.text
     assert state() == before
 
 
@@ -49,5 +49,5 @@ def test_a_run_killed_in_the_middle_of_a_bad_switch_is_taken_back_by_the_next():
     support.kill(process)
     run = converge("killed-again", **BAD)
     assert run.code != 0
-    assert "was taken back to release" in run.text
+    assert "was rolled back to release" in run.text
     assert state() == before

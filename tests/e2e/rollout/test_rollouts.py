@@ -84,7 +84,7 @@ def test_a_bad_release_on_the_last_member_takes_back_the_others():
     limit = f"{{{{ '8m' if inventory_hostname == '{leader}' else '1000m' }}}}"
     run = rollouts.converge("bad-on-last", tier="mongodb", mongodb_memory_limit=limit, mongodb_cache_gb=0.25)
     assert run.code != 0
-    assert [host for host in support.group("mongodb") if f"mongodb on {host} was taken back" not in run.text] == [], run.text[-4000:]
+    assert [host for host in support.group("mongodb") if f"mongodb on {host} was rolled back" not in run.text] == [], run.text[-4000:]
     back = rollouts.restarted_since(before)
     assert (len(back), back[0]) == (3, ("mongodb", leader))
     assert rollouts.releases() == rollouts.releases(before)
@@ -98,7 +98,7 @@ def test_an_edge_that_no_longer_reaches_the_api_is_taken_back_before_anybody_not
     # Nobody listens there. The edge's own page is as well as ever.
     run = rollouts.converge("edge-without-api", tier="edge", edge_api_slots={"a": 8003, "b": 8004}, rollout_gate_deadline=30)
     assert run.code != 0
-    assert "http gate after of edge" in run.text and "was taken back to release" in run.text, run.text[-4000:]
+    assert "http gate after of edge" in run.text and "was rolled back to release" in run.text, run.text[-4000:]
     assert rollouts.releases() == before
     rollouts.assert_no_request_failed()
     rollouts.assert_nothing_left_open()

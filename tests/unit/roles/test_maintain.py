@@ -44,10 +44,9 @@ def test_a_reboot_that_does_not_help_is_told_and_not_repeated(tmp_path: pathlib.
 def test_where_a_host_cannot_tell_what_it_waits_for_nothing_is_begun_and_the_run_comes_to_its_end(tmp_path: pathlib.Path) -> None:
     text = (REPOSITORY / "playbooks/maintenance.yml").read_text(encoding="utf-8").replace("novacorrente.platform.host_work", "called")
     plays = {play["name"]: play for play in yaml.safe_load(text) if "hosts" in play}
-    see, put, take = (plays[name] for name in ("See what the hosts wait for", "Put the hosts in order", "Take the hosts through their work"))
-    see["vars_files"] = [str(REPOSITORY / "playbooks/tiers.yml")]
-    told = {"msg": "<{{ rollout_problems }}> {{ 'stopped' if host_stopped else 'goes on' }}"}
-    end = {"hosts": "all", "gather_facts": False, "vars": {"host_stopped": take["vars"]["host_stopped"]}, "tasks": [{"ansible.builtin.debug": told}]}
+    see, put = (plays[name] for name in ("See what the hosts wait for", "Put the hosts in order"))
+    told = {"msg": "<{{ rollout_problems }}> {{ 'stopped' if lookup('novacorrente.platform.rollout', 'stopped') else 'goes on' }}"}
+    end = {"hosts": "all", "gather_facts": False, "tasks": [{"ansible.builtin.debug": told}]}
     hosts = {"data1": HERE, "data2": NOWHERE}
     files = {
         "library/called.py": '#!/usr/bin/python3\n# WANT_JSON\nprint(\'{"failed": true, "msg": "apt-get update ended with 100"}\')\n',

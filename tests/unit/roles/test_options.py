@@ -12,8 +12,6 @@ import yaml
 from plays import HERE, REPOSITORY, run_playbook, write_files
 from templates import evaluate
 
-TIERS = yaml.safe_load((REPOSITORY / "playbooks/vars/tiers.yml").read_text(encoding="utf-8"))["all_tiers"]
-
 
 def run(home: pathlib.Path, playbook: str, options: t.Mapping[str, t.Any], *words: str) -> tuple[int, str]:
     """With a platform of three hosts, all of them this machine, on which nothing runs."""
@@ -30,12 +28,13 @@ def run(home: pathlib.Path, playbook: str, options: t.Mapping[str, t.Any], *word
         ("plan", {"tier": ""}, "tier is empty; it has to be one of redis, worker."),
         ("gate", {"tier": "rdis"}, "tier is rdis; it has to be one of redis, worker."),
         ("rollback", {"rollback_tier": "rdis"}, "rollback_tier is rdis; it has to be one of redis, worker."),
+        ("rollback", {"tier": "redis"}, "tier is redis; the tier to roll back is named by rollback_tier"),
         ("neo4j_rebuild", {"neo4j_rebuild_member": "dta1"}, "neo4j_rebuild_member is dta1; the inventory has no host or group dta1."),
         ("certificates", {"rollout_policy": "no-worse"}, "rollout_policy is no-worse; it has to be one of strict, no_worse, forced."),
         ("certificates", {"rollout_policy": "forced", "rollout_forced_because": " "}, "rollout_policy is forced, and rollout_forced_because is empty"),
-        ("open", {"restore_safety_copy": "", "rollout_probe": False}, "restore_safety_copy is empty; leave it out, or give it a value."),
+        ("internal/open", {"restore_safety_copy": "", "rollout_probe": False}, "restore_safety_copy is empty; leave it out, or give it a value."),
         (
-            "open",
+            "internal/open",
             {"maintenance_packages": "dokcer", "maintenance_reboot": "yes", "maintenance_hosts": "worker[0:1]:!ap2"},
             "maintenance_packages is dokcer; it has to be one of none, docker, all.",
             "maintenance_reboot is yes; it has to be one of if_needed, true, false.",
@@ -62,11 +61,11 @@ def test_what_is_about_all_hosts_is_refused_for_some(tmp_path: pathlib.Path, pla
 def test_options_that_were_left_blank_were_not_given(tmp_path: pathlib.Path) -> None:
     names = ["rollback_tier", "platform_restart", "rollout_policy", "maintenance_packages", "maintenance_reboot", "maintenance_hosts", "gate_target"]
     blank = dict.fromkeys(names, "")
-    code, shown = run(tmp_path, "options", blank)
+    code, shown = run(tmp_path, "internal/options", blank)
     assert code == 0, shown
     plays = {name: yaml.safe_load((REPOSITORY / f"playbooks/{name}.yml").read_text(encoding="utf-8")) for name in ("rollback", "maintenance")}
-    (rollback,) = (play for play in plays["rollback"] if play["name"] == "Ask the members what they ran")
-    assert evaluate("redis", rollback["vars"]["rollout_tiers"], all_tiers=TIERS, **blank) == TIERS
+    (only,) = (play["vars"]["rollout_only"] for play in plays["rollback"] if "rollout_only" in play.get("vars", {}))
+    assert evaluate("redis", only, **blank) == ""
     (maintenance,) = (play for play in plays["maintenance"] if play["name"] == "See what the hosts wait for")
     texts = [maintenance["hosts"], maintenance["vars"]["host_maintain_packages"], maintenance["vars"]["host_maintain_reboot"]]
     assert [evaluate("host", text, **blank) for text in texts] == ["all", "none", "if_needed"]

@@ -182,14 +182,6 @@ def test_a_few_who_wait_for_long_are_told_of(budget: dict[str, float], paused: l
     assert (row["slowest"], report["noticed"]) == (0.01 if paused else 15.0, told)
 
 
-def test_people_are_told_what_users_may_have_noticed() -> None:
-    tasks = LOADER.load_from_file(str(REPOSITORY / "roles" / "rollout" / "tasks" / "close.yml"), trusted_as_template=True)
-    (told,) = (task["vars"] for task in tasks if task["name"] == "Tell people how it ended")
-    report = {"ok": True, "exceeded": [], "blind": ["S3, put and get"], "noticed": ["API, reads: slower"]}
-    facts = {"rollout": {"plan": {"text": "3 changes"}}, "rollout_problems_found": [], "rollout_taken_back": False, "probe_report": report}
-    assert evaluate("rollout", "{{ notify_text }}", **told, **facts) == "3 changes\nNot measured from the beginning: S3, put and get\nAPI, reads: slower"
-
-
 def test_a_killed_probe_leaves_what_it_saw() -> None:
     found, events = measures.read(['{"time": 1, "event": "started"}\n', '["redis",2.0,0.01,""]\n', '["redis",2.2,0.'])
     assert (len(found["redis"]), len(events)) == (1, 1)

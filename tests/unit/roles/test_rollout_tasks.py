@@ -33,7 +33,7 @@ def play(tmp_path: pathlib.Path) -> Play:
     def run(tasks: list[dict[str, t.Any]], hosts: t.Sequence[str] = ("app1",), members: t.Sequence[str] = (), **variables: t.Any) -> str:
         facts = {**HERE, "api_release": {"slot": "a"}, "rollout_switched": {"slot": "b"}}
         group = {"hosts": {name: facts for name in [*hosts, *members]}}
-        content = {"hosts": ",".join(hosts), "gather_facts": False, "vars": {"tier": "api", "platform_name": "test", **variables}, "tasks": tasks}
+        content = {"hosts": ",".join(hosts), "gather_facts": False, "vars": {"platform_name": "test", **variables}, "tasks": tasks}
         write_files(tmp_path, {"hosts.json": {"all": {"children": {"api": group}}}, "play.json": [content]})
         code, shown = run_playbook(tmp_path, tmp_path / "play.json", "-vv")
         assert code == 0, shown
@@ -42,9 +42,11 @@ def play(tmp_path: pathlib.Path) -> Play:
     return run
 
 
-def included(name: str, **variables: t.Any) -> dict[str, t.Any]:
+def included(name: str, state: str = "", **variables: t.Any) -> dict[str, t.Any]:
+    """A task file with the variables that a turn gives to a step of the API."""
     role = {"name": "novacorrente.platform.rollout", "tasks_from": f"{name}.yml", "rolespec_validate": False}
-    return {"ansible.builtin.include_role": role, "vars": variables}
+    step = {"tier": "api", "role": "novacorrente.platform.api", "prefix": "api", "step": name, "hook": "gate", "phase": "after", "state": state}
+    return {"ansible.builtin.include_role": role, "vars": {"rollout_do": step, "rollout_tier": "api", **variables}}
 
 
 @dataclasses.dataclass
@@ -148,7 +150,7 @@ def test_only_the_member_in_work_is_silent_and_only_for_a_while(play: Play, tmp_
     listen = [f"--web.listen-address=127.0.0.1:{port}", "--cluster.listen-address="]
     see = [{"ansible.builtin.uri": {"url": f"{address}/api/v2/silences", "dest": str(tmp_path / name)}} for name in ("made", "expired")]
     with started([str(ALERTMANAGER), *files, *listen], address, tmp_path / "log"):
-        make, end = included("silence", silence_state="made"), included("silence", silence_state="expired")
+        make, end = included("silence", state="made"), included("silence", state="expired")
         # The second word about an end has nothing to end.
         shown = play([make, see[0], end, see[1], end], platform_alertmanager_urls=["http://127.0.0.1:9", address], rollout={"run": "20261217T060000-a1b2"})
     assert shown.count("Alertmanager did not make a silence") == 1  # the first is not there, and keeps nothing from the second
@@ -158,11 +160,11 @@ def test_only_the_member_in_work_is_silent_and_only_for_a_while(play: Play, tmp_
     assert [(match["name"], match["value"], match["isRegex"]) for match in made["matchers"]] == [("member", "app1", False), ("tier", "api", False)]
     assert "api on app1 is changed by rollout 20261217T060000-a1b2" in made["comment"]
     begins, ends = (time.mktime(time.strptime(made[key][:19], "%Y-%m-%dT%H:%M:%S")) for key in ("startsAt", "endsAt"))
-    assert 890 <= ends - begins <= 900
+    assert 1490 <= ends - begins <= 1500
 
 
 def test_an_alertmanager_that_is_not_there_stops_nothing(play: Play) -> None:
-    shown = play([included("silence", silence_state="made"), included("silence", silence_state="expired")], platform_alertmanager_urls=["http://127.0.0.1:9"])
+    shown = play([included("silence", state="made"), included("silence", state="expired")], platform_alertmanager_urls=["http://127.0.0.1:9"])
     assert shown.count("Alertmanager did not make a silence") == 1
 
 
@@ -205,6 +207,6 @@ def test_people_are_told_and_who_cannot_be_is_said(play: Play) -> None:
 
 
 def test_nothing_is_run_where_nobody_is_to_be_told_or_asked(play: Play) -> None:
-    shown = play([included("notify", notify_event="started", notify_text="x"), included("silence", silence_state="made")])
+    shown = play([included("notify", notify_event="started", notify_text="x"), included("silence", state="made")])
     # Both were included, and no task of them does anything.
     assert re.search(r"app1 +: ok=2 .*skipped=4", shown), shown

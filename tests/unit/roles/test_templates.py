@@ -17,7 +17,6 @@ from templates import LOADER, REPOSITORY, argument, evaluate, inventory, render
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._changes import describe
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import only_renewed
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._plan import REORDERED
 
 
 def environment(role: str, **changes: t.Any) -> dict[str, str]:
@@ -86,7 +85,8 @@ def test_another_order_of_the_nodes_of_minio_is_known_as_that() -> None:
     groups = inventory()[0]
     sorted_otherwise = {**groups, "minio": groups["minio"][::-1]}
     now, then = (render("minio", "compose.yml", groups=each).encode() for each in (groups, sorted_otherwise))
-    assert describe("compose.yml", now, then) == [f"compose.yml: {REORDERED}"]
+    (refused,) = yaml.safe_load((REPOSITORY / "roles/minio/meta/tier.yml").read_text(encoding="utf-8"))["update"]["refused"]
+    assert describe("compose.yml", now, then) == [f"compose.yml: {refused['difference']}"]
     named = evaluate("minio", "{{ minio_members }}", groups=groups)
     assert render("minio", "compose.yml", groups=sorted_otherwise, minio_members=named).encode() == now
 

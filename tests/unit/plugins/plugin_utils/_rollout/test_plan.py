@@ -9,9 +9,9 @@ import pytest
 from ansible.errors import AnsibleFilterError
 
 from ansible_collections.novacorrente.platform.plugins.filter.rollback_set import rollback_set
+from ansible_collections.novacorrente.platform.plugins.filter.rollout_members import rollout_members
 from ansible_collections.novacorrente.platform.plugins.filter.rollout_plan import rollout_plan
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import Container, Seen, Wanted, judge
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._plan import collected
 
 ZONES = {"data1": "a", "data2": "b", "data3": "c", "data4": "a"}
 
@@ -47,10 +47,10 @@ def test_members_are_known_by_what_they_said():
     groups = {"redis": ["data1", "data2", "data3"], "api": ["app1"], "edge": []}
     failed = {"failed": True, "msg": "No space left on device"}
     hosts = {"data1": {"redis_release": staged("drifted")}, "data2": {"redis_release": failed}, "data3": {}, "app1": {"api_release": staged("reload")}}
-    found = collected(["redis", "edge", "api", "worker"], groups, hosts)
+    found = rollout_members(["redis", "edge", "api", "worker"], groups, hosts)
     assert found == {"redis": {"data1": staged("drifted"), "data2": None, "data3": None}, "api": {"app1": staged("reload")}}
     # A renewal of certificates leaves for another run what needs a restart.
-    found = collected(["redis", "api"], groups, hosts, {"redis": ["reload"]})
+    found = rollout_members(["redis", "api"], groups, hosts, {"redis": ["reload"]})
     left = {**staged("drifted"), "state": "current", "certificate_waits": False}
     assert found == {"redis": {"data1": left, "data2": None, "data3": None}, "api": {"app1": staged("reload")}}
 
@@ -59,13 +59,13 @@ def test_members_are_known_by_what_they_said():
 def test_a_renewal_restarts_neo4j_for_its_certificate_only(other, state):
     reasons = ["release old -> new", "compose.yml: labels.novacorrente.certificate 1f0c... -> 9b2e...", *other]
     hosts = {"data3": {"neo4j_release": {**staged("changed", *reasons), "renews": True}}}
-    found = collected(["neo4j"], {"neo4j": ["data3"]}, hosts, {"neo4j": ["certificate"]})
+    found = rollout_members(["neo4j"], {"neo4j": ["data3"]}, hosts, {"neo4j": ["certificate"]})
     assert (found["neo4j"]["data3"]["state"], found["neo4j"]["data3"].get("certificate_waits", False)) == (state, bool(other))
 
 
 def test_a_certificate_that_has_to_wait_is_known():
     hosts = {"data1": {"redis_release": {**staged("changed", "compose.yml: 2 lines"), "renews": True}}}
-    assert collected(["redis"], {"redis": ["data1"]}, hosts, {"redis": ["reload"]})["redis"]["data1"]["certificate_waits"]
+    assert rollout_members(["redis"], {"redis": ["data1"]}, hosts, {"redis": ["reload"]})["redis"]["data1"]["certificate_waits"]
 
 
 def test_an_unchanged_platform_is_one_line():
@@ -166,7 +166,7 @@ def test_the_first_api_member_is_the_canary_of_another_release():
 
 
 def test_a_canary_whose_run_was_killed_is_watched_again_before_the_others_go():
-    begun = staged("changed", "an earlier run did not finish its switch from release old")
+    begun = staged("changed", "an earlier run did not finish its switch from release old", unfinished=True)
     tier = plan_of("api", {"app1": staged("current"), "app2": staged(), "app3": begun}, gate(1))[1]
     # A member that has the new release already would find it as good as itself.
     assert (tier["roll"], tier["canary"], tier["compared"]) == (["app3", "app2"], "app3", ["app2"])
@@ -186,7 +186,12 @@ def test_who_cannot_be_taken_back_is_told_before(tier, new, old, why):
     told = staged(version=new, proven=[{"set": "s", "release": "old", "version": old}])
     found, planned = plan_of(tier, {"data1": told, "data2": staged("current")}, gate(1, data1={"fcv": "8.0"}))
     assert planned["members"]["data1"]["stays"].startswith(why) and bool(planned["members"]["data1"]["stays"]) == bool(why)
-    assert ("data1 cannot be taken back" in found["text"]) == bool(why)
+    assert ("data1 cannot be rolled back" in found["text"]) == bool(why)
+
+
+def test_an_outage_that_the_gate_announces_is_in_the_plan():
+    found, tier = plan_of("neo4j", {"data1": staged()}, gate(1, observed={"outage": "no graph for a minute"}))
+    assert tier["outage"] == "no graph for a minute" and "neo4j: data1, no graph for a minute" in found["text"]
 
 
 def test_members_that_do_not_run_start_together_without_a_gate():

@@ -1,0 +1,25 @@
+---
+# Plans a rollout of releases that the members have already. `rollout_wants` is rollback or restarts.
+- name: Read the releases of the members
+  hosts: all
+  gather_facts: false
+  become: true
+  strategy: ansible.builtin.free
+  tasks:
+    - name: Read the releases of the member
+      ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: recall.yml}
+      loop: "{{ lookup('novacorrente.platform.rollout', 'mine') | map(attribute='tier') }}"
+      loop_control: {loop_var: rollout_tier}
+
+- name: Choose the releases
+  hosts: all
+  gather_facts: false
+  tasks:
+    - name: Choose the release of each member
+      ansible.builtin.set_fact:
+        "{{ item.key }}": "{{ item.value }}"  # noqa var-naming[no-jinja]
+      loop: "{{ lookup('novacorrente.platform.rollout', rollout_wants) | dict2items }}"
+      loop_control: {label: "{{ item.key }}"}
+
+- name: Plan the rollout
+  import_playbook: decide.yml

@@ -1,0 +1,235 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lookup: the decisions of a rollout, for the collection's playbooks."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: rollout
+short_description: Ask what a rollout does next, and how it has gone
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Reads the tier catalog and the facts of the hosts, and answers one question about the running rollout. It changes nothing.
+  - V(succeeded) and V(problems) are for any playbook. The other questions serve the collection's own playbooks and may change.
+options:
+  _terms:
+    description:
+      - The question.
+      - V(succeeded) is true while the plan was not refused, no turn has failed and no host has reported a problem in C(rollout_problems).
+      - V(problems) lists what will make the run fail at its end.
+    type: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Clean up only after a good rollout
+  ansible.builtin.include_tasks: clean_up.yml
+  when: lookup('novacorrente.platform.rollout', 'succeeded')
+"""
+
+RETURN = r"""
+_list:
+  description: One element, the answer.
+  type: list
+  elements: raw
+"""
+
+import dataclasses
+import functools
+import typing as t
+
+from ansible.errors import AnsibleLookupError
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import CURRENT, NEW
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, on_host
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import maintenance, members, outcome, plan, rollback, steps, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import CERTIFICATE, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, selected
+
+
+class Variables(t.Mapping[str, t.Any]):
+    """The variables of a task, each templated when it is read."""
+
+    def __init__(self, variables: Values, templar: t.Any) -> None:
+        self.raw, self.templar = variables, templar
+
+    def __getitem__(self, name: str) -> t.Any:
+        return self.templar.template(self.raw[name])
+
+    def __iter__(self) -> t.Iterator[str]:
+        return iter(self.raw)
+
+    def __len__(self) -> int:
+        return len(self.raw)
+
+
+class Inputs:
+    """What the pure functions need, read from Ansible's variables only when a question asks for it."""
+
+    def __init__(self, variables: Values, templar: t.Any) -> None:
+        self.variables = Variables(variables, templar)
+        self.host = str(variables.get("inventory_hostname", ""))
+
+    def flag(self, name: str, default: bool = False) -> bool:
+        return bool(boolean(self.variables.get(name, default), strict=False))
+
+    @functools.cached_property
+    def catalog(self) -> Catalog:
+        return catalog_of(self.variables.raw, self.variables.templar)
+
+    @functools.cached_property
+    def tiers(self) -> Catalog:
+        """A renewal of certificates is about the tiers that have one."""
+        found = selected(self.catalog, self.variables.get("rollout_only") or "")
+        return {tier: entry for tier, entry in found.items() if entry["certificate"] is not None or not self.flag("rollout_renews")}
+
+    @functools.cached_property
+    def run(self) -> Run:
+        # There are no hosts yet while a playbook is read.
+        hostvars = self.variables.raw.get("hostvars")
+        facts = {} if hostvars is None else {host: hostvars[host] for host in self.variables.raw["groups"]["all"]}
+        dry = self.flag("ansible_check_mode") or self.flag("plan_only")
+        return Run(selected(self.catalog) if facts else {}, facts, self.flag("rollout_renews"), dry)
+
+    @functools.cached_property
+    def reported(self) -> members.Reported:
+        renewals = {tier: [CERTIFICATE if entry["update"]["renewal"] == "restart" else "reload"] for tier, entry in self.tiers.items()}
+        return members.collected(self.tiers if self.run.facts else {}, self.run.facts, renewals if self.flag("rollout_renews") else {})
+
+    @property
+    def turn(self) -> Values:
+        return t.cast(Values, self.variables["rollout_turn"])
+
+    def failure(self, silent: t.Sequence[str] = ()) -> outcome.Failure:
+        told = self.variables
+        unreachable = outcome.is_unreachable(self.turn["steps"], told)
+        return outcome.Failure(told["ansible_failed_result"], told["rollout_switched"], unreachable, bool(told["rollout_renewed"].get("failed")), silent)
+
+    def noted(self, decision: outcome.Decision) -> dict[str, t.Any]:
+        """A decision, with the host's facts after it."""
+        outcomes = {**self.variables.get("rollout_outcomes", {}), **({self.turn["subject"]: decision.outcome} if decision.outcome else {})}
+        fields = {field.name: getattr(decision, field.name) for field in dataclasses.fields(decision)}
+        lists = {name: list(value) for name, value in fields.items() if isinstance(value, (list, tuple))}
+        return {**fields, **lists, "outcomes": outcomes, "problems": [*self.variables.get("rollout_problems", ()), *decision.problems]}
+
+
+class Questions(Inputs):
+    """Each method `ask_<question>` is one question. Keyword arguments of the lookup are passed on."""
+
+    def ask_tiers(self) -> list[str]:
+        return list(self.tiers)
+
+    def ask_members(self) -> dict[str, list[str]]:
+        return {tier: entry["hosts"] for tier, entry in self.tiers.items()}
+
+    def ask_mine(self) -> list[steps.Step]:
+        """The run's tiers on this host."""
+        return [steps.step("", entry) for entry in on_host(self.tiers, self.host).values()]
+
+    def ask_preflight(self) -> list[dict[str, t.Any]]:
+        """The hooks that the plan needs answers from, each with its host. Leaders matter before a reload too."""
+        found = []
+        for tier, reported in self.reported.items():
+            observer = members.observer_of(reported)
+            found += steps.hook(self.tiers[tier], "gate", host=observer, version=(reported[observer] or {}).get("version") or "") if observer else []
+            if any(told and told["state"] not in (NEW, CURRENT) for told in reported.values()):
+                found += [each for host, told in reported.items() if told for each in steps.hook(self.tiers[tier], "leader", host=host)]
+        return found
+
+    def ask_plan(self) -> dict[str, t.Any]:
+        facts, prefix = self.run.facts, {tier: entry["prefix"] for tier, entry in self.tiers.items()}
+        observers = {tier: members.observer_of(reported) for tier, reported in self.reported.items()}
+        gates = {tier: facts[host].get(f"{prefix[tier]}_gate") for tier, host in observers.items() if host}
+        leaders = {tier: [host for host in reported if facts[host].get(f"{prefix[tier]}_leader")] for tier, reported in self.reported.items()}
+        zones = {host: told.get("platform_zone", "") for host, told in facts.items()}
+        return plan.plan(self.tiers, self.reported, gates, zones, leaders, self.variables.get("rollout_policy") or "strict", self.run.dry, self.run.apart)
+
+    def ask_turns(self, of: str) -> list[turns.Turn]:
+        if of == "forward":
+            # New certificates are no reason to bring users and indexes to what the inventory asks for.
+            return turns.forward(self.run, configures=not self.flag("rollout_renews"))
+        return {"backward": turns.backward, "rehearsals": turns.rehearsals, "hosts": maintenance.host_turns}[of](self.run) if self.run.facts else []
+
+    def ask_hosts(self, of: str) -> str:
+        return ",".join(turns.hosts_of(self.ask_turns(of), self.run.facts)) or "nobody"
+
+    def ask_due(self) -> bool:
+        return turns.is_due(self.run, self.variables["rollout_planned"])
+
+    def ask_unreachable(self) -> bool:
+        return outcome.is_unreachable([self.variables["rollout_do"]], self.variables)
+
+    def ask_done(self) -> dict[str, t.Any]:
+        return self.noted(outcome.after_success(self.turn, self.host, self.variables))
+
+    def ask_suspects(self) -> list[str]:
+        return outcome.suspects(self.turn, self.host, self.failure())
+
+    def ask_failed(self, checked: t.Sequence[Values]) -> dict[str, t.Any]:
+        silent = [each["item"] for each in checked if each.get("unreachable")]
+        return self.noted(outcome.after_failure(self.turn, self.host, self.failure(silent)))
+
+    def ask_watched(self, compared: t.Sequence[str], prefix: str) -> list[dict[str, str]]:
+        """The canary and the members that it is compared with. Metrics name the slot too: the old release on the canary's host does not count."""
+        hostvars = self.variables.raw["hostvars"]
+        releases = {self.host: self.variables["rollout_switched"], **{host: hostvars[host].get(f"{prefix}_release") or {} for host in compared}}
+        return [{"name": host, "label": "-".join(filter(None, [host, told.get("slot")]))} for host, told in releases.items()]
+
+    def ask_stopped(self) -> bool:
+        return self.run.stopped()
+
+    def ask_succeeded(self) -> bool:
+        return self.run.succeeded()
+
+    def ask_problems(self) -> list[str]:
+        return self.run.problems()
+
+    def ask_worked(self) -> bool:
+        return bool(self.run.outcomes)
+
+    def ask_passed(self) -> list[str]:
+        return self.run.passed(self.host)
+
+    def ask_witnesses(self) -> list[str]:
+        return self.run.witnesses()
+
+    def ask_ending(self, report: Values) -> dict[str, t.Any]:
+        return self.run.ending(report)
+
+    def ask_rollback(self) -> dict[str, t.Any]:
+        named = {**self.variables["rollout"], "back_to": rollback.rollback_set(self.reported).get("set", "")}
+        return {**rollback.rollback_facts(self.tiers, self.reported, self.host), "rollout": named}
+
+    def ask_restarts(self) -> dict[str, Values]:
+        return maintenance.restart_facts(self.run, self.host)
+
+    def ask_host_plan(self) -> dict[str, t.Any]:
+        return maintenance.host_plan(self.run)
+
+    def ask_old_certificates(self) -> list[str]:
+        """This host's tiers that keep their certificate, as another change waits there."""
+        return [tier for tier, reported in self.reported.items() if (reported.get(self.host) or {}).get("certificate_waits")]
+
+    def ask_behind(self) -> list[str]:
+        """This host's tiers that are not at their staged release."""
+        return [tier for tier, entry in on_host(self.tiers, self.host).items() if self.variables[f"{entry['prefix']}_release"]["state"] != CURRENT]
+
+    def ask_gates(self, observers: t.Mapping[str, t.Sequence[str]]) -> dict[str, Values]:
+        """What each tier's gate answered. `observers` has the tiers by the host that asked."""
+        return {tier: self.run.facts[host].get(f"{self.tiers[tier]['prefix']}_gate") or {} for host, tiers in observers.items() for tier in tiers}
+
+
+class LookupModule(LookupBase):
+    """See DOCUMENTATION."""
+
+    def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[t.Any]:
+        ask = getattr(Questions(variables or {}, self._templar), f"ask_{terms[0]}", None) if len(terms) == 1 else None
+        if ask is None:
+            raise AnsibleLookupError(f"rollout: the question is {terms!r}; accepted is one question, such as succeeded or problems.")
+        return [ask(**kwargs)]

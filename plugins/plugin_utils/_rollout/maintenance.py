@@ -1,0 +1,54 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The plan of playbooks/maintenance.yml: a rollout in which every tier of a host restarts, one host at a time.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import on_host
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import HOST, Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import backups, hook, host_steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import MAINTENANCE, Turn, turn
+
+
+def reasons_of(facts: Values) -> list[str]:
+    """Why a host needs work, from the result of module host_work."""
+    return [reason for reasons in ((facts.get("host_due") or {}).get("due") or {}).values() for reason in reasons]
+
+
+def restart_facts(run: Run, host: str) -> dict[str, Values]:
+    """The reports of a host's members as if a restart of what runs had been staged. What else the inventory asks for is left to site.yml."""
+    reasons, found = reasons_of(run.facts[host]), {}
+    for tier, entry in on_host(run.catalog, host).items():
+        told = run.staged(tier, host)
+        restarts = {"state": CHANGED, "release": told.get("current"), "reasons": reasons, "starts_first": False}
+        found[f"{entry['prefix']}_release"] = {**told, **(restarts if reasons and told.get("current") else {"state": CURRENT})}
+    return found
+
+
+def host_plan(run: Run) -> dict[str, t.Any]:
+    """The hosts as the members of one tier, `hosts`. A host that leads in any tier goes last."""
+    reasons = {host: reasons_of(facts) for host, facts in run.facts.items() if "host_due" in facts}
+    members = {host: {"state": CHANGED if why else CURRENT, "reasons": why} for host, why in reasons.items()}
+    leaders = [host for planned in run.plan["tiers"].values() for host, member in planned["members"].items() if member["leader"]]
+    zones = {host: facts.get("platform_zone", "") for host, facts in run.facts.items()}
+    # The gates of the tiers have been asked.
+    return plan({}, {"hosts": members}, {"hosts": {"verdict": "pass", "margin": 1}}, zones, {"hosts": leaders})
+
+
+def host_turns(run: Run) -> list[Turn]:
+    found = []
+    for host in [] if run.dry or run.stopped() else host_plan(run)["tiers"]["hosts"]["roll"]:
+        entries = list(on_host(run.catalog, host).values())
+        undrain = [each for entry in entries for each in hook(entry, "undrain", hurried=True, unchecked=True)]
+        planned = turn(MAINTENANCE, "", [host], host_steps(entries), subject=HOST, undrain=undrain)
+        found.append({**planned, "always": backups("resumed", entries) + planned["always"]})
+    return found

@@ -1,0 +1,162 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Who is changed when in a rollout. What staging and the gates reported goes in, the plan comes out.
+
+The plan refuses what it knows to go wrong, before anything is changed. It promises nothing: each member's gate is asked again before it goes.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import POLICIES, STRICT, WAIT
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import RELOAD
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Member, Reported, Tier, Values, tier_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.refusals import refusals, shortage
+
+# What a member leads that is the last of its cluster to go.
+SYSTEM = "leads system"
+
+
+def plan(
+    catalog: t.Mapping[str, Values],
+    members: Reported,
+    gates: Values,
+    zones: Values,
+    leaders: Values,
+    policy: str = STRICT,
+    dry: bool = False,
+    apart: bool = False,
+) -> dict[str, t.Any]:
+    """The plan of a rollout, see the filter rollout_plan. A tier that `catalog` does not have gets the defaults of a descriptor."""
+    if policy not in POLICIES:
+        raise ValueError(f"policy is {policy!r}; accepted is {', '.join(POLICIES)}.")
+    tiers = [tier_of(name, catalog.get(name) or complete({}), hosts, gates.get(name), leaders.get(name) or ()) for name, hosts in members.items()]
+    fixing = {tier.name for tier in tiers if tier.fixed}
+    against = {tier.name: list(refusals(tier, fixing, policy)) for tier in tiers}
+    refused = [sentence for sentences in against.values() for sentence in sentences]
+    left: list[str] = []
+    if apart:
+        refused, left = left, refused
+        tiers = [tier for tier in tiers if not against[tier.name]]
+    planned = {tier.name: planned_tier(tier, zones) for tier in tiers}
+    changes = sum(len(tier["new"]) + len(tier["roll"]) for tier in planned.values())
+    return {"changes": changes, "refused": refused, "left": left, "tiers": planned, "text": text_of(tiers, planned, refused, left, changes, dry)}
+
+
+# Who goes when
+
+
+def cost(member: Member) -> int:
+    """How much its going costs: nothing for a reload or where it is away already, most where something has to be handed over.
+
+    Who holds the virtual address is last with a reload, too: clients meet its files.
+    """
+    if member.state == RELOAD:
+        return 4 if member.holds else 0
+    if member.broken:
+        return 1
+    if member.leads or member.holds:
+        return 4
+    return 3 if member.votes else 2
+
+
+def order(members: t.Sequence[Member], zones: Values) -> list[Member]:
+    """The cheapest first, zones one after another, and those of leaders at the end. Who leads Neo4j's database system is the last of its cluster."""
+    late = {zones.get(member.host) for member in members if cost(member) == 4}
+    sequence = sorted(dict.fromkeys(zones.get(member.host) for member in members), key=lambda zone: zone in late)
+    return sorted(members, key=lambda each: (cost(each), SYSTEM in each.leads, len(each.leads), sequence.index(zones.get(each.host))))
+
+
+def planned_tier(tier: Tier, zones: Values) -> dict[str, t.Any]:
+    rolled = order(tier.rolled, zones)
+    watched = tier.descriptor["update"]["canary"] and not tier.together
+    if watched:
+        # A canary whose run was killed is watched again, before the others go.
+        rolled.sort(key=lambda member: not member.unfinished)
+    changing = [member.host for member in rolled if member.other_release]
+    # With whom a canary is compared: members that are still to come. The last of them has nobody.
+    compared = changing[1:] if watched else []
+    elections = elections_of(tier)
+    return {
+        "new": [member.host for member in tier.new],
+        "roll": [member.host for member in rolled],
+        "together": tier.together,
+        "at_once": tier.descriptor["update"]["together"],
+        "canary": changing[0] if compared else "",
+        "compared": compared,
+        "elections": elections,
+        "outage": outage_of(tier, elections),
+        "baseline": sorted({reason["key"] for result in tier.gates.values() for reason in result.get("reasons") or ()}),
+        "members": {
+            member.host: {"state": member.state, "leader": bool(member.leads or member.holds), "why": member.why, "stays": member.stays}
+            for member in tier.members
+        },
+    }
+
+
+def elections_of(tier: Tier) -> int:
+    """How many times another member takes the lead. MongoDB's gate knows of a second time, when a primary with the highest priority comes back."""
+    handed_over = 0 if tier.together else sum(len(member.leads) for member in tier.stopping)
+    expected = [int((result.get("observed") or {}).get("expected_elections", 0)) for result in tier.gates.values()]
+    return max([handed_over, *expected]) if handed_over else 0
+
+
+def outage_of(tier: Tier, elections: int) -> str:
+    """What clients notice even if all goes well; empty where that is nothing."""
+    if tier.together:
+        return "some seconds without it, as all restart at once"
+    if any(sentence for name, result in tier.gates.items() if tier.stopping for sentence in shortage(name, tier, result)):
+        return "out of service during each restart"
+    announced = [(result.get("observed") or {}).get("outage") for result in tier.gates.values() if tier.stopping]
+    if any(announced):
+        return "; ".join(filter(None, announced))
+    return f"about {elections} s without writes" if elections else ""
+
+
+# For a person
+
+
+def text_of(tiers: t.Sequence[Tier], planned: t.Mapping[str, Values], refused: t.Sequence[str], left: t.Sequence[str], changes: int, dry: bool) -> str:
+    lines = [line for tier in tiers for line in lines_of(tier, planned[tier.name], dry)]
+    if left:
+        lines += ["Refused, these tiers are left as they are:", *(f"    {sentence}" for sentence in left)]
+    if refused:
+        lines += ["Refused, nothing is changed:", *(f"    {sentence}" for sentence in refused)]
+    elif not changes:
+        lines.append(f"Nothing to change: {sum(len(tier.members) for tier in tiers)} members run what they should.")
+    return "\n".join(lines)
+
+
+def lines_of(tier: Tier, planned: Values, dry: bool) -> t.Iterator[str]:
+    """One line for the tier, one for each member that something is done to, and what is waited for before."""
+    members = {member.host: member for member in tier.members}
+    new, rolled = planned["new"], [members[host] for host in planned["roll"]]
+    if not new and not rolled:
+        return
+    names = [f"{each.named} as canary" if each.host == planned["canary"] else each.named for each in rolled]
+    steps = [f"start {', '.join(new)}{' together' if len(new) > 1 else ''}"] if new else []
+    if tier.together and len(names) > 1:
+        steps.append(f"{', '.join(names)} together")
+    elif names:
+        steps.append(", then ".join(filter(None, [", ".join(names[:-1]), names[-1]])))
+    elections = planned["elections"]
+    notes = [f"{elections} election{'s' if elections > 1 else ''}"] if elections else []
+    notes += [planned["outage"]] if planned["outage"] else []
+    yield f"{tier.name}: {', '.join(['; '.join(steps), *notes])}"
+    for member in [*tier.new, *rolled]:
+        yield f"    {member.host}: {member.why or member.state}"
+        if member.stays:
+            yield f"    {member.host} cannot be rolled back: {member.stays}"
+    # Members that go together are not asked before.
+    waits = "not waited for" if tier.together else "waits first"
+    for result in tier.gates.values() if tier.stopping else ():
+        for reason in result.get("reasons") or ():
+            if reason["verdict"] == WAIT:
+                yield f"    {waits}: {' '.join(filter(None, [reason.get('subject'), reason['text']]))}"
+    if dry and tier.descriptor["update"]["checks_data"] and any(member.other_release for member in rolled):
+        yield "    not checked: migrations. Whether the new release fits the data is asked by the rollout itself, before its first change."

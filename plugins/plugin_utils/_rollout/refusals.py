@@ -1,0 +1,91 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What speaks against a rollout, before anything is changed.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import DEADLINES, FAIL, FORCED, NO_WORSE, STRICT, UNKNOWN, WAIT
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import SILENT, Tier, Values, host_of
+
+SELF = "self"
+# Rules for findings that any tier may have, as a descriptor's gate.findings has them.
+COMMON: dict[str, Values] = {"HTTP_THROUGH": {"follows": SELF}}
+FORCE = f"announce the outage and run with -e rollout_policy={FORCED} and rollout_forced_because"
+
+
+def rule_for(reason: Values, tier: Tier) -> Values:
+    """What the tier's descriptor says about a finding of its gate."""
+    return next((rule for rule in tier.descriptor["gate"]["findings"] if rule["code"] == reason["code"]), COMMON.get(reason["code"], {}))
+
+
+def refusals(tier: Tier, fixing: t.Collection[str], policy: str) -> t.Iterator[str]:
+    """Why nothing of the tier may be changed, each a sentence with what would help."""
+    if policy == STRICT:
+        for member in tier.members:
+            if member.state == SILENT:
+                yield f"{tier.name} {member.host} did not answer. Bring the host back, or leave it as it is by -e rollout_policy={NO_WORSE}, and run again."
+    for change in tier.descriptor["update"]["refused"]:
+        if any(change["difference"] in member.why for member in tier.rolled):
+            yield f"{tier.name}: {change['advice']}"
+    if not tier.stopping:
+        return
+    if not tier.gates:
+        yield f"{tier.name}: nobody asked its gate, so whether {tier.stopping[0].host} may go is not known."
+    for cluster, result in tier.gates.items():
+        title = tier.name if cluster == tier.name else f"{tier.name} {cluster}"
+        if "verdict" not in result:
+            yield f"{title}: its gate did not answer ({result.get('msg') or 'no reason was told'}). What is unknown is never taken for good."
+            continue
+        findings = [reason for reason in result.get("reasons") or () if reason["code"] not in DEADLINES and not is_fixed(reason, tier, fixing)]
+        grave = [reason for reason in findings if is_grave(reason, tier, policy)]
+        for reason in grave:
+            subject = f"{reason['subject']} " if reason.get("subject") else ""
+            yield f"{title}: {subject}{reason['text']} ({reason['code']}) {advice(reason, tier)}"
+        if not grave and policy != FORCED:
+            yield from shortage(title, tier, result)
+
+
+def is_grave(reason: Values, tier: Tier, policy: str) -> bool:
+    return bool(reason["verdict"] == UNKNOWN or rule_for(reason, tier).get("refuses") or (reason["verdict"] == FAIL and policy == STRICT))
+
+
+def advice(reason: Values, tier: Tier) -> str:
+    if rule_for(reason, tier).get("advice"):
+        return str(rule_for(reason, tier)["advice"])
+    if reason["verdict"] == UNKNOWN:
+        return "Make it visible and run again; what is unknown is never taken for good."
+    return f"Fix it and run again, or leave it as it is by -e rollout_policy={NO_WORSE}."
+
+
+def is_fixed(reason: Values, tier: Tier, fixing: t.Collection[str]) -> bool:
+    """Whether the finding ends with this rollout, or follows from what does."""
+    code, rule = reason["code"], rule_for(reason, tier)
+    hosts = {member.host for member in tier.members}
+    if rule.get("fixed") or host_of(reason) in tier.fixed:
+        return True
+    if (tier.name if rule.get("follows") == SELF else rule.get("follows")) in fixing:
+        return True
+    # Members that do not know each other have a gate about the containers of one host, and those are replaced.
+    return bool(host_of(reason)) and host_of(reason) not in hosts and str(code).startswith("CONTAINER_")
+
+
+def shortage(title: str, tier: Tier, result: Values) -> t.Iterator[str]:
+    """Whether the cluster cannot lose the members that have to stop, one at a time, even once all is well that is on its way."""
+    margin = result.get("margin")
+    if margin is None or tier.starts_first or tier.together:
+        return
+    reasons = result.get("reasons") or ()
+    late = {host_of(reason) for reason in reasons if reason["verdict"] == WAIT or rule_for(reason, tier).get("follows")}
+    coming = len(tier.members) if "" in late else len(late | tier.fixed)
+    if margin + coming < 1:
+        names = ", ".join(member.host for member in tier.stopping)
+        away = [member.host for member in tier.members if member.broken]
+        state = f"it can lose none of its {len(tier.members)}" if margin == 0 else f"it has {-margin} members too few already"
+        cure = f"Bring {', '.join(away)} back" if away else "Add members"
+        yield f"{title}: {names} must restart, which takes one member away at a time, and {state}. {cure}, or {FORCE}."

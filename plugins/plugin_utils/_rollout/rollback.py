@@ -1,0 +1,71 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where playbooks/rollback.yml leads: the release set, and what it asks of each member.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT, NEW
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Reported, Values
+
+
+def rollback_set(reported: Reported, tiers: t.Iterable[str] | None = None) -> dict[str, t.Any]:
+    """The newest release set that is not what runs, see the filter rollback_set.
+
+    A rollout of one tier writes a set for its members only. The others ran what they had proven before, so the set is what all had by then.
+    Where a rollback has taken some members back and then ended, the way is the same for the others: no member goes forward again.
+    """
+    members = [
+        (tier, host, member) for tier in (reported if tiers is None else tiers) for host, member in (reported.get(tier) or {}).items() if member is not None
+    ]
+    interrupted = False
+    for name in sorted({str(proven["set"]) for _tier, _host, member in members for proven in member.get("proven") or ()}, reverse=True):
+        wanted: dict[str, dict[str, str]] = {}
+        forward = False
+        for tier, host, member in members:
+            releases = {str(proven["set"]): str(proven["release"]) for proven in member.get("proven") or ()}
+            then = max((each for each in releases if each <= name), default=None)
+            if then is not None and releases[then] != member.get("current"):
+                wanted.setdefault(tier, {})[host] = releases[then]
+                forward |= "" < max((each for each in releases if releases[each] == member.get("current")), default="") < then
+        # All may be back already, with nobody to have judged it.
+        if not forward and (wanted or interrupted):
+            return {"set": name, "tiers": wanted}
+        interrupted |= forward
+    return {}
+
+
+def wanted_release(entry: Values, told: Values, release: str, name: str) -> dict[str, t.Any]:
+    """A member's report as if `release` of the set `name` had been staged. Without a release it keeps what it runs."""
+    if not release:
+        return {**told, "state": CURRENT, "release": told.get("current", "")}
+    # Only a gate that knows which older servers can open the data is asked about the version. Another one would refuse each older version.
+    proven = told.get("proven") or () if entry["update"]["downgrade"] == "compatible" else ()
+    version = next((each.get("version", "") for each in proven if each["release"] == release), "")
+    # Where nothing runs, there is no gate to ask before the member starts.
+    return {**told, "state": NEW if told["state"] == NEW else CHANGED, "release": release, "version": version, "reasons": [f"back to release set {name}"]}
+
+
+def rollback_facts(catalog: t.Mapping[str, Values], reported: Reported, host: str) -> dict[str, t.Any]:
+    """The facts that make a rollout of `host` a rollback. ``rollout_younger`` has its members that were added or recreated after the set."""
+    chosen = rollback_set(reported)
+    name = chosen.get("set", "")
+    mine = {tier: told for tier, members in reported.items() if (told := members.get(host))}
+    younger = [
+        tier
+        for tier, told in mine.items()
+        if tier in chosen.get("tiers", {}) and told.get("current") and all(each["set"] > name for each in told.get("proven") or ())
+    ]
+    releases = {
+        f"{catalog[tier]['prefix']}_release": wanted_release(catalog[tier], told, chosen.get("tiers", {}).get(tier, {}).get(host, ""), name)
+        for tier, told in mine.items()
+    }
+    problems = [f"{tier} on {host} keeps its release: it has none of set {name} or before. Only site.yml can bring it to what the others run." for tier in younger]
+    if not chosen:
+        problems = [f"No release set of {', '.join(catalog)} that passed its final gate differs from what runs."]
+    return {**releases, "rollout_younger": younger, "rollout_problems": problems}

@@ -1,0 +1,111 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a run has come to so far, from the facts of its hosts.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, rolled
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import SILENT, Values
+
+# How a turn ended. BACK: on an older release again. FAILED: and not back either. LOST: a host cannot be reached. UNCLEAR: a gate cannot tell, or the
+# member could not go yet. The last two say nothing against the release, so they stop the rollout and roll nothing back.
+DONE, BACK, FAILED, LOST, UNCLEAR = "done", "back", "failed", "lost", "unclear"
+# Outcomes are kept by subject: a tier for its member on the host, a tier with this ending for its cluster, or one of the two names below.
+WHOLE = " as a whole"
+HOST, PROBE = "the host", "the probe"
+
+
+def selected(catalog: Catalog, name: str = "") -> Catalog:
+    """The tiers that a run is about: one with its parts, or all that have releases."""
+    return {tier: entry for tier, entry in rolled(catalog).items() if name in ("", tier, entry.get("part_of"))}
+
+
+@dataclasses.dataclass
+class Run:
+    """``facts`` has the variables of all hosts. With ``apart`` a failure concerns its own tier only. ``dry`` is a run that changes nothing."""
+
+    catalog: Catalog
+    facts: t.Mapping[str, Values]
+    apart: bool = False
+    dry: bool = False
+
+    @functools.cached_property
+    def rollout(self) -> Values:
+        """The fact `rollout`. A host that left the run early has it without the plan."""
+        known = [facts["rollout"] for facts in self.facts.values() if "rollout" in facts]
+        return next((each for each in known if "plan" in each), known[0] if known else {})
+
+    @property
+    def plan(self) -> Values:
+        return t.cast(Values, self.rollout.get("plan") or {"tiers": {}})
+
+    @functools.cached_property
+    def outcomes(self) -> dict[tuple[str, str], str]:
+        """By subject and host. A turn that was begun and never ended has lost its host."""
+        found = {(subject, host): outcome for host, facts in self.facts.items() for subject, outcome in (facts.get("rollout_outcomes") or {}).items()}
+        return {**found, **dict.fromkeys(self.abandoned, LOST)}
+
+    @property
+    def abandoned(self) -> list[tuple[str, str]]:
+        return [(facts["rollout_open"], host) for host, facts in self.facts.items() if facts.get("rollout_open")]
+
+    def staged(self, tier: str, host: str) -> Values:
+        return t.cast(Values, self.facts[host].get(f"{self.catalog[tier]['prefix']}_release") or {})
+
+    def answering(self, tier: str) -> list[str]:
+        return [host for host, member in self.plan["tiers"][tier]["members"].items() if member["state"] != SILENT]
+
+    def ends(self, tier: str = "") -> set[str]:
+        """The outcomes that count for a tier, or all of them."""
+        return {outcome for (subject, _host), outcome in self.outcomes.items() if not (tier and self.apart) or subject in (tier, tier + WHOLE, PROBE)}
+
+    def stopped(self, tier: str = "") -> bool:
+        """Whether nothing more may be begun."""
+        return bool(self.plan.get("refused") or self.ends(tier) - {DONE})
+
+    def rolls_back(self, tier: str = "") -> bool:
+        return bool(self.ends(tier) & {BACK, FAILED})
+
+    def problems(self) -> list[str]:
+        """Everything that makes the run fail."""
+        told = [problem for facts in self.facts.values() for problem in facts.get("rollout_problems") or ()]
+        lost = [f"{subject}: {host} cannot be reached any more." for subject, host in self.abandoned]
+        return list(dict.fromkeys([*told, *lost, *self.plan.get("refused", ()), *self.plan.get("left", ())]))
+
+    def succeeded(self) -> bool:
+        return not self.stopped() and not self.problems()
+
+    def passed(self, host: str) -> list[str]:
+        """The tiers whose release on a host becomes the last known good one. A lost host says nothing against what passed before."""
+        if self.rolls_back():
+            return []
+        good = {subject.removesuffix(WHOLE) for (subject, _host), outcome in self.outcomes.items() if subject.endswith(WHOLE) and outcome == DONE}
+        younger = self.facts[host].get("rollout_younger") or ()
+        return [tier for tier in self.plan["tiers"] if tier in good and host in self.answering(tier) and tier not in younger]
+
+    def witnesses(self) -> list[str]:
+        """Hosts whose journals belong in the report: the members that changed, and the edge, which drains them."""
+        changed = [host for planned in self.plan["tiers"].values() for host in (*planned["new"], *planned["roll"])]
+        return list(dict.fromkeys(changed + [host for entry in self.catalog.values() if entry["kind"] == "edge" for host in entry["hosts"]]))
+
+    def ending(self, report: Values) -> dict[str, t.Any]:
+        """What people are notified of. `report` is the probe's."""
+        findings = [*self.problems(), *report.get("exceeded", ())]
+        asked_back = bool(self.rollout.get("back_to")) and not findings
+        blind = [f"Not measured from the beginning: {title}" for title in report.get("blind", ())]
+        # The first line of each finding: the others come from logs, and may hold what is not for everybody.
+        lines = [finding.partition("\n")[0] for finding in findings] or [self.plan.get("text", ""), *blind, *report.get("noticed", ())]
+        return {
+            "findings": findings,
+            "event": "rolled_back" if BACK in self.ends() or asked_back else "failed" if findings else "succeeded",
+            "text": "\n".join(lines),
+            "notifies": bool(findings or self.plan.get("changes")),
+        }

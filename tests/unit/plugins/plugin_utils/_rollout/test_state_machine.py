@@ -1,0 +1,375 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps and turns of a rollout, what follows from a failure, and what a run comes to. The tiers are the collection's, with their descriptors."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import maintenance, members, outcome, rollback, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.outcome import Failure
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import PROBE, Run, selected
+
+# An application: its group is not its name, and it shares its role.
+SHOP = Source("my-shop", "any.role", "", {"order": 50, "group": "app", "update": {"canary": True}}, ("gate", "canary", "migrate"), "app_my_shop")
+GOOD = [{"set": "s1", "release": "old"}]
+CHANGED = {"state": "changed", "release": "new", "current": "old", "proven": GOOD}
+FIRST = {**CHANGED, "starts_first": True}
+CURRENT = {**CHANGED, "state": "current", "release": "old"}
+RELOAD = {**CURRENT, "state": "reload"}
+NEW = {"state": "new", "release": "new", "current": ""}
+SWITCHED = {"release": "new"}
+
+
+def run_of(tiers, facts=None, back_to="", **options):
+    """`tiers` has what was staged by tier and host, `facts` more facts by host."""
+    catalog = build([*own_sources(), SHOP], {SHOP.descriptor["group"] if tier == SHOP.name else tier: list(hosts) for tier, hosts in tiers.items()})
+    catalog = {tier: entry for tier, entry in catalog.items() if tier in tiers}
+    known = {host: dict((facts or {}).get(host, {})) for hosts in tiers.values() for host in hosts}
+    for tier, hosts in tiers.items():
+        for host, staged in hosts.items():
+            known[host][f"{catalog[tier]['prefix']}_release"] = staged
+    gates = {tier: {"verdict": "pass", "margin": 1, "observed": {"members": {"a": {"fcv": "8.0"}}}} for tier in tiers}
+    planned = plan(catalog, members.collected(catalog, known), gates, {}, {}, "no_worse")
+    return Run(catalog, {host: {**told, "rollout": {"plan": planned, "back_to": back_to}} for host, told in known.items()}, **options)
+
+
+def words(steps):
+    return ", ".join(" ".join(filter(None, [each.get("hook") if each["do"] == "hook" else each["do"], detail(each)])) for each in steps)
+
+
+def detail(step):
+    return step.get("phase") if step.get("hook") == "gate" and step["do"] == "hook" else step.get("migrate") or step.get("state")
+
+
+def told(planned):
+    return [f"{each['tier']} {' '.join(each['hosts'])}: {words(each['steps'])}" for each in planned]
+
+
+def member_turns(run):
+    return [each for each in turns.forward(run) if each["kind"] in (turns.MEMBER, turns.START)]
+
+
+def ended(**subjects):
+    return {"rollout_outcomes": {name.replace("_whole", " as a whole"): value for name, value in subjects.items()}}
+
+
+STOPS_FIRST = "lock, silence made, gate before, drain, switch active, gate after"
+
+
+@pytest.mark.parametrize(
+    ("tier", "staged", "back_to", "steps"),
+    [
+        ("mongodb", CHANGED, "", STOPS_FIRST),
+        ("edge", CHANGED, "", f"{STOPS_FIRST}, undrain"),
+        ("scheduler", CHANGED, "", "lock, silence made, gate before, switch active, gate after"),
+        ("api", FIRST, "", "lock, switch active, gate after, drain, canary, retire, undrain"),
+        # The new one shows that it works before the old one goes.
+        ("worker", FIRST, "", "lock, switch active, gate after, trial, drain, canary, retire, undrain"),
+        # An older release is not compared with what people want to be rid of.
+        ("worker", FIRST, "s1", "lock, switch active, gate after, drain, retire, undrain"),
+        ("minio", CHANGED, "", "lock, switch active, gate after, undrain"),
+        ("redis", RELOAD, "", "lock, switch active"),
+        ("api", {**RELOAD, "starts_first": True}, "", "lock, switch active"),
+        ("edge", RELOAD, "", "lock, switch active, gate after"),
+        ("redis", NEW, "", "lock, switch active"),
+    ],
+)
+def test_the_steps_of_a_member(tier, staged, back_to, steps):
+    assert words(member_turns(run_of({tier: {"a": staged, "b": staged}}, back_to=back_to))[0]["steps"]) == steps
+
+
+@pytest.mark.parametrize(
+    ("tier", "staged", "steps"),
+    [
+        # What it returns to has served beside it all the time, and has its load before it is checked.
+        ("worker", FIRST, "lock, switch reverted, undrain, gate after"),
+        ("mongodb", CHANGED, "lock, switch reverted, gate after"),
+        ("edge", RELOAD, "lock, switch reverted, undrain, gate after"),
+    ],
+)
+def test_the_steps_of_a_revert(tier, staged, steps):
+    assert words(member_turns(run_of({tier: {"a": staged, "b": staged}}))[0]["revert"]["steps"]) == steps
+
+
+def test_an_application_migrates_before_its_first_member_and_watches_its_canary_itself():
+    run = run_of({"my-shop": {"a": FIRST, "b": FIRST, "c": NEW}})
+    assert told(turns.forward(run)) == [
+        "my-shop c: migrate expand",
+        "my-shop c: lock, switch active",
+        "my-shop a: lock, switch active, gate after, canary, retire",
+        "my-shop b: lock, switch active, gate after, retire",
+        "my-shop a: lock, gate final",
+        "my-shop a: migrate migrate",
+    ]
+    canary = turns.forward(run)[2]["steps"][3]
+    assert (canary["do"], canary["role"], canary["prefix"]) == ("hook", "any.role", "app_my_shop")
+    assert [each["seen"] for each in member_turns(run)[1:]] == [["c"], ["c", "a"]]
+    assert told(turns.rehearsals(run)) == ["my-shop a: migrate plan"]
+
+
+def test_members_that_go_together_share_a_turn_only_with_equal_steps():
+    assert [each["hosts"] for each in member_turns(run_of({"minio": {"a": CHANGED, "b": RELOAD, "c": CHANGED}}))] == [["b"], ["a", "c"]]
+
+
+def test_an_empty_plan_only_configures_the_clusters():
+    run = run_of({tier: {"a": CURRENT, "b": CURRENT} for tier in ("redis", "mongodb", "api")})
+    assert told(turns.forward(run)) == ["mongodb a: settle"]
+    assert turns.forward(run, configures=False) == turns.backward(run) == turns.rehearsals(run) == []
+    assert outcome.after_success(turns.forward(run)[0], "a", {}).outcome == ""
+    assert turns.hosts_of(turns.forward(run), run.facts) == ["a", "b"] and turns.hosts_of([], run.facts) == []
+
+
+def test_what_a_killed_run_has_left_gets_its_final_gate():
+    run = run_of({"redis": {"a": {}, "b": {**CURRENT, "current": "new"}}})
+    assert told(turns.forward(run)) == ["redis b: lock, gate final"]
+
+
+def test_a_dry_run_changes_no_member():
+    run = run_of({"mongodb": {"a": CHANGED}, "minio": {"a": NEW}, "api": {"a": FIRST}}, dry=True)
+    assert told(turns.forward(run)) == ["mongodb a: settle"]
+    assert told(turns.rehearsals(run)) == ["mongodb a: drain", "api a: drain"]
+
+
+def test_backups_wait_from_the_first_member_to_the_last():
+    run = run_of({"mongodb": {"a": CHANGED, "b": CHANGED}, "api": {"a": FIRST}})
+    planned = told(turns.forward(run))
+    assert (planned[0], planned[3]) == ("mongodb a: backups held", "mongodb b: backups resumed")
+    assert not [each for each in planned if each.startswith("api") and "backups" in each]
+
+
+def test_new_members_of_neo4j_are_configured_before_another_one_goes():
+    started, configured, rolled = told(turns.forward(run_of({"neo4j": {"a": {**CHANGED, "release": "old"}, "b": {**NEW, "current": "new"}}})))[:3]
+    assert started.startswith("neo4j b: lock, switch") and configured.endswith("settle_new") and rolled.startswith("neo4j a: lock, silence")
+
+
+def gate_failed(code="", subject="", verdict="fail"):
+    """The text always names a member, so that only the subject can tell."""
+    return {"failed": True, "verdict": verdict, "msg": "a is slow", "reasons": [{"code": code, "subject": subject}]}
+
+
+SPARED = "was not changed, and nothing is rolled back for it"
+DOWNGRADE = {**CHANGED, "version": "8.0.4", "proven": [{"set": "s1", "release": "old", "version": "6.0.1"}]}
+
+
+@pytest.mark.parametrize(
+    ("tier", "staged", "failure", "expected"),
+    [
+        pytest.param("api", FIRST, Failure(gate_failed(), SWITCHED), "failed diagnose undrain revert", id="bad canary"),
+        pytest.param("edge", CHANGED, Failure(gate_failed(), SWITCHED), "failed diagnose revert", id="bad release"),
+        pytest.param("edge", RELOAD, Failure(gate_failed(), SWITCHED), "failed diagnose revert", id="bad live files"),
+        pytest.param("redis", CHANGED, Failure({"msg": "a is slow"}, {"failed": True}), "failed diagnose revert", id="does not start"),
+        pytest.param("api", FIRST, Failure(gate_failed(verdict="unknown"), SWITCHED), "unclear diagnose undrain", id="inconclusive"),
+        pytest.param("mongodb", CHANGED, Failure(gate_failed(), SWITCHED, silent=["c"]), "lost", id="another host died"),
+        pytest.param("minio", {**CHANGED, "release": "old"}, Failure(gate_failed(), unreachable=True), "lost undrain", id="lost while drained"),
+        pytest.param("api", FIRST, Failure(gate_failed(), SWITCHED, unreachable=True), "lost undrain", id="lost while the old one stops"),
+        pytest.param("edge", CHANGED, Failure({"msg": "a is slow"}), "unclear diagnose undrain", id="drain fails"),
+        pytest.param("edge", CHANGED, Failure({"msg": "a is slow"}, lock_lost=True), "unclear diagnose", id="lock lost"),
+        pytest.param("mongodb", CHANGED, Failure(gate_failed("MDB_STATE", "a")), "failed diagnose revert", id="kept by a member with the release"),
+        pytest.param("neo4j", CHANGED, Failure(gate_failed("NEO_STATUS", "a/system")), "failed diagnose revert", id="kept by its database"),
+        pytest.param("mongodb", CHANGED, Failure(gate_failed("MDB_STATE", "c")), "unclear diagnose", id="kept by another member"),
+        pytest.param("mongodb", CHANGED, Failure(gate_failed("MDB_NO_PRIMARY")), "unclear diagnose", id="kept by the cluster"),
+        pytest.param("mongodb", CHANGED, Failure(gate_failed("MDB_INDEX_BUILD", "a")), "unclear diagnose", id="index build"),
+        pytest.param("minio", {**CHANGED, "release": "old"}, Failure(gate_failed("MINIO_HEALING", "a")), "unclear diagnose undrain", id="drives heal"),
+    ],
+)
+def test_what_follows_when_the_second_member_fails(tier, staged, failure, expected):
+    turn = member_turns(run_of({tier: dict.fromkeys("abc", staged)}))[1]
+    decision = outcome.after_failure(turn, "b", failure)
+    assert summary(decision) == expected
+    assert decision.problems[0] == f"{tier} on b: a is slow"
+    assert any(SPARED in problem for problem in decision.problems) == (decision.outcome == "unclear" and not failure.switched)
+    assert ("c cannot be reached, so nothing is rolled back." in decision.problems) == bool(failure.silent)
+
+
+def summary(decision):
+    return " ".join([decision.outcome, *(name for name in ("diagnose", "undrain", "revert") if getattr(decision, name))])
+
+
+def test_a_member_whose_data_the_older_server_cannot_open_keeps_its_release():
+    (turn,) = member_turns(run_of({"mongodb": {"a": DOWNGRADE}}))
+    decision = outcome.after_failure(turn, "a", Failure(gate_failed(), SWITCHED))
+    assert summary(decision) == "failed diagnose" and decision.problems[1].startswith("mongodb on a keeps its release: version 6.0.1 cannot start")
+    # A server that never started has not changed the data.
+    assert outcome.after_failure(turn, "a", Failure(gate_failed(), {"failed": True})).revert
+
+
+def test_the_end_of_a_revert():
+    revert = member_turns(run_of({"redis": {"a": CHANGED, "b": CHANGED}}))[0]["revert"]
+    decision = outcome.after_success(revert, "a", {"rollout_switched": {"release": "old"}})
+    assert (decision.outcome, decision.problems) == ("back", ["redis on a was rolled back to release old."])
+    # The bad release stays known where nobody can tell whether the member is back.
+    unknown = Failure(gate_failed(verdict="unknown"), SWITCHED)
+    assert summary(outcome.after_failure(revert, "a", unknown)) == "failed diagnose" and outcome.suspects(revert, "a", unknown) == []
+
+
+@pytest.mark.parametrize(
+    ("failure", "suspects"),
+    [(Failure({}, SWITCHED), ["b", "c"]), (Failure({}), ["b", "c"]), (Failure({}, {"failed": True}), []), (Failure({}, unreachable=True), [])],
+)
+def test_who_is_checked_after_a_failure(failure, suspects):
+    assert outcome.suspects(member_turns(run_of({"redis": dict.fromkeys("abc", CHANGED)}))[0], "a", failure) == suspects
+
+
+@pytest.mark.parametrize(
+    ("current", "failure", "expected"),
+    [
+        ("", Failure({}), "failed diagnose"),
+        ("old", Failure({}), "failed diagnose revert"),
+        ("old", Failure({}, lock_lost=True), "unclear"),
+        ("old", Failure({}, unreachable=True), "lost"),
+    ],
+)
+def test_a_member_that_does_not_start(current, failure, expected):
+    (turn,) = member_turns(run_of({"redis": {"a": {**NEW, "current": current}}}))
+    assert summary(outcome.after_failure(turn, "a", failure)) == expected
+
+
+@pytest.mark.parametrize(
+    ("position", "failure", "expected"),
+    [
+        (0, Failure({}), "unclear"),
+        (-2, Failure(gate_failed()), "failed"),
+        (-2, Failure(gate_failed(verdict="unknown")), "unclear"),
+        (-2, Failure(gate_failed(), silent=["b"]), "lost"),
+        (-2, Failure({}, lock_lost=True), "unclear"),
+        (-1, Failure({}), "unclear"),
+    ],
+    ids=["expand", "final gate", "inconclusive", "another host died", "lock lost", "migration"],
+)
+def test_what_a_failure_of_the_cluster_means(position, failure, expected):
+    assert summary(outcome.after_failure(turns.forward(run_of({"api": {"a": FIRST}}))[position], "a", failure)) == expected
+
+
+def test_a_loop_fails_by_its_items():
+    failure = Failure({"msg": "One or more items failed", "results": [{"msg": "fine"}, gate_failed(verdict="unknown")]})
+    assert (failure.cause, failure.inconclusive) == ("a is slow", True)
+
+
+@pytest.mark.parametrize(
+    ("facts", "lost"),
+    [({"api_gate": {"unreachable": True}}, True), ({"rollout_retired": {"unreachable": True}}, True), ({"host_reboot": {"failed": True}}, True)]
+    + [({"api_gate": {"failed": True}}, False), ({"redis_gate": {"unreachable": True}}, False)],
+)
+def test_registered_results_tell_of_a_lost_host(facts, lost):
+    assert outcome.is_unreachable([{"prefix": "api"}, {"do": "lock"}], facts) is lost
+
+
+@pytest.mark.parametrize(
+    ("apart", "facts", "stops"),
+    [
+        (True, {"rollout_outcomes": {PROBE: "unclear"}}, True),
+        (True, ended(mongodb_whole="failed"), True),
+        (True, ended(edge="failed", mongodb="done", mongodb2="failed"), False),
+        (False, ended(edge="failed"), True),
+        (False, {"rollout_open": "edge"}, True),
+        # A service that could not be provided is reported at the end.
+        (False, {"rollout_problems": ["exporter on a: no package"]}, False),
+    ],
+)
+def test_what_stops_a_tier(apart, facts, stops):
+    run = run_of({"mongodb": {"a": CHANGED}}, {"a": facts}, apart=apart)
+    assert turns.is_due(run, {"way": "forward", "tier": "mongodb"}) is not stops
+    assert turns.is_due(run, {"way": "back", "tier": "mongodb"}) and not run.succeeded()
+
+
+def test_a_refused_plan_has_no_turns():
+    run = run_of({"mongodb": {"a": CHANGED}})
+    run.plan["refused"].append("a member is missing")
+    assert turns.forward(run) == turns.rehearsals(run) == [] and run.problems() == ["a member is missing"]
+
+
+def rolled_back(run):
+    return [(each["tier"], *each["hosts"]) for each in turns.backward(run) if each["kind"] == turns.MEMBER]
+
+
+@pytest.mark.parametrize(("end", "rolls_back"), [("back", True), ("failed", True), ("lost", False), ("unclear", False)])
+def test_all_that_was_changed_is_rolled_back_newest_first(end, rolls_back):
+    tiers = {"minio": dict.fromkeys("ab", CHANGED), "redis": dict.fromkeys("ab", CHANGED), "api": dict.fromkeys("abc", FIRST)}
+    done = {"minio": "done", "redis": "done"}
+    run = run_of(tiers, {"a": ended(**done, api="done", redis_whole="done"), "b": ended(**done, api=end)})
+    assert rolled_back(run) == ([("api", "a"), ("redis", "b"), ("redis", "a"), ("minio", "b", "a")] if rolls_back else [])
+    assert {member["release"] for each in turns.backward(run) for member in each.get("members", {}).values()} <= {"old"}
+    assert run.passed("b") == ([] if rolls_back else ["redis"])
+
+
+def test_what_a_killed_run_has_changed_is_rolled_back_too():
+    staged = {"a": {**CURRENT, "release": "new", "current": "new"}, "b": CHANGED, "c": {**CHANGED, "unfinished": True}, "d": CHANGED, "e": CURRENT}
+    assert rolled_back(run_of({"redis": staged}, {"b": ended(redis="back")})) == [("redis", "a"), ("redis", "c")]
+
+
+def test_a_failed_final_gate_collects_diagnostics_and_names_who_cannot_be_rolled_back():
+    run = run_of({"mongodb": {"a": DOWNGRADE, "b": CHANGED}}, {"a": ended(mongodb="done", mongodb_whole="failed"), "b": ended(mongodb="done")})
+    planned = turns.backward(run)
+    assert told(planned) == ["mongodb a b: diagnose", "mongodb a: ", "mongodb b: backups held", f"mongodb b: {STOPS_FIRST}", "mongodb b: backups resumed"]
+    assert outcome.after_success(planned[1], "a", {}).problems[0].startswith("mongodb on a keeps its release")
+    assert planned[2]["steps"][0]["hurried"]
+
+
+def test_backups_resume_after_a_rollout_that_stopped():
+    assert told(turns.backward(run_of({"mongodb": dict.fromkeys("ab", CHANGED)}, {"a": ended(mongodb="unclear")}))) == ["mongodb a: backups resumed"]
+
+
+@pytest.mark.parametrize(
+    ("facts", "back_to", "report", "event", "text"),
+    [
+        ({}, "", {"blind": ["S3"], "noticed": ["API: slower"]}, "succeeded", "Not measured from the beginning: S3\nAPI: slower"),
+        ({}, "s1", {"noticed": ["API: slower"]}, "rolled_back", "API: slower"),
+        ({}, "s1", {"exceeded": ["3 failed"]}, "failed", "3 failed"),
+        ({**ended(redis="back"), "rollout_problems": ["slow\nfrom a log"]}, "", {}, "rolled_back", "slow"),
+        ({"rollout_open": "redis as a whole"}, "", {}, "failed", "redis as a whole: a cannot be reached any more."),
+    ],
+)
+def test_what_people_are_notified_of(facts, back_to, report, event, text):
+    run = run_of({"redis": {"a": CHANGED}}, {"a": facts}, back_to)
+    ending = run.ending(report)
+    assert (ending["event"], ending["text"], ending["notifies"]) == (event, text if ending["findings"] else f"{run.plan['text']}\n{text}", True)
+
+
+def test_a_run_without_a_change_notifies_nobody():
+    run = run_of({"redis": {"a": CURRENT}})
+    assert run.succeeded() and not run.ending({})["notifies"]
+
+
+def test_a_host_waits_for_the_job_of_its_worker_before_anything_else_is_asked():
+    due = {"host_due": {"due": {"reboot": ["a new kernel"]}}}
+    run = run_of({tier: {"a": CURRENT, "b": CURRENT} for tier in ("edge", "worker")}, {"a": due, "b": {"host_due": {"due": {}}}})
+    (turn,) = maintenance.host_turns(run)
+    steps = "lock, drain, silence made, gate before, gate before, drain, work, undrain, undrain, gate after, gate after"
+    assert (turn["hosts"], words(turn["steps"]), turn["steps"][1]["tier"]) == (["a"], steps, "worker")
+    assert {each["tier"]: each["since"] for each in turn["steps"][-2:]} == {"edge": "", "worker": "reboot"}
+    assert summary(outcome.after_failure(turn, "a", Failure({}))) == "failed diagnose undrain"
+    assert summary(outcome.after_failure(turn, "a", Failure({}, unreachable=True, lock_lost=True))) == "lost"
+    assert [maintenance.restart_facts(run, host)["worker_release"]["state"] for host in "ab"] == ["changed", "current"]
+    assert maintenance.host_turns(Run(run.catalog, {**run.facts, "b": ended(host="unclear")})) == []
+
+
+@pytest.mark.parametrize(("tier", "version"), [("mongodb", "8.0.3"), ("neo4j", "")])
+def test_what_a_rollback_asks_of_each_member(tier, version):
+    newest = {"set": "s2", "release": "new"}
+    staged = {"state": "current", "release": "new", "current": "new", "proven": [newest, {**GOOD[0], "version": "8.0.3"}]}
+    run = run_of({tier: {"a": staged, "b": {**staged, "proven": [newest]}}})
+    old, young = (rollback.rollback_facts(run.catalog, members.collected(run.catalog, run.facts), host) for host in "ab")
+    assert [old[f"{tier}_release"][key] for key in ("state", "release", "version")] == ["changed", "old", version] and old["rollout_problems"] == []
+    assert (young[f"{tier}_release"]["state"], young["rollout_younger"]) == ("current", [tier])
+    assert young["rollout_problems"][0].startswith(f"{tier} on b keeps its release: it has none of set s1")
+    assert run_of({tier: {"b": CURRENT}}, {"b": {**ended(**{f"{tier}_whole": "done"}), "rollout_younger": [tier]}}).passed("b") == []
+
+
+def test_a_rollback_without_an_older_set_says_so():
+    run = run_of({"redis": {"a": CURRENT}})
+    assert "No release set of redis" in rollback.rollback_facts(run.catalog, members.collected(run.catalog, run.facts), "a")["rollout_problems"][0]
+
+
+@pytest.mark.parametrize(("name", "tiers"), [("", ["redis", "my-shop"]), ("my-shop", ["my-shop"]), ("registry", [])])
+def test_a_run_is_about_tiers_with_releases(name, tiers):
+    assert list(selected(build([*own_sources(), SHOP], dict.fromkeys(("redis", "app", "registry"), ["a"])), name)) == tiers
+
+
+@pytest.mark.parametrize(("states", "observer"), [(["new", "reload", "changed"], "b"), (["new", "reload"], ""), ([None, "drifted"], "b")])
+def test_a_running_member_asks_the_gate_before_the_plan(states, observer):
+    assert members.observer_of({host: state and {"state": state} for host, state in zip("abc", states, strict=False)}) == observer
