@@ -16,7 +16,7 @@ import pytest
 import rollouts
 import support
 import visitors
-import websocket
+import websockets.sync.client
 
 pytestmark = pytest.mark.long
 
@@ -171,10 +171,11 @@ def test_the_go_server_has_no_shell():
 
 
 def test_a_websocket_reaches_the_application():
-    with contextlib.closing(websocket.create_connection(f"wss://{support.domain()}/httpbin/websocket/echo", socket=visitors.connect())) as connection:
+    url, trust = f"wss://{support.vip()}/httpbin/websocket/echo", visitors.trusting(support.ca_file())
+    with websockets.sync.client.connect(url, ssl=trust, proxy=None) as connection:
         for message in ("one", "two"):
             connection.send(message)
-            assert connection.recv() == message
+            assert connection.recv(30) == message
 
 
 def test_secrets_reach_the_process_and_nothing_else():
@@ -210,14 +211,19 @@ def test_an_upgrade_fails_no_request_and_restarts_nothing_else(name, alone):
 
 
 @pytest.mark.parametrize(
-    ("name", "tag"),
-    [("packages", "crashing"), ("httpbin", "crashing"), ("packages", "failing-pages")],
-    ids=["python_crashes", "go_crashes", "python_pages_fail"],
+    ("name", "tag", "probe"),
+    [
+        pytest.param("packages", "crashing", None, id="python_crashes"),
+        pytest.param("httpbin", "crashing", None, id="go_crashes"),
+        pytest.param("packages", "failing-pages", None, id="pages_fail_in_the_smoke_test"),
+        # The smoke test passes, so users' requests reach it.
+        pytest.param("packages", "failing-pages", ["/health"], id="pages_fail_in_the_canary"),
+    ],
 )
-def test_a_broken_version_is_rolled_back_and_fails_no_request(name, tag):
+def test_a_broken_version_is_rolled_back_and_fails_no_request(name, tag, probe, request):
     web, broken = WEB[name], app_images.reference(f"{WEB[name].image}:{tag}")
     with visitors.traffic(web.ask) as traffic, starting(name) as tried:
-        deployment.refused(f"{tag}-{name}", deployment.changed(name, image=broken), tier=name)
+        deployment.refused(request.node.callspec.id, deployment.changed(name, image=broken, probe=probe), tier=name)
     traffic.assert_none_failed(f"{web.image} {tag}")
     assert all(version_of(name) in answer for answer in traffic.answers.values())
     # The run has not failed for another reason before: the rollout has begun with one host, and not gone on to the next.
@@ -264,7 +270,7 @@ def test_the_error_names_the_key_that_lifts_a_confinement(command, key, value):
     confined = {"writable": None, "user": None, "before_deploy": None}
     original = deployment.current()
     run = deployment.refused(f"needs-{key}", deployment.changed("tasks", **confined, command=command), tier="tasks")
-    assert f"the key {key}" in " ".join(run.text.split()), run.text[-4000:]
+    assert set(re.findall(r"the\s+key\s+(writable|user)", run.text)) == {key}, run.text[-4000:]
     deployment.deploy(f"has-{key}", deployment.changed("tasks", **{**confined, key: value}, command=command), tier="tasks")
     for host in support.group(GROUP):
         support.wait_for("a worker that is ready", lambda host=host: " ready." in support.ssh(host, f"docker logs {container('tasks')} 2>&1"), 60, 2)
