@@ -62,40 +62,39 @@
       failed_when: false
 
 - name: Look where data are
-  hosts: minio:redis:mongodb
+  hosts: all
   gather_facts: false
   become: true
+  roles: [novacorrente.platform.platform]
   tasks:
     # Hosts may be as empty as to have no Python.
     - name: Look which members the host has
-      ansible.builtin.raw: "ls -d {{ (platform_root | default('/srv/platform')) | quote }}/*/current 2>/dev/null || true"
+      ansible.builtin.raw: "ls -d {{ platform_root | quote }}/*/current 2>/dev/null || true"
       register: recovery_members
       changed_when: false
+      when: inventory_hostname in lookup('novacorrente.platform.backups').values() | map(attribute='hosts') | flatten
+
+    - name: Note the names of their tiers
+      ansible.builtin.set_fact:
+        recovery_tiers: "{{ recovery_members.stdout | default('') | regex_findall('([^/]+)/current') }}"
 
 - name: Note what is to be brought back
   hosts: backup[0]
   gather_facts: false
   become: true
   vars_files: [backup.yml]
+  roles: [novacorrente.platform.platform]
   tasks:
     # What has no time gets no backup, by whatever starts one (platform_backup/jobs.py): it would be of nothing. What has a time is left as it is: an earlier
     # attempt has brought it back, however long ago, or it has members, and nobody asked for it. What is lost again has no members.
     - name: Note what is to be brought back
       ansible.builtin.copy:
-        content: "{{ recovery_wanted | to_json }}"
+        content: "{{ lookup('novacorrente.platform.backups', 'recovery', tiers=restore_tiers, running=recovery_running, before=recovery_back) | to_json }}"
         dest: "{{ backup_home }}/recovery.json"
         mode: "0600"
       vars:
         recovery_back: "{{ recovery_before.content | default('e30=') | b64decode | from_json }}"
-        recovery_wanted: |-
-          {%- set found = {} -%}
-          {%- for name in ['minio', 'redis', 'mongodb'] if name in groups -%}
-          {%- set seen = groups[name] | map('extract', hostvars, ['recovery_members', 'stdout']) | select('search', '/' ~ name ~ '/current') | list -%}
-          {%- set asked = name in restore_tier | default(name) | split(',') -%}
-          {%- set earlier = recovery_back[name] if name in recovery_back else (none if asked else now().timestamp()) -%}
-          {%- set _ = found.update({name: earlier if seen else none}) -%}
-          {%- endfor -%}
-          {{ found }}
+        recovery_running: "{{ dict(groups['all'] | zip(groups['all'] | map('extract', hostvars, 'recovery_tiers') | map('default', []))) }}"
 
 - name: Build the platform, empty
   import_playbook: site.yml
@@ -132,7 +131,7 @@
 - name: Bring back the data
   import_playbook: restore.yml
   vars:
-    restore_tier: "{{ ['minio', 'redis', 'mongodb'] | select('in', groups) | join(',') }}"
+    restore_tier: "{{ lookup('novacorrente.platform.backups') | dict2items | rejectattr('value.follows') | map(attribute='key') | join(',') }}"
     restore_to: newest
     restore_safety_copy: false
     restore_recovers: true

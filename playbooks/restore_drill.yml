@@ -1,8 +1,8 @@
 ---
 # Restores the newest backups of all tiers into throw-away servers on the backup host, compares them with what was written down when they were made, starts the
-# released API on them, and sees that damage would be noticed. Touches nothing of the platform. A timer does the same each month.
+# example API on them where the platform has it, and checks that damage would be noticed. Touches nothing of the platform. A timer does the same each month.
 #   ansible-playbook playbooks/restore_drill.yml -i inventories/prod [-e restore_to=2026-12-17T14:30:00Z]
-# Writes down on the controller that MongoDB's backup is verified: what has no way back asks for that (roles/rollout/tasks/backed_up.yml).
+# Writes down on the controller which backups are verified: a change that cannot be rolled back asks for that (roles/rollout/tasks/backed_up.yml).
 - name: Rehearse a restore
   hosts: backup[0]
   gather_facts: false
@@ -26,14 +26,18 @@
 
     - name: Write down what is verified
       ansible.builtin.copy:
-        content: "{{ {'mongodb': {'tier': 'mongodb', 'time': drill_mongodb.moment | int, 'verified': now().timestamp() | int}} | to_json }}\n"
+        content: |
+          {
+          {% for name, system in drill_answer.systems.items() %}
+            {{ name | to_json }}: {{ {'tier': name, 'time': system.moment | int, 'verified': now().timestamp() | int} | to_json }}{{ '' if loop.last else ',' }}
+          {% endfor %}
+          }
         dest: "{{ drill_verified }}"
         mode: "0644"
       vars:
-        drill_mongodb: "{{ drill_answer.systems.mongodb }}"
         ansible_become: false
       delegate_to: localhost
-      when: drill_done.rc == 0 and 'mongodb' in drill_answer.systems | default({})
+      when: drill_done.rc == 0 and drill_answer | length > 0
 
     - name: Bring the report to the controller
       ansible.builtin.fetch:

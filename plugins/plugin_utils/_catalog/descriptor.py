@@ -190,6 +190,35 @@ OFFERS: Spec = {
     "proxy": optional("The proxy beside each member of the application passes connections on, and adds TLS.", PROXY),
 }
 
+FOLLOWS: Spec = {
+    "tier": required("str", "The tier from whose data it is rebuilt by its hook `restored`."),
+    "when": required("str", "Boolean variable of the platform that tells whether this applies."),
+    "log": text("The collection that it is rebuilt from. A restore of other collections leaves it alone."),
+    "together": names("Collections that may only be restored together."),
+    "backed_up_with": table("Values of its first host's variables with which it has a scheduled backup nevertheless."),
+}
+
+LOGIN: Spec = {
+    "key": required("str", "Name under which the driver takes the value."),
+    "variable": text("Variable of the tier's first host that has the value."),
+    "default": text("The value where the variable is not set."),
+}
+
+BACKUP: Spec = {
+    "driver": text(
+        "Driver of platform-backup. A driver reads the settings of the collection's tier of its name, so only that tier can name it. Backups wait while a "
+        "rollout changes a tier that has one.",
+        choices=["", "minio", "mongodb", "neo4j", "redis"],
+    ),
+    "schedule": text("When backups are made, as a calendar event of systemd. backup_schedules replaces it.", "*:0/15"),
+    "warning_minutes": whole("Age of the newest backup at which Prometheus warns.", 45),
+    "critical_minutes": whole("Age of the newest backup at which the alert is critical.", 55),
+    "parts": text("What restore_only may name: nothing, full `names`, or `patterns`.", "none", choices=["none", "names", "patterns"]),
+    "login": rows("The login that may write during a restore.", LOGIN),
+    "follows": optional("Its data can be derived from another tier's. It is then neither backed up nor restored itself.", FOLLOWS),
+    "after": names("Tiers after whose restore its hook `restored` runs on its hosts, with restore_tiers and restore_only."),
+}
+
 DESCRIPTOR: Spec = {
     "title": text("Name for people. By default the tier's."),
     "kind": text(
@@ -217,6 +246,7 @@ DESCRIPTOR: Spec = {
     "backend": optional("How the edge reaches its members.", BACKEND),
     "metrics": optional("Prometheus scrapes its members, over TLS where the tier has a certificate.", METRICS),
     "alerts": {"type": "list", "elements": "dict", "default": [], "description": "Alerting rules, as Prometheus takes them."},
+    "backup": section("How its data are backed up and restored.", BACKUP),
     "probe": section(
         "What the probe asks during a rollout.",
         {

@@ -86,6 +86,8 @@ def extra_source(name: str, role: str) -> Source:
         raise CatalogError(variable, role, f"its {DESCRIPTOR_FILE} cannot be read ({error})", "a role with a tier descriptor") from error
     if not wrong and source.descriptor.get("kind") != "service":
         wrong = [f"the role has no tasks/{hook}.yml" for hook in ("main", "gate") if hook not in source.hooks]
+    if not wrong and (source.descriptor.get("backup") or {}).get("driver"):
+        wrong = ["backup.driver names the driver of one of the collection's own tiers"]
     if wrong:
         raise CatalogError(variable, role, f"its {DESCRIPTOR_FILE} is not valid ({'; '.join(wrong)})", "a descriptor as in docs/reference/tier-descriptor.md")
     return source

@@ -45,3 +45,4 @@ alerts:
     for: 5m
     labels: {severity: critical, tier: api}
     annotations: {summary: "More than one of a hundred requests has failed for 5 minutes."}
+backup: {after: [mongodb]}

@@ -4,8 +4,8 @@ backup_directory: "{{ platform_root }}/backup"
 backup_extra_repositories: []
 backup_s3_access_key: ""
 backup_s3_secret_key: ""
-backup_buckets: "{{ hostvars[__backup_first.minio].minio_buckets | default([{'name': 'bronze'}, {'name': 'silver'}, {'name': 'gold'}])
-  | map(attribute='name') | reject('in', ['probe', 'ledger']) | list }}"
+backup_buckets: "{{ __backup_minio_buckets | map(attribute='name') | reject('in', ['probe', 'ledger']) | list }}"
+backup_neo4j_max_pause: 5
 backup_schedules: {}
 backup_prune_schedule: "*-*-* 03:30"
 backup_drill_schedule: "*-*-01 05:00"

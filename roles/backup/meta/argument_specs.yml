@@ -37,7 +37,15 @@ argument_specs:
       backup_buckets:
         type: list
         elements: str
-        description: Buckets of MinIO that are backed up. By default those in C(minio_buckets) but C(probe) and C(ledger).
+        description:
+          - Buckets of MinIO that are backed up. By default those in C(minio_buckets) but C(probe) and C(ledger).
+          - The buckets that applications name in C(uses) are always backed up.
+      backup_neo4j_max_pause:
+        type: float
+        default: 5
+        description:
+          - Most seconds for which a backup may pause Neo4j Community that applications write to directly. Queries wait meanwhile.
+          - A backup that would need longer fails, and Neo4j runs on.
       backup_schedules:
         type: dict
         default: {}
@@ -58,7 +66,7 @@ argument_specs:
           neo4j:
             type: str
             default: "*:0/15"
-            description: All databases of Neo4j Enterprise. Community has no backup, its graph is built anew from MongoDB.
+            description: The graph. Neo4j Community behind the outbox has no backup, as its graph is rebuilt from MongoDB.
       backup_prune_schedule:
         type: str
         default: "*-*-* 03:30"

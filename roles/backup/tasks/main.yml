@@ -30,6 +30,7 @@
 - name: Write the program, its settings and its timers
   novacorrente.platform.files:
     extra_files: "{{ __backup_program }}"
+    files_from: __backup_schedule_files
     modes:
       etc/platform-backup/settings.json: "0600"
       etc/platform-backup/neo4j/private.key: "0600"
@@ -42,7 +43,7 @@
         owner: "{{ __backup_user }}"
         mode: "0700"
       - path: "{{ __backup_metrics }}"
-    validate: "{{ __backup_scheduled | product([__backup_check_schedule]) | community.general.dict }}"
+    validate: "{{ __backup_checked | product([__backup_check_schedule]) | community.general.dict }}"
     reactions:
       - paths: [^/etc/systemd/system/]
         command: [systemctl, daemon-reload]
@@ -50,6 +51,12 @@
         command: [systemctl, try-restart, restic-rest-server.service]
       - paths: ['\.timer']
         command: [systemctl, try-restart, platform-backup*.timer]
+
+- name: Install the backup service beside the members of Neo4j
+  ansible.builtin.include_tasks: neo4j_member.yml
+  loop: "{{ __backup_members if __backup_fetches else [] }}"
+  loop_control:
+    loop_var: __backup_member
 
 - name: Keep the services and the timers running
   ansible.builtin.systemd_service:

@@ -4,10 +4,10 @@ __backup_required_facts: [ansible_local]
 __backup_local: "{{ ansible_facts.ansible_local.platform | default({}) }}"
 __backup_packages: [restic, restic-rest-server, rclone, python3-pymongo, python3-redis]
 
-# The package files/platform_backup, as the module files takes it.
-__backup_sources: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/platform_backup/*.py') | sort }}"
+# The packages in files/, as the module files takes them.
+__backup_sources: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/platform_backup/*.py', role_path ~ '/files/platform_neo4j/*.py') | sort }}"
 __backup_program: >-
-  {{ dict(__backup_sources | map('regex_replace', '^.*/', 'usr/local/lib/platform/platform_backup/') | zip(__backup_sources))
+  {{ dict(__backup_sources | map('regex_replace', '^.*/files/', 'usr/local/lib/platform/') | zip(__backup_sources))
      | dict2items(key_name='path', value_name='src') }}
 
 # The first host fetches the backups, the others keep copies.
@@ -21,65 +21,73 @@ __backup_server_settings: /etc/restic-rest-server/platform
 # Read by the exporter, which the role prometheus provides.
 __backup_metrics: /var/lib/platform-backup/metrics
 
-# How each system is reached, by the group without which there is none. Its settings are those of its first member.
-__backup_systems:
+# The tiers with a backup driver, from their descriptors.
+__backup_tiers: "{{ lookup('novacorrente.platform.backups') }}"
+
+# The settings of each driver of platform-backup. A driver takes them from the first member of its tier. Only those of present tiers are evaluated.
+__backup_drivers:
   mongodb:
-    image: "{{ platform_images.mongodb | default('') }}"
-    members: "{{ groups['mongodb'] | default([]) | novacorrente.platform.members(hostvars, 27017) | map(attribute='address') | list }}"
-    replica_set: "{{ hostvars[__backup_first.mongodb].mongodb_set_name | default('platform') }}"
-    database: "{{ hostvars[__backup_first.mongodb].mongodb_database | default('platform') }}"
+    image: "{{ platform_images.mongodb }}"
+    members: "{{ __backup_tiers.mongodb.hosts | novacorrente.platform.members(hostvars, 27017) | map(attribute='address') | list }}"
+    replica_set: "{{ hostvars[__backup_tiers.mongodb.hosts[0]].mongodb_set_name | default('platform') }}"
+    database: "{{ hostvars[__backup_tiers.mongodb.hosts[0]].mongodb_database | default('platform') }}"
     username: backup
     password: "{{ backup_mongodb_password }}"
     base_hours: 24
     max_lag: 60
   minio:
-    image: "{{ platform_images.minio | default('') }}"
-    members: "{{ groups['minio'] | default([]) | novacorrente.platform.members(hostvars, 9000) | map(attribute='address') | list }}"
-    region: "{{ hostvars[__backup_first.minio].minio_region | default('us-east-1') }}"
+    image: "{{ platform_images.minio }}"
+    members: "{{ __backup_tiers.minio.hosts | novacorrente.platform.members(hostvars, 9000) | map(attribute='address') | list }}"
+    region: "{{ hostvars[__backup_tiers.minio.hosts[0]].minio_region | default('us-east-1') }}"
     access_key: backup
     secret_key: "{{ backup_minio_secret_key }}"
-    buckets: "{{ backup_buckets }}"
-    unversioned: "{{ hostvars[__backup_first.minio].minio_buckets | default([]) | selectattr('versioning', 'defined') | rejectattr('versioning')
-      | map(attribute='name') | union(['ledger']) }}"
+    buckets: "{{ (backup_buckets + __backup_app_buckets) | unique }}"
+    unversioned: "{{ __backup_minio_buckets | selectattr('versioning', 'defined') | rejectattr('versioning') | map(attribute='name') | union(['ledger'])
+      | sort }}"
     ledger: ledger
   redis:
-    image: "{{ platform_images.redis | default('') }}"
-    sentinels: "{{ groups['redis'] | default([]) | novacorrente.platform.members(hostvars, 26379) | map(attribute='address') | list }}"
+    image: "{{ platform_images.redis }}"
+    sentinels: "{{ __backup_tiers.redis.hosts | novacorrente.platform.members(hostvars, 26379) | map(attribute='address') | list }}"
     master: queue
     username: backup
     password: "{{ backup_redis_password }}"
-  # Only Enterprise has backups of its own.
   neo4j:
-    image: "{{ platform_images.neo4j | default('') }}"
-    edition: "{{ hostvars[__backup_first.neo4j].neo4j_edition | default('community') }}"
-    license: "{{ hostvars[__backup_first.neo4j].neo4j_accept_license | default(false) | bool | ternary('yes', 'no') }}"
-    members: "{{ groups['neo4j'] | default([]) | novacorrente.platform.members(hostvars, 6362) | map(attribute='address') | list }}"
+    image: "{{ platform_images.neo4j }}"
+    edition: "{{ hostvars[__backup_tiers.neo4j.hosts[0]].neo4j_edition | default('community') }}"
+    license: "{{ hostvars[__backup_tiers.neo4j.hosts[0]].neo4j_accept_license | default(false) | bool | ternary('yes', 'no') }}"
+    memory_mib: "{{ hostvars[__backup_tiers.neo4j.hosts[0]].neo4j_memory_mib | default(1024) | int }}"
+    direct: "{{ not __backup_tiers.neo4j.follows }}"
+    members: "{{ __backup_tiers.neo4j.hosts | novacorrente.platform.members(hostvars, 6362) | map(attribute='address') | list }}"
+    agents: "{{ __backup_members | novacorrente.platform.members(hostvars, __backup_member_port) | map(attribute='address') | list }}"
     base_hours: 24
-  api:
-    image: "{{ platform_images.api | default('') }}"
-__backup_graph: "{{ __backup_systems.neo4j.edition == 'enterprise' }}"
-__backup_first: >-
-  {%- set first = {} -%}
-  {%- for group in ['mongodb', 'minio', 'neo4j'] -%}
-  {%- set _ = first.update({group: (groups[group] | default([]) + groups['all']) | first}) -%}
-  {%- endfor -%}
-  {{ first }}
-__backup_present: "{{ __backup_systems.keys() | intersect(groups | dict2items | selectattr('value') | map(attribute='key')) }}"
+# A drill starts the example API on the restored data.
+__backup_example: "{{ {'api': {'image': platform_images.api}} if __platform_catalog.api.example | default(false) else {} }}"
+
+__backup_minio_buckets: "{{ hostvars[__backup_tiers.minio.hosts[0]].minio_buckets | default([{'name': 'bronze'}, {'name': 'silver'}, {'name': 'gold'}])
+  if 'minio' in __backup_tiers else [] }}"
+__backup_app_buckets: "{{ query('novacorrente.platform.app_accounts', 's3') | selectattr('state', 'eq', 'present') | map(attribute='buckets') | flatten }}"
+
+# Whether the graph has a backup of its own, and the members of Neo4j that run platform-neo4j.
+__backup_graph: "{{ __backup_tiers.neo4j.scheduled | default(false) }}"
+__backup_members: "{{ __backup_tiers.neo4j.hosts if __backup_graph and not __backup_tiers.neo4j.follows else [] }}"
+__backup_member_port: 6363
 
 # Its own repository first: a restore asks it before the others.
 __backup_repositories: >-
   {{ ([inventory_hostname] + (groups['backup'] | reject('equalto', inventory_hostname) | list)) | novacorrente.platform.members(hostvars, __backup_port)
      | map(attribute='address') | map('regex_replace', '^(.*)$', 'rest:https://\1/backup') | list }}
-__backup_schedules: "{{ {'mongodb': '*:0/5', 'redis': '*:0/5', 'minio': '*:0/15', 'neo4j': '*:0/15'} | combine(backup_schedules) }}"
+# Of the tiers that have a scheduled backup.
+__backup_scheduled: "{{ __backup_tiers | dict2items | selectattr('value.scheduled') }}"
+__backup_schedules: "{{ dict(__backup_scheduled | map(attribute='key') | zip(__backup_scheduled | map(attribute='value.schedule')))
+  | combine(backup_schedules) }}"
 __backup_keep: "{{ {'all_hours': 48, 'hourly_days': 7, 'daily_days': 30, 'weekly_days': 90} | combine(backup_keep) }}"
 
 # Old snapshots are removed by each host, as nobody else may.
 __backup_timers: >-
   {{ [] if backup_paused | bool else ['platform-backup-prune.timer']
-     + ((__backup_present | intersect(__backup_schedules.keys()) | difference([] if __backup_graph else ['neo4j'])
-         | map('regex_replace', '^(.*)$', 'platform-backup@\1.timer') | list)
-        + (['platform-backup-base.timer'] if 'mongodb' in __backup_present else [])
-        + ['platform-backup-ledger.timer', 'platform-backup-drill.timer'] if __backup_fetches else []) }}
+     + ((__backup_scheduled | map(attribute='key') | map('regex_replace', '^(.*)$', 'platform-backup@\1.timer') | list)
+        + (['platform-backup-base.timer'] if 'mongodb' in __backup_tiers else [])
+        + ['platform-backup-ledger.timer', 'platform-backup-drill.timer'] if __backup_fetches and __backup_scheduled else []) }}
 __backup_services: "{{ ['restic-rest-server.service'] + __backup_timers }}"
 
 # What a job may do: it runs the clients of the systems by the engine, and removes old snapshots as the server's user. The rest is closed to mistakes; who may
@@ -112,27 +120,31 @@ __backup_confined: |-
   Nice=10
   IOSchedulingClass=idle
 
+# The schedule of each tier's timer, by the path of its file.
+__backup_schedule_text: "# Managed by Ansible, collection novacorrente.platform: changes made here are overwritten.\n[Timer]\nOnCalendar={}\n"
+__backup_schedule_files: >-
+  {%- set found = namespace(files={}) -%}
+  {%- for name in __backup_scheduled | map(attribute='key') -%}
+  {%- set found.files = found.files | combine({'etc/systemd/system/platform-backup@' ~ name ~ '.timer.d/schedule.conf':
+                                               __backup_schedule_text.format(__backup_schedules[name])}) -%}
+  {%- endfor -%}
+  {{ found.files }}
 # Files with a schedule, and what finds a wrong one before any file is written.
-__backup_scheduled:
-  - etc/systemd/system/platform-backup@mongodb.timer.d/schedule.conf
-  - etc/systemd/system/platform-backup@redis.timer.d/schedule.conf
-  - etc/systemd/system/platform-backup@minio.timer.d/schedule.conf
-  - etc/systemd/system/platform-backup@neo4j.timer.d/schedule.conf
-  - etc/systemd/system/platform-backup-prune.timer
-  - etc/systemd/system/platform-backup-drill.timer
+__backup_checked: "{{ __backup_schedule_files | list
+  + ['etc/systemd/system/platform-backup-prune.timer', 'etc/systemd/system/platform-backup-drill.timer'] }}"
 __backup_check_schedule: [/bin/sh, -c, 'systemd-analyze calendar "$(sed -n s/^OnCalendar=//p "$0")"', "%s"]
 
 # What goes into escrow: every secret by its name, whatever file the inventory keeps it in, all else that is in its vault, the directory of the CA, and the
 # inventory with its images' digests. The vault only tells names here, as its values may be encrypted each by itself.
 __backup_escrow: >-
-  {%- set found = {} -%}
+  {%- set found = namespace(secrets={}) -%}
   {%- set vault = lookup('ansible.builtin.file', __backup_vault) | replace('!vault', '') | from_yaml if __backup_vault is ansible.builtin.exists else {} -%}
   {%- for name in query('novacorrente.platform.secret_names', 'optional') + vault | list -%}
-  {%- for host in groups['all'] if name not in found and hostvars[host][name] is defined -%}
-  {%- set _ = found.update({name: hostvars[host][name]}) -%}
+  {%- for host in groups['all'] if name not in found.secrets and hostvars[host][name] is defined -%}
+  {%- set found.secrets = dict(found.secrets, **{name: hostvars[host][name]}) -%}
   {%- endfor -%}
   {%- endfor -%}
-  {{ {'secrets': found,
+  {{ {'secrets': found.secrets,
       'pki': lookup('ansible.builtin.pipe', __backup_escrow_pki), 'inventory': lookup('ansible.builtin.pipe', __backup_escrow_inventory)}
      | to_json(sort_keys=true) }}
 __backup_vault: "{{ inventory_dir }}/group_vars/all/vault.yml"

@@ -86,3 +86,7 @@ gate:
       advice: >-
         The nodes are what the cluster was made of, whatever a policy says. A host that takes the place of another one needs its address, and more room is
         another cluster: undo the change in the inventory.
+backup:
+  driver: minio
+  parts: names
+  login: [{key: access_key, variable: minio_root_user, default: platform-root}, {key: secret_key, variable: minio_root_password}]

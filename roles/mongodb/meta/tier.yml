@@ -59,3 +59,10 @@ gate:
       advice: >-
         Name an image in the inventory that can follow, and run again. Between two major series comes playbooks/mongodb_finalize.yml; from behind it only a
         backup leads back.
+backup:
+  driver: mongodb
+  schedule: "*:0/5"
+  warning_minutes: 20
+  critical_minutes: 40
+  parts: names
+  login: [{key: username, default: admin}, {key: password, variable: mongodb_admin_password}]

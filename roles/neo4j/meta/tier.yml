@@ -14,6 +14,7 @@ ports:
   - {port: 7000, purpose: Raft of Enterprise, from: [self]}
   - {port: 7688, purpose: routing of Enterprise, from: [self]}
   - {port: 6362, purpose: backups of Enterprise, from: [backup]}
+  - {port: 6363, purpose: backups and restores where applications write directly, from: [backup]}
   - {port: 9102, purpose: metrics of the applier}
 certificate: {usages: [serverAuth, clientAuth]}
 validation: {rule: neo4j}
@@ -38,3 +39,8 @@ gate:
     - {code: NEO_STATUS, follows: self}
     - {code: NEO_STATUS_CHECK, follows: self}
     - {code: NEO_VERSION_PATH, advice: "Name an image in the inventory that can follow, and run again, or try it by -e rollout_policy=no_worse."}
+backup:
+  driver: neo4j
+  login: [{key: password, variable: neo4j_password}]
+  # A restored insight would have no new record in the outbox, and a record no new document.
+  follows: {tier: mongodb, when: __platform_outbox, log: outbox, together: [insights, outbox], backed_up_with: {neo4j_edition: enterprise}}

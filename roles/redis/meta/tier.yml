@@ -56,3 +56,10 @@ gate:
   findings:
     - {code: REDIS_NO_MASTER, follows: self}
     - {code: REDIS_SENTINEL_QUORUM, follows: self}
+backup:
+  driver: redis
+  schedule: "*:0/5"
+  warning_minutes: 20
+  critical_minutes: 40
+  parts: patterns
+  login: [{key: username, default: admin}, {key: password, variable: redis_admin_password}]

@@ -11,9 +11,7 @@ import typing as t
 
 import pytest
 import yaml
-from ansible.template import Templar, trust_as_template
 from plays import HERE, NOWHERE, REPOSITORY, run_playbook, write_files
-from templates import LOADER
 
 SSH = """#!/bin/sh
 for command; do :; done
@@ -51,26 +49,24 @@ def test_the_platform_stays_locked_where_a_restore_may_go_on(tmp_path: pathlib.P
     assert not (tmp_path / "journal/lock.json").exists()
 
 
-@pytest.mark.parametrize(
-    ("tier", "only", "refused"),
-    [
-        ("mongodb", "", False),
-        ("mongodb", "platform.users", False),
-        ("mongodb", "platform.users,platform.outbox,platform.insights", False),
-        ("mongodb", "platform.insights", True),
-        ("minio,mongodb", "platform.outbox,platform.users", True),
-        ("minio", "platform.insights", False),
-    ],
-)
-def test_insights_are_restored_with_the_outbox_only(tier: str, only: str, refused: bool) -> None:
-    """Documents and graph would differ for good: a restored insight has no new record, and a record no new document."""
-    (play, *_others) = LOADER.load_from_file(str(REPOSITORY / "playbooks/restore.yml"), trusted_as_template=True)
-    (demand,) = (task["ansible.builtin.assert"] for task in play["tasks"])
-    asked = {"restore_tier": tier, "restore_to": "newest", "restore_confirm": "novacorrente", **({"restore_only": only} if only else {})}
-    templar = Templar(loader=LOADER, variables={**play["vars"], **asked})
-    failed = [condition for condition in demand["that"] if not templar.template(trust_as_template("{{ " + condition + " }}"))]
-    assert bool(failed) == refused
-    assert "platform.insights and platform.outbox only together" in templar.template(demand["fail_msg"])
+def test_a_restore_that_cannot_be_done_is_refused_before_the_lock(tmp_path: pathlib.Path) -> None:
+    groups = {name: {"hosts": {"ops1": {}}} for name in ("backup", "mongodb")}
+    write_files(tmp_path, {"hosts.json": {"all": {"vars": {**HERE, "platform_root": str(tmp_path)}, "children": groups}}})
+    code, shown = run_playbook(tmp_path, "playbooks/restore.yml", "-e", "restore_tier=redis restore_to=newest restore_confirm=novacorrente")
+    assert (code != 0, (tmp_path / "journal").exists()) == (True, False)
+    assert "restore_tier names 'redis', of which this platform has no backup. Accepted are one or more of mongodb," in shown
+
+
+def test_a_platform_with_a_direct_graph_and_no_example_restores_it_from_its_backup(tmp_path: pathlib.Path) -> None:
+    """The program gets the logins of these tiers only, and no graph is rebuilt."""
+    variables = {**HERE, "platform_root": str(tmp_path), "mongodb_admin_password": "a", "neo4j_password": "n"}
+    groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", "mongodb", "neo4j")}
+    program = f'#!/bin/sh\necho "$@" > {tmp_path}/asked\ncat > {tmp_path}/logins\n'
+    write_files(tmp_path, {"hosts.json": {"all": {"vars": variables, "children": groups}}, "bin/platform-backup": program, "bin/systemctl": "#!/bin/sh\n"})
+    code, shown = run_playbook(tmp_path, "playbooks/restore.yml", "-e", "restore_tier=mongodb,neo4j restore_to=newest restore_confirm=novacorrente")
+    assert (code, "Run the hook of" in shown) == (0, False), shown
+    assert (tmp_path / "asked").read_text() == "restore mongodb neo4j --into-place\n"
+    assert json.loads((tmp_path / "logins").read_text()) == {"mongodb": {"username": "admin", "password": "a"}, "neo4j": {"password": "n"}}
 
 
 @pytest.mark.parametrize("edition", ["community", "enterprise"])
@@ -78,13 +74,13 @@ def test_a_restore_comes_to_its_end_where_a_host_of_the_graph_is_lost(tmp_path: 
     """The only one, or the first of a cluster, which is settled by the next."""
     cluster = edition == "enterprise"
     secrets = {"mongodb_admin_password": "a", "minio_root_password": "m", "redis_admin_password": "r", "neo4j_password": "n"}
-    variables = {**HERE, **secrets, "platform_root": str(tmp_path), "neo4j_edition": edition}
+    variables = {**HERE, **secrets, "platform_root": str(tmp_path), "neo4j_edition": edition, "neo4j_applier": True}
     groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", *SYSTEMS)}
     inventory = {"all": {"vars": variables, "children": {**groups, "neo4j": {"hosts": {"data1": NOWHERE, **({"data2": {}} if cluster else {})}}}}}
     write_files(tmp_path, {"hosts.json": inventory, **{f"bin/{name}": "#!/bin/sh\ncat > /dev/null\n" for name in ("platform-backup", "systemctl", "docker")}})
     code, shown = run_playbook(tmp_path, "playbooks/restore.yml", "-e", "restore_tier=mongodb restore_to=newest restore_confirm=novacorrente")
     assert (code != 0, (tmp_path / "journal/lock.json").exists()) == (True, False), shown
-    assert "The graph on data1 was not built anew: The host cannot be reached" in shown
+    assert "neo4j on data1 was not updated for the restored data: The host cannot be reached" in shown
     assert ("Settle users, constraints and indexes" in shown) == cluster
 
 

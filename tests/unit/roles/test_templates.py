@@ -233,6 +233,19 @@ def test_a_backup_knows_the_systems_that_there_are() -> None:
     assert {"mongodb", "neo4j"}.isdisjoint(few) and {"minio", "redis", "api"} <= set(few)
 
 
+def test_a_backup_needs_no_example_application_and_takes_the_buckets_of_applications() -> None:
+    groups = without("api", "worker", "scheduler", "redis")
+    apps = {"shop": {"image": "shop:1", "hosts": "edge", "uses": {"s3": {"buckets": ["gold", "uploads"]}}}, "web": {"image": "web:1", "hosts": "edge"}}
+    found = settings(groups, platform_apps=apps, platform_ca_passphrase="of the CA", backup_buckets=["gold"], backup_redis_password=None)
+    assert {"api", "redis"}.isdisjoint(found) and found["minio"]["buckets"] == ["gold", "uploads"]
+    assert (found["neo4j"]["direct"], found["neo4j"]["agents"][0]) == (True, "192.0.2.35:6363")
+    assert 'tier="neo4j"' in render("prometheus", RULES, "files", groups=groups)
+    changes = {"groups": groups, "inventory_hostname": groups["backup"][0], "backup_schedules": {"neo4j": "*:0/10"}}
+    assert "platform-backup@neo4j.timer" in evaluate("backup", "{{ __backup_timers }}", **changes)
+    schedules = [text.rpartition("[Timer]")[2] for text in evaluate("backup", "{{ __backup_schedule_files }}", **changes).values()]
+    assert schedules == [f"\nOnCalendar=*:0/{minutes}\n" for minutes in (15, 5, 10)]
+
+
 def test_members_of_neo4j_enterprise_serve_backups_to_who_has_a_certificate() -> None:
     def conf(groups: dict[str, list[str]], edition: str) -> dict[str, str]:
         text = render("neo4j", "config/neo4j.conf", groups=groups, neo4j_edition=edition)

@@ -35,12 +35,13 @@ def client(name: str, image: str, command: t.Sequence[str], folders: t.Mapping[s
 
 
 class Revived(t.NamedTuple):
-    """A restored system: where it answers, what is not as it was written down, the entries of the ledger that it holds, and the password that it asks for."""
+    """A restored system: where it answers, what is not as it was written down, the ledger's entries in it, its password, and notes for the report."""
 
     address: str
     wrong: list[str]
     ledger: list[str]
     password: str = ""
+    notes: tuple[str, ...] = ()
 
 
 def wait(what: str, question: t.Callable[[], t.Any], patience: float = 90.0) -> None:
@@ -69,7 +70,8 @@ class Scratch:
 
     def __init__(self, key: pathlib.Path, network: str = NETWORK) -> None:
         self.key, self.network, self.password = key, network, secrets.token_hex(24)
-        self.prefix = LABEL if network == NETWORK else f"{LABEL}.{network}"
+        self.stays = network != NETWORK
+        self.prefix = f"{LABEL}.{network}" if self.stays else LABEL
 
     def __enter__(self) -> Scratch:
         self.remove()
@@ -94,9 +96,21 @@ class Scratch:
         fixed = [f"--name={self.prefix}.{name}", f"--label={LABEL}=scratch", f"--network={self.network}", f"--network-alias={name}", *CONFINED]
         fixed += ["--user=0:0", f"--volume={self.key}:/key:ro"]
         # Those that stay would lie there for ever after a restart of the host, which forgets when they were to end.
-        fixed += ["--rm"] if self.network != NETWORK else []
+        fixed += ["--rm"] if self.stays else []
         docker("run", "--detach", *fixed, *options, *([f"--entrypoint={entrypoint}"] if entrypoint else []), image, *command)
         return str(json.loads(docker("inspect", f"{self.prefix}.{name}"))[0]["NetworkSettings"]["Networks"][self.network]["IPAddress"])
+
+    def demand_running(self, name: str) -> None:
+        """Raises Failure where the server has ended."""
+        if not docker("ps", "--quiet", f"--filter=name=^{self.prefix}.{name}$").split():
+            raise Failure("NO_START", f"The throw-away server {name} has ended. It said: {self.said(name)}")
+
+    def stop(self, name: str, patience: float) -> None:
+        """Let a server shut down in order, and wait until its name is free."""
+        docker("stop", "-t", f"{patience:.0f}", f"{self.prefix}.{name}")
+        if not self.stays:
+            docker("rm", "--volumes", f"{self.prefix}.{name}")
+        wait(f"the throw-away server {name} is removed", lambda: not docker("ps", "--all", "--quiet", f"--filter=name=^{self.prefix}.{name}$").split())
 
     def said(self, name: str) -> str:
         """The last words of a server, for a person who wants to know why it did not answer."""

@@ -14,7 +14,7 @@ import shutil
 import time
 import typing as t
 
-from . import ledger, minio, mongodb, neo4j_enterprise, redis
+from . import ledger, minio, mongodb, neo4j_community, neo4j_enterprise, redis
 from .repository import Repository, Snapshot, iso
 from .settings import Failure, Json, Settings, locked, read, write
 
@@ -23,13 +23,22 @@ FUTURE = 300.0  # seconds by which a snapshot may lie ahead of now
 FORGED = 3600.0  # seconds by which a snapshot's time may differ from its file's
 MOST_REMOVED = 0.6  # part of all snapshots that one run may remove
 
-# Each system is a module with the same functions. The graph has neither `enter` nor `bring`: it follows from MongoDB's outbox.
+# Each system is a module with the same functions. The graph has no `enter`: entries of the ledger would show in the applications' queries.
 SYSTEMS: dict[str, t.Any] = {"mongodb": mongodb, "minio": minio, "redis": redis, "neo4j": neo4j_enterprise}
 
 
+def system_of(settings: Settings, tier: str) -> t.Any:
+    return neo4j_community if settings.tiers.get(tier, {}).get("edition") == "community" else SYSTEMS[tier]
+
+
+def source_of(settings: Settings, tier: str) -> str:
+    """The system whose restore brings back this one's data: MongoDB for a graph that follows its outbox, otherwise the system itself."""
+    return "mongodb" if tier == "neo4j" and not settings.tiers.get(tier, {}).get("direct") else tier
+
+
 def backed_up(settings: Settings) -> list[str]:
-    """The platform's systems that have a backup, which Neo4j Community has not."""
-    return [tier for tier in SYSTEMS if tier in settings.tiers and settings.tiers[tier].get("edition") != "community"]
+    """The platform's systems that have a backup. Neo4j Community has none where it follows the outbox."""
+    return [tier for tier in SYSTEMS if tier in settings.tiers and (source_of(settings, tier) == tier or system_of(settings, tier) is not neo4j_community)]
 
 
 def rolled_until(settings: Settings, tier: str) -> float:
@@ -50,7 +59,7 @@ def deferred(settings: Settings, tier: str) -> str:
     """Why no backup is to be made now, in words; nothing where one may be."""
     if until := rolled_until(settings, tier):
         return f"A rollout works on {tier}, until {iso(until)} at most. The next run makes the backup."
-    source = "mongodb" if tier == "neo4j" else tier  # the graph follows from the documents
+    source = source_of(settings, tier)
     if recovery(settings).get(source, 0) is None:
         return (
             f"The data of {source} are not back, so that it would be a backup of nothing: run playbooks/disaster_recovery.yml again. "
@@ -65,7 +74,7 @@ def back_up(settings: Settings, tier: str, defers: bool = False) -> Json:
     Returns the new state: `kept` says how many took it, `problem` what went wrong; all is well where that is empty. Where it `defers` to a rollout, it does
     nothing while one works on the tier, nor while its data are still to be brought back, and says so.
     """
-    system, config, home = SYSTEMS[tier], settings.tiers[tier], settings.set_of(tier)
+    system, config, home = system_of(settings, tier), settings.tiers[tier], settings.set_of(tier)
     with locked(home.with_suffix(".lock")):
         # Not before it has the lock, for which a rollout waits after its mark is there.
         if defers and (why := deferred(settings, tier)):
@@ -86,7 +95,7 @@ def back_up(settings: Settings, tier: str, defers: bool = False) -> Json:
             write(home / "manifest.json", json.dumps(manifest))
             system.tidy(home, manifest)
             problems += filter(None, [manifest.get("failed")])
-            state.update({key: manifest[key] for key in ("oplog", "dumped", "gap") if key in manifest})
+            state.update({key: manifest[key] for key in ("oplog", "dumped", "gap", "pause") if key in manifest})
             for path in settings.repositories:
                 try:
                     summary = Repository(settings, tier, path).add(home, manifest["from"], manifest["to"])
@@ -276,6 +285,7 @@ METRICS = {
     "backup_oplog_seconds": ("oplog", "How far the oplog reached back at the last backup."),
     "backup_base_seconds": ("dumped", "How long the dump of the newest base took."),
     "backup_gap_timestamp_seconds": ("gap", "Where the last span of time ended that no backup reaches."),
+    "backup_pause_seconds": ("pause", "How long the last backup paused the server."),
     "backup_repositories": ("kept", "Repositories that took the last backup."),
     "backup_snapshots": ("snapshots", "Snapshots in the repository after the last removal of old ones."),
     "backup_repository_check_timestamp_seconds": ("checked", "When the repository was last read and found whole."),

@@ -358,7 +358,8 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, m
     with secret_file(home.with_name("mongorestore.yml"), json.dumps({"uri": uri, "password": scratch.password})) as secret:
         client("mongorestore", config["image"], command, {str(home): "/set", str(secret): "/secret.yml:ro"}, scratch.network)
     with open(home / "replay.bson", "rb") as replay:
-        changes = mongodb_counts.changes(bson.decode_file_iter(replay, RAW), moment)
+        logged = bson.decode_file_iter(replay, RAW)
+        changes = mongodb_counts.changes(logged, moment)
     (home / "replay.bson").unlink()
     bounds = mongodb_counts.expected(home / base["name"], base["counts"], changes)
     wrong = mongodb_counts.miscounted(bounds, lambda database, collection: server[database][collection].count_documents({}))

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The graph follows from the records in MongoDB's outbox: a member is built from them by the applier in the API's image, and compared with them.
 
-Neo4j Community has no other backup. With Enterprise the member holds what was backed up (neo4j_enterprise.py), and the applier brings what came after.
+Behind the outbox, Neo4j Community has no other backup. With Enterprise the member holds what was backed up (neo4j_enterprise.py), and the applier
+brings what came after.
 """
 
 from __future__ import annotations
@@ -22,20 +23,20 @@ from .settings import Failure, Json, Settings, write
 
 HOME = "graph"  # beside the restored sets: what the throw-away server and its clients read
 PATIENCE = 180.0  # seconds for the server's start and the first records, and for any further ones
-CONFIGURATION = """\
-server.default_listen_address=0.0.0.0
-server.http.enabled=false
-server.bolt.tls_level=REQUIRED
-dbms.ssl.policy.bolt.enabled=true
-dbms.ssl.policy.bolt.base_directory=/graph
-dbms.ssl.policy.bolt.client_auth=NONE
-server.memory.heap.max_size=256m
-server.memory.pagecache.size=64m
-db.tx_log.preallocate=false
-dbms.usage_report.enabled=false
-server.jvm.additional=-XX:+UseSerialGC
-server.jvm.additional=-XX:TieredStopAtLevel=1
-"""
+CONFIGURATION = {
+    "server.default_listen_address": "0.0.0.0",
+    "server.http.enabled": "false",
+    "server.bolt.tls_level": "REQUIRED",
+    "dbms.ssl.policy.bolt.enabled": "true",
+    "dbms.ssl.policy.bolt.base_directory": "/graph",
+    "dbms.ssl.policy.bolt.client_auth": "NONE",
+    "server.memory.heap.max_size": "256m",
+    "server.memory.pagecache.size": "64m",
+    "db.tx_log.preallocate": "false",
+    "dbms.usage_report.enabled": "false",
+    "internal.dbms.bolt.netty_server_shutdown_quiet_period": "0",
+}
+JVM = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
 
 
 class Graph(t.NamedTuple):
@@ -67,11 +68,12 @@ def content(records: t.Iterable[Json]) -> tuple[int, list[tuple[str, str, str]]]
     return len(born), [link for link, number in linked.items() if all(born.get(end, math.inf) < number for end in link[:2])]
 
 
-def furnish(home: pathlib.Path) -> None:
+def furnish(home: pathlib.Path, settings: t.Mapping[str, str]) -> None:
     """What the server needs: settings, and a certificate that is its own CA, as clients accept no connection without TLS."""
     shutil.rmtree(home, ignore_errors=True)
     home.mkdir(parents=True, mode=0o700)
-    write(home / "neo4j.conf", CONFIGURATION)
+    lines = [*{**CONFIGURATION, **settings}.items(), *(("server.jvm.additional", option) for option in JVM)]
+    write(home / "neo4j.conf", "".join(f"{name}={value}\n" for name, value in lines))
     name = ["-subj=/CN=neo4j", "-addext=subjectAltName=DNS:neo4j"]
     key = ["-newkey=rsa:2048", "-noenc", f"-keyout={home}/private.key"]
     done = subprocess.run(["openssl", "req", "-x509", "-days=7", *name, *key, f"-out={home}/public.crt"], capture_output=True, text=True, check=False)
@@ -79,10 +81,11 @@ def furnish(home: pathlib.Path) -> None:
         raise Failure("FAILED", f"openssl req: {done.stderr.strip()[-800:]}")
 
 
-def start(scratch: Scratch, image: str, home: pathlib.Path, before: str = "true", options: t.Sequence[str] = ()) -> str:
+def start(scratch: Scratch, image: str, home: pathlib.Path, before: str = "true", options: t.Sequence[str] = (), settings: Json | None = None) -> str:
     """Start a server with an empty graph, or with the one that the shell's command `before` puts there; the answer is its address."""
-    furnish(home)
-    command = f"{before} && neo4j-admin dbms set-initial-password @/key && exec neo4j console"
+    furnish(home, settings or {})
+    # As a child of the boot loader the server would not see Docker's signals.
+    command = f'{before} && neo4j-admin dbms set-initial-password @/key && server=$(neo4j console --dry-run) && eval "exec $server"'
     fixed = [f"--volume={home}:/graph:ro", "--env=NEO4J_CONF=/graph", "--memory=1g"]
     return scratch.start("neo4j", image, "-c", command, options=[*fixed, *options], entrypoint="/bin/bash")
 

@@ -13,16 +13,17 @@ from __future__ import annotations
 import contextlib
 import pathlib
 import random
-import shlex
 import socket
 import time
 import typing as t
 
-from . import neo4j
-from .containers import Revived, Scratch, client, docker, wait
+from platform_neo4j.replace import SEED
+
+from . import neo4j, neo4j_member
+from .containers import Revived, Scratch, client, wait
+from .neo4j_member import CLIENT
 from .settings import Failure, Json
 
-CLIENT = "/etc/platform-backup/neo4j"  # its settings and certificate
 NEEDED = {"neo4j", "system"}
 PATIENCE = 7200.0  # seconds for a restore, which replays the transactions
 REPLAYS = False
@@ -85,7 +86,7 @@ def collect(config: Json, _ca_file: str, home: pathlib.Path, previous: Json | No
     members = [member for member in random.sample(config["members"], len(config["members"])) if listens(member)]
     if not members:
         raise Failure("GONE", f"None of {', '.join(config['members'])} serves backups; the next one tries again.")
-    if previous and sizes(home) != previous["sizes"]:
+    if previous and sizes(home) != previous.get("sizes"):
         tidy(home, None)
         previous = None
     before = sizes(home)
@@ -95,17 +96,19 @@ def collect(config: Json, _ca_file: str, home: pathlib.Path, previous: Json | No
     found = artifacts(admin(config, home, "backup", "inspect", "/set", "--show-metadata", "--empty"))
     databases, there = chains(found, sizes(home).keys() - before.keys()), sizes(home)
     kept = {name: there[name] for chain in databases.values() for name in chain["files"]}
-    # Nothing is in it that was committed after `to`. What a follower did not have yet is missing, and comes from the outbox.
+    # Nothing is in it that was committed after `to`. What a follower did not have yet is missing.
     return {"databases": databases, "sizes": kept, "full": full, "from": int(now), "to": int(time.time()) + 1}
 
 
 def tidy(home: pathlib.Path, manifest: Json | None) -> None:
     """Remove what the manifest does not name: earlier chains, and what a run that was killed has left."""
-    for name in sizes(home).keys() - (manifest or {"sizes": {}})["sizes"].keys():
+    for name in sizes(home).keys() - (manifest or {}).get("sizes", {}).keys():
         (home / name).unlink()
 
 
 def check(home: pathlib.Path, manifest: Json) -> None:
+    if "sizes" not in manifest:
+        raise Failure("OTHER_EDITION", "This is a backup of Neo4j Community, and the platform runs Enterprise.")
     if different := sorted(name for name, _size in sizes(home).items() ^ manifest["sizes"].items()):
         raise Failure("TRUNCATED", f"{different[0]} is not as it was written.")
 
@@ -131,14 +134,20 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _
             admin(config, home, "database", "check", "--from-path=/set", "--report-path=/tmp", "--max-off-heap-memory=256m", name)
         except Failure as exc:
             wrong.append(f"database {name}: {exc}")
-    restore = f"neo4j-admin database restore --from-path={shlex.quote('/set/' + full['neo4j'])} neo4j"
+    (home / "seed").mkdir()
+    (home / full["neo4j"]).rename(home / "seed" / SEED)
+    restore = f"neo4j-admin database restore --from-path=/set/seed/{SEED} neo4j"
     options = [f"--volume={home}:/set", f"--env=NEO4J_ACCEPT_LICENSE_AGREEMENT={config['license']}"]
     address = neo4j.start(scratch, config["image"], home.with_name(neo4j.HOME), restore, options)
 
     def started() -> bool:
-        if "true" not in docker("inspect", "--format={{.State.Running}}", f"{scratch.prefix}.neo4j"):
-            raise Failure("NO_START", f"The throw-away Neo4j has ended. It said: {scratch.said('neo4j')}")
+        scratch.demand_running("neo4j")
         return listens(f"{address}:7687")
 
     wait("the throw-away Neo4j has restored the graph", started, PATIENCE)
     return Revived(address, wrong, [])
+
+
+def bring(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, _only: str) -> None:
+    """Replace the database `neo4j` of the cluster by the aggregated artifact."""
+    neo4j_member.replace(config, ca_file, home / "seed", login)

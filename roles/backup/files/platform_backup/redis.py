@@ -55,8 +55,8 @@ def source(config: Json, ca_file: str) -> tuple[str, int]:
         time.sleep(0.5)
 
 
-def connect(config: Json, ca_file: str, address: tuple[str, int]) -> Redis:
-    return Redis(*address, username=config["username"], password=config["password"], ssl=True, ssl_ca_certs=ca_file, socket_timeout=10)
+def connect(config: Json, ca_file: str, address: tuple[str, int], database: int = 0) -> Redis:
+    return Redis(*address, db=database, username=config["username"], password=config["password"], ssl=True, ssl_ca_certs=ca_file, socket_timeout=10)
 
 
 def clock(config: Json, ca_file: str) -> float:
@@ -124,10 +124,13 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _
 
 
 def bring(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, login: Json, only: str) -> None:
-    """Copy keys, all or those of the pattern `only`, to the present master. Others that are there stay."""
-    source, target = Redis(revived.address, password=revived.password), connect({**config, **login}, ca_file, members(config, ca_file)[0])
-    for key in source.scan_iter(match=only or None, count=1000):
-        value = source.dump(key)
-        if value is not None:
-            left = source.pttl(key)
-            target.restore(key, max(left, 0), value, replace=True)
+    """Copy the keys of every database, all or those of the pattern `only`, to the present master. Others that are there stay."""
+    master = members(config, ca_file)[0]
+    for name in Redis(revived.address, password=revived.password).info("keyspace"):
+        number = int(name.removeprefix("db"))
+        source, target = Redis(revived.address, password=revived.password, db=number), connect({**config, **login}, ca_file, master, number)
+        for key in source.scan_iter(match=only or None, count=1000):
+            value = source.dump(key)
+            if value is not None:
+                left = source.pttl(key)
+                target.restore(key, max(left, 0), value, replace=True)

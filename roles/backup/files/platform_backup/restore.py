@@ -16,7 +16,7 @@ import urllib.request
 from . import ledger, minio, mongodb, neo4j
 from . import report as report_page
 from .containers import Revived, Scratch, answers, wait
-from .jobs import SYSTEMS, back_up, has_ledger, recovery, rolled_until, said, tell
+from .jobs import back_up, has_ledger, recovery, rolled_until, said, source_of, system_of, tell
 from .repository import Repository, Snapshot, choose, iso
 from .settings import Failure, Json, Settings, locked, read, size, write
 
@@ -99,7 +99,7 @@ def find(settings: Settings, tier: str, moment: float | None, all_answer: bool =
         raise Failure(
             "UNSURE", f"{silent[0]} There may be a newer backup of {tier} than {newest}. Bring the repository back, or restore {tier} by itself to that time."
         )
-    chosen = choose([snapshot for _repository, snapshot in copies], moment, SYSTEMS[tier].REPLAYS)
+    chosen = choose([snapshot for _repository, snapshot in copies], moment, system_of(settings, tier).REPLAYS)
     alike = [(repository, snapshot) for repository, snapshot in copies if (snapshot.begin, snapshot.end) == (chosen.begin, chosen.end)]
     # After MongoDB's clock was ahead, all backups end at the same second until it is that late. Copies of the last one are younger than the one before it.
     source = next(repository for repository, snapshot in alike if snapshot is chosen)
@@ -134,7 +134,7 @@ def fetch(copies: Copies, home: pathlib.Path) -> tuple[Snapshot, list[str]]:
 
 def bring_back(settings: Settings, tier: str, copies: Copies, moment: float | None, scratch: Scratch) -> Restored:
     """Restore one system into a throw-away server and compare it with its manifest and the ledger."""
-    system, home = SYSTEMS[tier], settings.directory / "restored" / tier
+    system, home = system_of(settings, tier), settings.directory / "restored" / tier
     phases: dict[str, float] = {}
     with timed(phases, "fetch"):
         snapshot, damaged = fetch(copies, home)
@@ -152,14 +152,14 @@ def bring_back(settings: Settings, tier: str, copies: Copies, moment: float | No
         "snapshot": snapshot.id[:8], "moment": until, "phases": phases, "seconds": round(sum(phases.values()), 1), "wrong": revived.wrong,
         # What a drill complains of, and no restore has to stop for.
         "lost": damaged + (ledger.findings(manifest["ledger"], numbers, until) if has_ledger(tier) else []),
-        "newest": numbers[-1] * 60 if numbers else None, "bytes": size(home),
+        "newest": numbers[-1] * 60 if numbers else None if has_ledger(tier) else until, "bytes": size(home), "notes": list(revived.notes),
     }  # fmt: skip
     return Restored(home, revived, report)
 
 
 def build_graph(settings: Settings, restored: t.Mapping[str, Restored], scratch: Scratch) -> neo4j.Graph:
     """The graph follows from MongoDB's outbox, so that it is a phase of MongoDB's restore, and what is wrong with it is said there."""
-    if "mongodb" not in restored or not settings.tiers.get("neo4j"):
+    if "mongodb" not in restored or not settings.tiers.get("neo4j") or source_of(settings, "neo4j") != "mongodb":
         return neo4j.Graph()
     report = restored["mongodb"].report
     if not settings.tiers.get("api") or (settings.tiers["neo4j"]["edition"] != "community" and "neo4j" not in restored):
@@ -223,7 +223,8 @@ def drill(settings: Settings, tiers: t.Sequence[str], moment: float | None) -> J
         systems: dict[str, Json] = {}
         for tier in tiers:
             # A graph that knows more than the restored outbox could not be compared with it.
-            until = restored["mongodb"].report["moment"] if tier == "neo4j" and "mongodb" in restored else moment
+            source = restored.get(source_of(settings, tier))
+            until = source.report["moment"] if source else moment
             try:
                 copies = in_turn(find(settings, tier, until), datetime.datetime.now(datetime.UTC).date())
                 restored[tier] = bring_back(settings, tier, copies, until, scratch)
@@ -267,7 +268,9 @@ def into_place(
 
     A recovery that is repeated leaves alone what it has brought back: people have written since.
     """
-    if not all(hasattr(SYSTEMS[tier], "bring") for tier in tiers):
+    if only and "neo4j" in tiers:
+        raise Failure("WHOLE", "Nothing was changed. The graph is restored as a whole. `platform-backup beside neo4j` gives a server to copy parts from.")
+    if any(source_of(settings, tier) != tier for tier in tiers):
         raise Failure("FOLLOWS", "Nothing was changed. The graph follows from MongoDB: restore that by playbooks/restore.yml, which builds the graph anew.")
     with locked(settings.directory / "restore.lock"), room(settings), scratch_in(settings) as scratch:
         recovered = {tier: when for tier, when in recovery(settings).items() if when and tier in tiers and recovers}
@@ -299,7 +302,7 @@ def into_place(
             # No backup of what is half replaced.
             with locked(settings.set_of(tier).with_suffix(".lock")), timed(one.report["phases"], "bring"):
                 try:
-                    SYSTEMS[tier].bring(settings.tiers[tier], settings.ca_file, one.home, one.revived, logins[tier], only)
+                    system_of(settings, tier).bring(settings.tiers[tier], settings.ca_file, one.home, one.revived, logins[tier], only)
                 except Failure as exc:
                     if exc.code == "NOT_THERE":  # nothing was replaced of this system, nor of those after it
                         write(begun, json.dumps({**before, **{name: taken[name] for name in list(restored)[:number] if name in taken}}))
@@ -347,7 +350,7 @@ def beside(settings: Settings, tiers: t.Sequence[str], moment: float | None, hou
             scratch = stack.enter_context(Scratch(KEY, STAYING))
             for tier in tiers:
                 one = bring_back(settings, tier, find(settings, tier, moment), moment, scratch)
-                reached, moment_reached = SYSTEMS[tier].REACHED.format(address=one.revived.address), iso(one.report["moment"])
+                reached, moment_reached = system_of(settings, tier).REACHED.format(address=one.revived.address), iso(one.report["moment"])
                 answer[tier] = {"reached": reached, "password": str(KEY), "until": until, "moment": moment_reached, "wrong": one.report["wrong"]}
             stack.pop_all()  # they stay
         return answer
@@ -366,7 +369,7 @@ def end(settings: Settings) -> None:
 
 def self_test(settings: Settings, tier: str = "mongodb") -> list[str]:
     """A drill that cannot fail proves nothing: damage a copy in three ways. The answer names what was not noticed."""
-    home, system = settings.directory / "self-test", SYSTEMS[tier]
+    home, system = settings.directory / "self-test", system_of(settings, tier)
     shutil.rmtree(home, ignore_errors=True)
     unnoticed = []
 

@@ -3,7 +3,9 @@
 
 from __future__ import annotations
 
+import bson
 import pytest
+from bson.raw_bson import RawBSONDocument
 from bson.timestamp import Timestamp
 from platform_backup import mongodb_counts
 
@@ -29,7 +31,8 @@ def command(**words):
     ],
 )
 def test_the_replay_widens_the_number_of_the_dump(tmp_path, entries, moment, expected):
-    replay = mongodb_counts.changes([{**entry, "ts": Timestamp(second, 1)} for second, entry in enumerate(entries, 1)], moment)
+    logged = [RawBSONDocument(bson.encode({**entry, "ts": Timestamp(second, 1)})) for second, entry in enumerate(entries, 1)]
+    replay = mongodb_counts.changes(logged, moment)
     assert mongodb_counts.expected(tmp_path, {"a/b": 3, "admin/system.users": 9}, replay) == ({"a.b": expected} if expected else {})
 
 

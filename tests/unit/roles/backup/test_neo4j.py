@@ -173,4 +173,25 @@ def test_the_checker_gets_one_full_artifact_of_each_database(tmp_path, vendor, m
     monkeypatch.setattr(system.neo4j, "start", lambda _scratch, _image, _home, restore, _options: started.append(restore))
     system.revive(None, {"image": "", "license": "yes"}, tmp_path, manifest, None)
     assert checked == {"neo4j": [expected], "system": [expected]}
-    assert started[0].endswith(f"-{expected}.backup neo4j")
+    assert "--from-path=/set/seed/neo4j.backup" in started[0]
+    assert sorted(path.name.partition("-")[0] for path in tmp_path.rglob("*.backup")) == ["neo4j.backup", "system"]
+
+
+@pytest.mark.parametrize("edition", ["community", "enterprise"])
+def test_a_direct_graph_is_backed_up_and_recovered_by_itself(tmp_path, edition) -> None:
+    jobs, restore = part("jobs"), part("restore")
+    settings = settings_in(tmp_path, tiers={"neo4j": {"edition": edition, "direct": True}, "mongodb": {}})
+    assert (jobs.backed_up(settings), jobs.system_of(settings, "neo4j")) == (["mongodb", "neo4j"], part(f"neo4j_{edition}"))
+    for recovery, waits in (('{"mongodb": null, "neo4j": 1}', False), ('{"mongodb": 1, "neo4j": null}', True)):
+        (tmp_path / "recovery.json").write_text(recovery)
+        assert bool(jobs.deferred(settings, "neo4j")) == waits
+    documents = restore.Restored(tmp_path, None, {})
+    assert (restore.build_graph(settings, {"mongodb": documents}, None), documents.report) == (part("neo4j").Graph(), {})
+    assert code(lambda: restore.into_place(settings, ["neo4j"], None, {}, "Person", True)) == "WHOLE"
+
+
+def test_a_copy_of_a_graph_that_lacks_a_part_is_named(tmp_path) -> None:
+    (tmp_path / "data").mkdir()
+    (tmp_path / "data/store").write_text("abc")
+    manifests = [{"files": {"store": 3}}, {"files": {"store": 4}}, {"files": {"store": 3, "log": 1}}, {"sizes": {}}]
+    assert [code(lambda one=one: part("neo4j_community").check(tmp_path, one)) for one in manifests] == ["", "TRUNCATED", "TRUNCATED", "OTHER_EDITION"]

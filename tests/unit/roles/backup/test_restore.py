@@ -102,7 +102,7 @@ def test_a_restore_that_was_interrupted_is_repeated_from_the_same_backup(engine:
             raise KeyboardInterrupt
 
     monkeypatch.setattr(restore, "find", find)
-    monkeypatch.setitem(restore.SYSTEMS, "minio", types.SimpleNamespace(bring=bring))
+    monkeypatch.setitem(part("jobs").SYSTEMS, "minio", types.SimpleNamespace(bring=bring))
     bring_back = restore.bring_back
     monkeypatch.setattr(restore, "bring_back", lambda *given: bring_back(*given)._replace(report={"moment": NOW, "wrong": [], "phases": {}}))
     settings = settings_in(tmp_path, tiers={"minio": {}})
@@ -134,7 +134,7 @@ def placed(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPat
     monkeypatch.setattr(restore, "back_up", back_up)
     monkeypatch.setattr(restore, "bring_back", lambda *_given: restore.Restored(tmp_path, None, {"moment": NOW, "wrong": [], "phases": {}}))
     for tier in ("minio", "redis"):
-        monkeypatch.setitem(restore.SYSTEMS, tier, types.SimpleNamespace(bring=lambda *_given, tier=tier: done.append(f"bring {tier}")))
+        monkeypatch.setitem(part("jobs").SYSTEMS, tier, types.SimpleNamespace(bring=lambda *_given, tier=tier: done.append(f"bring {tier}")))
 
     def place(tiers: list[str], moment: float | None = None, only: str = "", safety: bool = False, recovers: bool = False) -> list[str]:
         done.clear()
@@ -168,7 +168,7 @@ def test_what_a_recovery_has_brought_back_is_restored_from_its_newest_backup(
         raise Failure("FAILED", "It does not answer.")
 
     with monkeypatch.context() as patched:
-        patched.setitem(part("restore").SYSTEMS, "redis", types.SimpleNamespace(bring=fail))
+        patched.setitem(part("jobs").SYSTEMS, "redis", types.SimpleNamespace(bring=fail))
         assert code(lambda: placed(["minio", "redis"], recovers=True)) == "FAILED"
     assert placed(["minio"]) == ["find minio newest", "bring minio"]
     assert placed(["redis"]) == ["find redis 20", "bring redis"]

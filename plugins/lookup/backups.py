@@ -1,0 +1,101 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: backups
+short_description: What the platform backs up, and the decisions of a restore
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Reads the section C(backup) of the tier descriptors. Needs the defaults of the role C(novacorrente.platform.platform).
+options:
+  _terms:
+    description:
+      - The question. Without one, the answer has the tiers with a backup driver by name.
+      - V(restore) tells whether O(tiers) can be restored, and which tiers must act afterwards.
+      - V(logins) gives the logins that may write to O(tiers). They are secret.
+      - V(recovery) tells by tier since when its data are back after a disaster, or null where they are missing.
+    type: list
+    elements: str
+  tiers:
+    description: The tiers that are to be restored. For V(recovery), none means all.
+    type: list
+    elements: str
+    default: []
+  only:
+    description: For V(restore), the parts that are to be restored, as in C(restore_only).
+    type: str
+    default: ""
+  running:
+    description: For V(recovery), the names of the tiers that have a release, by host.
+    type: dict
+    default: {}
+  before:
+    description: For V(recovery), the answer of an earlier attempt, with what it has brought back since.
+    type: dict
+    default: {}
+"""
+
+EXAMPLES = r"""
+- name: Show the tiers that have a scheduled backup
+  ansible.builtin.debug:
+    msg: "{{ lookup('novacorrente.platform.backups') | dict2items | selectattr('value.scheduled') | map(attribute='key') }}"
+
+- name: Check a restore
+  ansible.builtin.assert:
+    that: lookup('novacorrente.platform.backups', 'restore', tiers=['mongodb'], only='platform.users').problems == []
+"""
+
+RETURN = r"""
+_list:
+  description:
+    - One dictionary.
+    - Without a question, each tier has C(driver), C(schedule), C(warning_minutes), C(critical_minutes), C(hosts), C(scheduled) (whether backups are made) and
+      C(follows) (the tier from which its data are rebuilt, or an empty text).
+    - For V(restore) it has C(problems), a list of messages, and C(after), the tiers whose task file C(restored.yml) must run.
+  type: list
+  elements: dict
+"""
+
+import time
+import typing as t
+
+from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils import _backups
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import catalog_of
+
+
+class LookupModule(LookupBase):
+    """See DOCUMENTATION."""
+
+    def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[t.Any]:
+        known = variables or {}
+        self.set_options(direct=kwargs)
+        catalog, tiers, only = catalog_of(known, self._templar), self.get_option("tiers"), self.get_option("only")
+
+        def holds(name: str) -> bool:
+            if name not in known:
+                raise AnsibleError(f"The lookup backups needs the variable {name}. Import the role novacorrente.platform.platform first.")
+            return bool(boolean(self._templar.template(known[name])))
+
+        def variable(host: str, name: str) -> t.Any:
+            return known["hostvars"][host].get(name) if name else None
+
+        found = _backups.backups(catalog, holds, variable)
+        match terms:
+            case []:
+                return [found]
+            case ["restore"]:
+                return [{"problems": _backups.restore_problems(found, tiers, only), "after": _backups.after_restore(catalog, found, tiers, only)}]
+            case ["logins"]:
+                return [_backups.logins(catalog, tiers, variable)]
+            case ["recovery"]:
+                return [_backups.recovery(found, self.get_option("running"), self.get_option("before"), tiers, time.time())]
+        raise AnsibleError(f"The lookup backups has no question {terms!r}. Accepted are restore, logins, recovery, or none.")

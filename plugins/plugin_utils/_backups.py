@@ -1,0 +1,97 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What is backed up, what a restore may be asked for and what follows it, and what a disaster recovery still has to bring back. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
+
+Backups = t.Mapping[str, t.Mapping[str, t.Any]]
+# A variable of a host, by the names of both; None where it is not set.
+Variable = t.Callable[[str, str], t.Any]
+
+
+def backups(catalog: t.Mapping[str, Entry], holds: t.Callable[[str], bool], variable: Variable) -> dict[str, dict[str, t.Any]]:
+    """The tiers that have a backup driver. `holds` tells the platform's variable of that name."""
+    found = {}
+    for name, entry in catalog.items():
+        backup = entry["backup"]
+        if not backup["driver"]:
+            continue
+        follows = backup["follows"] if backup["follows"] and holds(backup["follows"]["when"]) else None
+        also = follows and follows["backed_up_with"] and all(variable(entry["hosts"][0], key) == value for key, value in follows["backed_up_with"].items())
+        found[name] = {
+            **{key: backup[key] for key in ("driver", "schedule", "warning_minutes", "critical_minutes", "parts")},
+            "hosts": entry["hosts"],
+            "scheduled": not follows or bool(also),
+            "follows": follows["tier"] if follows else "",
+            "log": follows["log"] if follows else "",
+            "together": follows["together"] if follows else [],
+        }
+    return found
+
+
+def logins(catalog: t.Mapping[str, Entry], tiers: t.Iterable[str], variable: Variable) -> dict[str, dict[str, t.Any]]:
+    """Who may write to each of these tiers. The backup host gets this for the time of a restore only."""
+    return {
+        name: {row["key"]: variable(catalog[name]["hosts"][0], row["variable"]) or row["default"] for row in catalog[name]["backup"]["login"]} for name in tiers
+    }
+
+
+def restorable(found: Backups) -> list[str]:
+    return [name for name, backup in found.items() if not backup["follows"]]
+
+
+def collections_in(only: str) -> set[str]:
+    return {name.partition(".")[2] for name in only.split(",") if name}
+
+
+def restore_problems(found: Backups, tiers: t.Sequence[str], only: str) -> list[str]:
+    """Why these tiers, or the parts of them that `only` names, cannot be restored into the platform."""
+    accepted = f"Accepted are one or more of {', '.join(restorable(found)) or 'nothing'}, separated by commas."
+    problems = [] if tiers else [f"restore_tier is not set. {accepted}"]
+    for name in tiers:
+        if name not in found:
+            problems.append(f"restore_tier names {name!r}, of which this platform has no backup. {accepted}")
+        elif source := found[name]["follows"]:
+            problems.append(f"restore_tier names {name}, whose data follow from {source}. Restore {source}, which rebuilds it.")
+        elif only and found[name]["parts"] == "none":
+            problems.append(f"restore_only is {only!r}, but {name} is restored as a whole. playbooks/restore_beside.yml gives a server to copy parts from.")
+        elif "*" in only and found[name]["parts"] == "names":
+            problems.append(f"restore_only is {only!r}. For {name} it takes full names, no pattern.")
+    for name, backup in found.items():
+        together = set(backup["together"])
+        if backup["follows"] in tiers and set() < together & collections_in(only) < together:
+            problems.append(f"restore_only is {only!r}. {' and '.join(sorted(together))} are restored only together, or {name} would differ from them.")
+    return problems
+
+
+def after_restore(catalog: t.Mapping[str, Entry], found: Backups, tiers: t.Collection[str], only: str) -> list[str]:
+    """The tiers whose hook `restored` runs, in the order of a rollout."""
+
+    def is_due(name: str, entry: Entry) -> bool:
+        if name in found and found[name]["follows"] in tiers:
+            return not only or found[name]["log"] in collections_in(only)
+        return any(tier in tiers for tier in entry["backup"]["after"])
+
+    return [name for name, entry in catalog.items() if "restored" in entry["hooks"] and is_due(name, entry)]
+
+
+def recovery(
+    found: Backups, running: t.Mapping[str, t.Collection[str]], before: t.Mapping[str, t.Any], asked: t.Collection[str], now: float
+) -> dict[str, t.Any]:
+    """By tier, the time since which its data are back, or None where they are missing. `running` has the tiers with a release on each host.
+
+    A tier without members has lost its data, whatever was noted `before`. One with members that nobody asked for is left as it is.
+    """
+    notes = {}
+    for name in restorable(found):
+        has_members = any(name in running.get(host, ()) for host in found[name]["hosts"])
+        notes[name] = before.get(name, None if not asked or name in asked else now) if has_members else None
+    return notes

@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One connection of the backup host. Its certificate allows it to read the graph. To replace the graph it also needs the administrator's password."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import hmac
+import socket
+import ssl
+import time
+import typing as t
+
+from . import replace, snapshot
+from .member import Member
+from .transfer import Json, Problem, Stream, hear, receive, say, send
+
+GREETING, SILENCE = 10.0, 600.0  # seconds for the handshake, and for any later read or write
+
+
+@contextlib.contextmanager
+def alone(member: Member, wait: bool = True) -> t.Iterator[None]:
+    """One copy or restore at a time. Raises BlockingIOError where it is not to wait."""
+    member.work.mkdir(exist_ok=True, mode=0o700)
+    with open(member.work / "lock", "wb") as file:
+        fcntl.flock(file, fcntl.LOCK_EX | (0 if wait else fcntl.LOCK_NB))
+        # Whoever held the lock before may have been killed together with its child.
+        snapshot.resume(member.process())
+        yield
+
+
+def give(member: Member, stream: Stream) -> None:
+    pid = member.process()
+    if not pid:
+        raise Problem("GONE", "Neo4j does not run. The next backup tries again.")
+    # A database that has failed must not become the newest backup.
+    transaction = member.query("MATCH (n) RETURN 1 LIMIT 1").transaction
+    moment, pause = snapshot.take(member.data, member.work / "copy", pid, member.max_pause)
+    say(stream, {"moment": moment, "pause": pause, "transaction": transaction})
+    send(stream, member.work / "copy")
+
+
+def answer(member: Member, stream: Stream, request: Json) -> None:
+    """Raises Problem."""
+    if request.get("do") == "clock":
+        say(stream, {"time": time.time()})
+        return
+    restores = request.get("do") == "restore"
+    if restores and not hmac.compare_digest(str(request.get("password")).encode(), member.password.encode()):
+        raise Problem("REFUSED", "Nothing was changed. A restore needs neo4j_password as this host has it: run playbooks/backup_host.yml after a change.")
+    if not restores and (request.get("do"), member.edition) != ("copy", "community"):
+        raise Problem("REFUSED", f"A member of the edition {member.edition} has no command {request.get('do')!r}.")
+    with alone(member):
+        if (member.work / replace.ORDER).exists():
+            raise Problem("BUSY", "A restore of the graph has not ended yet: journalctl -u platform-neo4j-restore on the member.")
+        if restores:
+            say(stream, {})
+            receive(stream, member.work / replace.INCOMING)
+            replace.order(member)
+            say(stream, {})
+        else:
+            give(member, stream)
+
+
+def serve(member: Member, connection: socket.socket) -> None:
+    """The member's certificate is read for each connection, so a renewed one needs no restart. Raises OSError where the connection fails."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.minimum_version, context.verify_mode = ssl.TLSVersion.TLSv1_2, ssl.CERT_REQUIRED
+    context.load_verify_locations(member.ca_file)
+    context.load_cert_chain(f"{member.root}/live/tls/public.crt", f"{member.root}/live/private/private.key")
+    connection.settimeout(GREETING)
+    with context.wrap_socket(connection, server_side=True) as secure, secure.makefile("rwb") as stream:
+        secure.settimeout(SILENCE)
+        certificate: t.Any = secure.getpeercert()
+        try:
+            request = hear(stream)
+            if not any(kind == "IP Address" and name in member.clients for kind, name in certificate.get("subjectAltName", ())):
+                raise Problem("REFUSED", "The certificate is not one of a backup host.")
+            answer(member, stream, request)
+        except (Problem, OSError) as exc:
+            problem = exc if isinstance(exc, Problem) else Problem("FAILED", str(exc))
+            print(problem, flush=True)
+            say(stream, {"problem": problem.code, "message": problem.message})

@@ -1,0 +1,16 @@
+---
+# Runs the hook `restored` of the tier `tier` on its hosts. All hosts include this file, so that one tier ends before the next begins.
+- name: Update the tier for the restored data
+  when: inventory_hostname in __platform_catalog[tier].hosts
+  block:
+    - name: Run the hook of {{ tier }}
+      ansible.builtin.include_role:
+        name: "{{ __platform_catalog[tier].role }}"
+        tasks_from: restored.yml
+        rolespec_validate: false
+  rescue:
+    # playbooks/internal/close.yml ends the run with it, once the lock is released.
+    - name: Keep what went wrong for the end
+      ansible.builtin.set_fact:
+        rollout_problems: "{{ rollout_problems | default([])
+          + [tier ~ ' on ' ~ inventory_hostname ~ ' was not updated for the restored data: ' ~ __rollout_cause] }}"
