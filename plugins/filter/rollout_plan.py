@@ -109,7 +109,14 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.pla
 
 
 def rollout_plan(
-    members: t.Any, gates: t.Any, zones: t.Any = None, leaders: t.Any = None, policy: str = "strict", dry: bool = False, apart: bool = False, catalog: t.Any = None
+    members: t.Any,
+    gates: t.Any,
+    zones: t.Any = None,
+    leaders: t.Any = None,
+    policy: str = "strict",
+    dry: bool = False,
+    apart: bool = False,
+    catalog: t.Any = None,
 ) -> dict[str, t.Any]:
     descriptors = catalog or {source.name: complete(source.descriptor) for source in own_sources()}
     try:

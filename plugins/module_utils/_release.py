@@ -215,6 +215,13 @@ def faults(wanted: Wanted, seen: Seen) -> list[str]:
     return reasons
 
 
+def serving(wanted: Wanted, seen: Seen) -> bool:
+    """Whether every service has a container that works, even if that runs another release."""
+    by_service = {c.service: c for c in seen.containers if c.slot == seen.slot}
+    found = [by_service.get(service) for service in wanted.services]
+    return all(c is not None and c.state == "running" and (c.release != wanted.release or (c.well and not c.blind_to)) for c in found)
+
+
 def older(container: Container, since: float) -> bool:
     return container.started is not None and container.started < since
 

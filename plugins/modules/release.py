@@ -265,6 +265,11 @@ renews:
   description: Whether a certificate that lies there for the servers is replaced, whatever else differs.
   returned: when O(state=staged)
   type: bool
+serving:
+  description: Whether every service has a container that works. A V(drifted) member without that can be restarted at no cost.
+  returned: when O(state=staged)
+  type: bool
+  version_added: 0.3.0
 unfinished:
   description: Whether a run that was killed, or could not judge the member, has left a switch that did not come to its end.
   returned: when O(state=staged)
@@ -361,6 +366,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release imp
     judge,
     older,
     project_of,
+    serving,
     slot_to_start,
     version_in,
 )
@@ -439,6 +445,7 @@ class Release:
             "release": release,
             "current": current,
             "renews": renews,
+            "serving": serving(self.wanted(release, self.params["services"]), seen),
             "unfinished": seen.switched_from is not None,
             "version": version_in(images, there),
             "pulled": missing,

@@ -17,7 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release imp
 
 Values = t.Mapping[str, t.Any]
 # Results of module release by tier and host. A host that did not answer has None.
-Reported = t.Mapping[str, t.Mapping[str, t.Optional[Values]]]
+Reported = t.Mapping[str, t.Mapping[str, Values | None]]
 
 # The state of a member that did not answer while it was staged.
 SILENT = "silent"
@@ -25,8 +25,6 @@ SILENT = "silent"
 LEADING = ("primary", "master", "leader")
 # What differs between two releases where only a certificate was renewed.
 CERTIFICATE = "certificate"
-# A drifted member with these reasons alone runs well, only not what it should (_release.judge).
-WELL = ("container runs release", "container belongs to no service", "a container is left in slot")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -131,7 +129,7 @@ def member_of(tier: str, descriptor: Values, host: str, staged: Values | None, g
     reasons = [str(reason) for reason in staged.get("reasons") or ()]
     # One that the gate alone cannot see may well serve.
     unseen = any(host_of(reason) == host and reason["verdict"] == UNKNOWN for result in gates.values() for reason in result.get("reasons") or ())
-    unwell = staged["state"] == DRIFTED and any(not any(text in reason for text in WELL) for reason in reasons)
+    unwell = staged["state"] == DRIFTED and not staged.get("serving")
     return Member(
         host,
         str(staged["state"]),

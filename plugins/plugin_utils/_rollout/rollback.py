@@ -65,7 +65,9 @@ def rollback_facts(catalog: t.Mapping[str, Values], reported: Reported, host: st
         f"{catalog[tier]['prefix']}_release": wanted_release(catalog[tier], told, chosen.get("tiers", {}).get(tier, {}).get(host, ""), name)
         for tier, told in mine.items()
     }
-    problems = [f"{tier} on {host} keeps its release: it has none of set {name} or before. Only site.yml can bring it to what the others run." for tier in younger]
+    problems = [
+        f"{tier} on {host} keeps its release: it has none of set {name} or before. Only site.yml can bring it to what the others run." for tier in younger
+    ]
     if not chosen:
         problems = [f"No release set of {', '.join(catalog)} that passed its final gate differs from what runs."]
     return {**releases, "rollout_younger": younger, "rollout_problems": problems}

@@ -16,7 +16,19 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contr
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT, NEW, RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import DONE, FAILED, UNCLEAR, WHOLE, Run
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import BACK, FORWARD, LOCK, OLDER, REVERT, Step, backups, hook, member_steps, replaces_slot, step
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import (
+    BACK,
+    FORWARD,
+    LOCK,
+    OLDER,
+    REVERT,
+    Step,
+    backups,
+    hook,
+    member_steps,
+    replaces_slot,
+    step,
+)
 
 Turn = dict[str, t.Any]
 
@@ -40,7 +52,8 @@ def member_turn(run: Run, tier: str, staged: t.Mapping[str, Values], steps: list
     entry, planned, first = run.catalog[tier], run.plan["tiers"][tier], next(iter(staged.values()))
     about = {
         "members": {
-            host: {"release": told["release"], "current": told.get("current") or "", "stays": planned["members"][host]["stays"]} for host, told in staged.items()
+            host: {"release": told["release"], "current": told.get("current") or "", "stays": planned["members"][host]["stays"]}
+            for host, told in staged.items()
         },
         "peers": entry["hosts"],
         "seen": list(seen),

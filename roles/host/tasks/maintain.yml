@@ -1,5 +1,5 @@
 ---
-# The work of a host that is out of service: packages, the engine's restart, a reboot. Only what is due is done. Included by roles/rollout/tasks/host.yml.
+# The work of a host that is out of service: packages, the engine's restart, a reboot. Only what is due is done. Included by roles/rollout/tasks/work.yml.
 - name: Upgrade packages and restart the engine where that is due
   novacorrente.platform.host_work:
     state: done

@@ -4,8 +4,7 @@ argument_specs:
   variables:
     short_description: Take members to another release without a user noticing
     description:
-      - The critical section that all tiers go through, and what belongs to it. Its task files are included by playbooks/roll.yml and its sisters; the role
-        does nothing by itself.
+      - Runs the steps of a rollout for all tiers. The playbooks include its task files; the role does nothing by itself.
     options:
       rollout_keeper:
         description: Host that keeps the platform's lock. By default the first of group C(ops), or of all.

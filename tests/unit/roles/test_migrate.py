@@ -123,39 +123,6 @@ def test_a_release_without_migrations_is_judged_by_the_one_that_runs(phases: dic
     assert phases["refused"].asked[1] == "releases/current/compose.yml --rm --no-deps -T --entrypoint python3 api -m app.migrations plan --of 1"
 
 
-def test_a_release_that_is_good_stays_where_its_data_cannot_be_brought_along(tmp_path: pathlib.Path) -> None:
-    """Two rollouts in one run: what the first one found is not held for the second."""
-    tasks = {name: (REPOSITORY / f"roles/rollout/tasks/{name}.yml").read_text(encoding="utf-8") for name in ("settle", "reach")}
-    settle = tasks["settle"].replace("novacorrente.platform.rollout_lock", "called").replace("novacorrente.platform.{{ tier }}", "{{ tier }}")
-    files = {
-        "settle.yml": settle,
-        "reach.yml": tasks["reach"],
-        "diagnose.yml": [{"ansible.builtin.debug": {}}],
-        "library/called.py": "#!/usr/bin/python3\n# WANT_JSON\nprint('{}')\n",
-        "roles/api/tasks/gate.yml": [{"ansible.builtin.fail": {"msg": "slow"}, "when": "fails == 'gate'"}],
-        "roles/api/tasks/migrate.yml": [{"ansible.builtin.fail": {"msg": "no member of Neo4j can be read"}}],
-        "hosts.json": {"all": {"children": {"api": {"hosts": {"app1": HERE}}}}},
-    }
-    known = {
-        "tier": "api", "rollout_changed": True, "platform_release": {"state": "current", "settles": False, "migrates": True},
-        "rollout": {"run": "r", "keeper": "localhost", "keeper_root": "/nowhere"}, "rollout_steps": {}, "rollout_policy": "strict",
-        "rollout_forced_because": "", "rollout_gate_interval": 1, "rollout_gate_deadline": 1,
-    }  # fmt: skip
-    told = {"ansible.builtin.raw": f"printf %s {{{{ [rollout_outcomes, rollout_problems] | to_json | quote }}}} > {tmp_path}/{{{{ fails }}}}.json"}
-    common = {"hosts": "api", "gather_facts": False, "vars_files": [str(REPOSITORY / "roles/rollout/vars/main.yml")]}
-    begin = {"ansible.builtin.set_fact": {"rollout_outcomes": {}, "rollout_problems": []}}
-    plays = [
-        {**common, "vars": {**known, "fails": fails}, "tasks": [begin, {"ansible.builtin.include_tasks": "settle.yml"}, told]} for fails in ("data", "gate")
-    ]
-    write_files(tmp_path, {**files, "play.json": plays})
-    code, shown = run_playbook(tmp_path, tmp_path / "play.json")
-    assert code == 0, shown
-    data, gate = (json.loads((tmp_path / f"{fails}.json").read_text(encoding="utf-8")) for fails in ("data", "gate"))
-    kept = "api keeps its release, which is good. The next run goes on with the data."
-    assert data == [{"api as a whole": "unclear"}, ["api as a whole: no member of Neo4j can be read", kept]]
-    assert gate == [{"api as a whole": "failed"}, ["api as a whole: slow"]]
-
-
 RUNNING = """#!/bin/bash
 # Each member has a container that is named as what it runs, and answers by its schema.
 cd "$(dirname "$0")/.."

@@ -20,7 +20,7 @@ import typing as t
 import pytest
 from aiohttp import web
 from authority import Authority
-from templates import LOADER, evaluate, inventory
+from templates import evaluate, inventory
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
 FILES = REPOSITORY / "roles" / "probe" / "files"

@@ -53,7 +53,9 @@ def platform(home, tiers, roles, plays):
     for path in (REPOSITORY / "roles/rollout").rglob("*.yml"):
         files[str(path.relative_to(REPOSITORY))] = with_stand_ins(path.read_text(encoding="utf-8"))
     for path in (REPOSITORY / "playbooks/internal").iterdir():
-        files[path.name] = with_stand_ins(path.read_text(encoding="utf-8")).replace("../../roles", "roles").replace("../vars", str(REPOSITORY / "playbooks/vars"))
+        files[path.name] = (
+            with_stand_ins(path.read_text(encoding="utf-8")).replace("../../roles", "roles").replace("../vars", str(REPOSITORY / "playbooks/vars"))
+        )
     files["roles/rollout/tasks/diagnose.yml"] = [call("diagnose")]
     variables = {
         **HERE,

@@ -11,7 +11,7 @@ from ansible.errors import AnsibleFilterError
 from ansible_collections.novacorrente.platform.plugins.filter.rollback_set import rollback_set
 from ansible_collections.novacorrente.platform.plugins.filter.rollout_members import rollout_members
 from ansible_collections.novacorrente.platform.plugins.filter.rollout_plan import rollout_plan
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import Container, Seen, Wanted, judge
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import Container, Seen, Wanted, judge, serving
 
 ZONES = {"data1": "a", "data2": "b", "data3": "c", "data4": "a"}
 
@@ -321,16 +321,18 @@ def test_an_unknown_policy():
 
 
 def test_a_drifted_member_that_serves_is_no_broken_one():
-    """The plan reads the reasons that judge() gives."""
+    def drifted(services, *containers):
+        wanted, seen = Wanted("new", services), Seen("new", containers)
+        state, reasons = judge(wanted, seen)
+        assert state == "drifted"
+        return staged(state, *reasons, serving=serving(wanted, seen))
+
     runs = Container("c", "cache", "running", "older")
     stray = Container("s", "old", "running", "new")
     left = Container("l", "cache", "running", "older", slot="b")
-    state, reasons = judge(Wanted("new", ["cache"]), Seen("new", [runs, stray, left]))
-    assert len(reasons) == 3
-    hosts = {"data1": staged(state, *reasons), "data2": staged()}
-    assert plan_of("redis", hosts, gate(0))[0]["refused"]
-    state, reasons = judge(Wanted("new", ["cache", "queue"]), Seen("new", [runs]))
-    assert plan_of("redis", {"data1": staged(state, *reasons), "data2": staged("current")}, gate(0))[0]["refused"] == []
+    assert plan_of("redis", {"data1": drifted(["cache"], runs, stray, left), "data2": staged("current")}, gate(0))[0]["refused"]
+    for broken in (drifted(["cache", "queue"], runs), drifted(["cache"], Container("c", "cache", "running", "new", unhealthy=True))):
+        assert plan_of("redis", {"data1": broken, "data2": staged("current")}, gate(0))[0]["refused"] == []
 
 
 # The way back

@@ -245,6 +245,13 @@ def test_what_a_failure_of_the_cluster_means(position, failure, expected):
     assert summary(outcome.after_failure(turns.forward(run_of({"api": {"a": FIRST}}))[position], "a", failure)) == expected
 
 
+def test_a_good_release_stays_where_its_data_cannot_be_migrated():
+    decision = outcome.after_failure(turns.forward(run_of({"api": {"a": FIRST}}))[-1], "a", Failure({"msg": "no graph"}))
+    assert decision.problems == ["api as a whole: no graph", "api keeps its release, which is good. The next run goes on with the data."]
+    run = run_of({"api": {"a": FIRST}}, {"a": ended(api="done", api_whole=decision.outcome)})
+    assert rolled_back(run) == run.passed("a") == []
+
+
 def test_a_loop_fails_by_its_items():
     failure = Failure({"msg": "One or more items failed", "results": [{"msg": "fine"}, gate_failed(verdict="unknown")]})
     assert (failure.cause, failure.inconclusive) == ("a is slow", True)
