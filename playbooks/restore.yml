@@ -99,6 +99,10 @@
       loop_control:
         loop_var: tier
 
+    # A hook's task with run_once fails every host of the play, the lock host too. The host that ran it has noted the problem.
+    - name: Keep the other hosts for the end of the run
+      ansible.builtin.meta: clear_host_errors
+
 - name: Release the lock of the platform
   import_playbook: internal/close.yml
   vars:
