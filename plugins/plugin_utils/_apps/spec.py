@@ -51,7 +51,7 @@ KEYS: dict[str, Key] = {
     "before_deploy_seconds": Key(v.number(1, DAY), 1800),
     "schedule": Key(v.schedule, "", shapes=True),
     "port": Key(v.number(1, 65535), 0, shapes=True),
-    "health": Key(v.request_path, "", web=True),
+    "health": Key(v.request_path, "", shapes=True, web=True),
     "routes": Key(v.list_of(v.route), [], shapes=True, web=True),
     "probe": Key(v.list_of(v.request_path), shapes=True, web=True),
     "metrics": Key(v.request_path, "", shapes=True, web=True),

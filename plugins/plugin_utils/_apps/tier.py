@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, App, Problem, parse, suggestion
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, App, Problem, parse, route_of, suggestion
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import OWN_PATH
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Groups, Source, build
 
@@ -91,13 +91,20 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
             metrics={"path": METRICS} if app["metrics"] else None,
         )
     if app["routes"]:
-        backend = {"name": prefix_of(app["name"]), "health": READY, "retry_errors": True}
+        through = app["health"] if (route_of(app, app["health"]) or {"host": "other"})["host"] == "" else ""
+        backend = {"name": prefix_of(app["name"]), "health": READY, "retry_errors": True, "through": through}
         descriptor.update(
-            routes=[{**route, "websocket": True} for route in app["routes"]],
+            routes=[*({**route, "websocket": True} for route in app["routes"]), *hidden_metrics(app)],
             backend={**backend, "timeout_seconds": app["timeout_seconds"], "max_body_mib": app["max_body_mib"]},
             probe={"requests": app["requests"]},
         )
     return descriptor
+
+
+def hidden_metrics(app: App) -> list[dict[str, t.Any]]:
+    """Metrics are not public, unless their path itself is a route."""
+    path = app["metrics"].partition("?")[0]
+    return [{"host": route["host"], "path": path, "exact": True, "hidden": True} for route in app["routes"] if path and route_of({"routes": [route]}, path)]
 
 
 def job_alerts(name: str) -> list[dict[str, t.Any]]:
@@ -145,13 +152,12 @@ def route_collisions(catalog: Catalog, apps: t.Container[str], domain: str) -> t
     owners: dict[tuple[str, str], str] = {}
     # Applications last, so that the problem names one of them.
     for name, entry in sorted(catalog.items(), key=lambda item: item[0] in apps):
-        for route in entry["routes"]:
+        for route in (each for each in entry["routes"] if not each["hidden"]):
             key = ("" if route["host"] == domain else route["host"], route["path"].rstrip("/"))
             if key in owners and name in apps:
                 shown = route["host"] + route["path"]
                 yield Problem(name, "routes", shown, f"is also a route of {owners[key]}", "a route that no other has; a longer one wins", "APP_ROUTE")
-            if not route["hidden"]:
-                owners.setdefault(key, name)
+            owners.setdefault(key, name)
 
 
 def port_collisions(catalog: Catalog, apps: t.Container[str]) -> t.Iterator[Problem]:

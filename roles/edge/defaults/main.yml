@@ -1,6 +1,7 @@
 ---
 # Each variable is documented in meta/argument_specs.yml.
-edge_nginx_image: "{{ platform_images.frontend }}"
+edge_nginx_image: "{{ platform_images.frontend | default(platform_images.nginx, true) }}"
+edge_serves_files: "{{ edge_nginx_image != platform_images.nginx | default('') }}"
 edge_haproxy_image: "{{ platform_images.haproxy }}"
 edge_keepalived_image: "{{ platform_images.keepalived }}"
 edge_uid: 10101

@@ -12,8 +12,12 @@ argument_specs:
     options:
       edge_nginx_image:
         type: str
-        default: '{{ platform_images.frontend }}'
-        description: Image reference with digest of nginx with the web application in C(/usr/share/nginx/html).
+        default: '{{ platform_images.frontend | default(platform_images.nginx, true) }}'
+        description: Image reference with digest of nginx 1.25 or newer, with curl. The example's frontend is such an image with its files.
+      edge_serves_files:
+        type: bool
+        default: "{{ edge_nginx_image != platform_images.nginx | default('') }}"
+        description: Whether paths without a route get the image's files from C(/usr/share/nginx/html). Otherwise they get 404.
       edge_haproxy_image:
         type: str
         default: '{{ platform_images.haproxy }}'

@@ -1,5 +1,6 @@
 ---
 __edge_root: "{{ platform_root }}/edge"
+__edge_routing: "{{ lookup('novacorrente.platform.edge_routing') }}"
 __edge_members: "{{ groups['edge'] | novacorrente.platform.addresses(hostvars) }}"
 
 # Mozilla's intermediate recommendation; the suites of TLS 1.3 are the library's own.

@@ -1,0 +1,52 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the edge passes to whom: HAProxy's backends, and nginx's sites with their locations. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
+
+Backend = dict[str, t.Any]
+# The variable edge_<backend>_<key> replaces what the descriptor and the inventory say, where it is defined.
+Override = t.Callable[[str, t.Any], t.Any]
+
+
+def backend_of(entry: Entry, address: t.Callable[[str], str], override: Override) -> Backend:
+    name = entry["backend"]["name"] or entry["name"]
+    members = override(f"edge_{name}_members", None) or {host: address(host) for host in entry["hosts"]}
+    slots = {f"-{slot}": port for slot, port in override(f"edge_{name}_slots", entry["update"]["slots"]).items() if port}
+    ports = slots or {"": entry["backend"]["port"]}
+    return {
+        **entry["backend"],
+        "name": name,
+        "health": override(f"edge_{name}_health_path", entry["backend"]["health"]),
+        "timeout_seconds": int(override(f"edge_{name}_timeout_seconds", entry["backend"]["timeout_seconds"])),
+        "servers": [{"name": f"{host}{slot}", "host": host, "address": f"{at}:{port}"} for host, at in members.items() for slot, port in ports.items()],
+    }
+
+
+def matches_of(route: t.Mapping[str, t.Any]) -> list[str]:
+    """A route as nginx's locations. /docs matches /docs and /docs/x, and not /docsify. Of prefixes nginx takes the longest."""
+    path = route["path"]
+    if route["exact"]:
+        return [f"= {path}"]
+    return [path] if path.endswith("/") else [f"= {path}", f"{path}/"]
+
+
+def routing(catalog: t.Mapping[str, Entry], domain: str, address: t.Callable[[str], str], override: Override) -> dict[str, t.Any]:
+    """``sites`` has the locations by host name. The first site, without a name, is that of the platform's own names."""
+    backends = {name: backend_of(entry, address, override) for name, entry in catalog.items() if entry["backend"]}
+    routes = [{**route, "backend": backends[name]} for name, entry in catalog.items() if name in backends for route in entry["routes"]]
+    sites: dict[str, dict[str, t.Any]] = {"": {}}
+    # A path that one tier hides can be a route of another.
+    for route in sorted(routes, key=lambda route: route["hidden"]):
+        locations = sites.setdefault("" if route["host"] == domain else route["host"], {})
+        for match in matches_of(route):
+            locations.setdefault(match, route)
+    return {"backends": list(backends.values()), "sites": {host: dict(sorted(sites[host].items())) for host in sorted(sites)}}
