@@ -105,13 +105,13 @@ def describe(path: str, old: bytes, new: bytes) -> list[str]:
 
 
 def change(gone: t.Sequence[str], come: t.Sequence[str]) -> str:
-    """Old and new value; of an image its tag where that tells, else the beginning of its digest."""
+    """Old and new value; of an image the beginning of its digest, and its tag where that differs."""
     if len(gone) == 1 and len(come) == 1:
         matches = DIGEST.match(gone[0]), DIGEST.match(come[0])
         if matches[0] and matches[1]:
             tags = matches[0].group(2), matches[1].group(2)
             if all(tags) and tags[0] != tags[1]:
-                return f"{tags[0]} -> {tags[1]}"
+                return f"{tags[0]} ({matches[0].group(3)[:12]}) -> {tags[1]} ({matches[1].group(3)[:12]})"
             return f"{matches[0].group(3)[:12]} -> {matches[1].group(3)[:12]}"
         return f"{short(gone[0])} -> {short(come[0])}"
     parts = [f"without {short(value)}" for value in gone] + [f"with {short(value)}" for value in come]

@@ -35,7 +35,7 @@ def compose(image=f"192.0.2.1:5000/mongodb@sha256:{OLD}", memory="512m", volume=
             "compose.yml",
             compose(image=f"r.example:5000/x/mongodb:8.0.3@sha256:{OLD}"),
             compose(image=f"r.example:5000/x/mongodb:8.0.4@sha256:{NEW}", memory="1g"),
-            ["image mongodb 8.0.3 -> 8.0.4", "compose.yml: mongodb.mem_limit 512m -> 1g"],
+            ["image mongodb 8.0.3 (aaaaaaaaaaaa) -> 8.0.4 (bbbbbbbbbbbb)", "compose.yml: mongodb.mem_limit 512m -> 1g"],
         ),
         ("compose.yml", compose(image="mongo:8.0.3"), compose(image="mongo:8.0.4"), ["image mongodb mongo:8.0.3 -> mongo:8.0.4"]),
         ("compose.yml", compose(), compose(volume="      - ./data:/data\n"), ["compose.yml: mongodb.volumes with ./data:/data"]),

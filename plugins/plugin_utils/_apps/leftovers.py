@@ -1,0 +1,47 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Members of applications that hosts still have and the inventory no longer asks for. Pure.
+
+A host's fact ansible_local.platform has ``apps``, the file live/app.json of each application on it, and ``jobs``, the names of its timers.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry, Source, entry_of, on_host
+
+# The fact of each host.
+Facts = t.Mapping[str, t.Mapping[str, t.Any]]
+
+
+def fact_of(variables: t.Mapping[str, t.Any]) -> t.Mapping[str, t.Any]:
+    return variables.get("ansible_facts", {}).get("ansible_local", {}).get("platform", {})  # type: ignore[no-any-return]
+
+
+def leftovers(catalog: t.Mapping[str, Entry], facts: Facts) -> dict[str, dict[str, list[str]]]:
+    """The ``members`` and the timers of ``jobs`` to remove, for each host that has any."""
+    found = {}
+    for host, fact in facts.items():
+        wanted = on_host(catalog, host)
+        members = sorted(name for name in fact.get("apps", ()) if name not in wanted)
+        # Only a job has the hook that writes a timer.
+        jobs = sorted(name for name in fact.get("jobs", ()) if name not in wanted or "settle" not in wanted[name]["hooks"])
+        if members or jobs:
+            found[host] = {"members": members, "jobs": jobs}
+    return found
+
+
+def with_leftovers(catalog: t.Mapping[str, Entry], facts: Facts) -> Catalog:
+    """The catalog as the firewall must see it. A member serves until the edge has forgotten it, and finishes its work after that."""
+    found = dict(catalog)
+    for host, left in leftovers(catalog, facts).items():
+        for name in left["members"]:
+            stored = facts[host]["apps"][name]
+            entry = found.get(name) or {**entry_of(Source(name, "", "", {"kind": "application", "ports": stored["ports"]}, hosts=()), {}), "clients": []}
+            found[name] = {**entry, "hosts": [*entry["hosts"], host]}
+            found.update({used: {**found[used], "clients": [*found[used]["clients"], name]} for used in stored["uses"] if used in found})
+    return found

@@ -1,0 +1,111 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings about platform_apps: each application as each of its hosts sees it, and its image.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, services, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of, resolve
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import source_for
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images_fetch import RegistryAccess, registry_presence
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
+
+# The variables of a host, with the defaults that the role app has.
+View = t.Callable[[str], Inventory]
+FIX = "Correct the entry. docs/reference/applications.md lists the keys."
+
+
+def report(findings: Findings, problem: spec.Problem, hosts: t.Iterable[str]) -> None:
+    value = None if problem.value is None else show(problem.value)
+    findings.add(problem.code, f"{problem.variable} {problem.problem}.", hosts, variable=problem.variable, value=value, accepted=problem.accepted, mend=FIX)
+
+
+def check_same_apps(findings: Findings, given: t.Mapping[str, t.Any]) -> bool:
+    """``given`` has platform_apps of each host, unresolved. Other hosts need it for their firewall, routes and accounts."""
+    first, *_others = given.values()
+    differing = [host for host, value in given.items() if value is not first and plain(value or {}) != plain(first or {})]
+    if differing:
+        fields = {"variable": "platform_apps", "accepted": "one definition for all hosts", "mend": "Define platform_apps in group_vars/all only."}
+        findings.add("APP_HOSTS", f"platform_apps differs from that of {next(iter(given))}.", differing, **fields)
+    return not differing
+
+
+def read_on(view: Inventory, name: str, providers: services.Providers) -> tuple[spec.App | None, list[spec.Problem]]:
+    """An application with all its keys. The error of a template may quote a secret, so only its first words are shown."""
+    entry = view.application(name, ())
+    unresolved = []
+    for key in entry if isinstance(entry, t.Mapping) else ():
+        try:
+            view.application(name, (key,))
+        except Exception as error:  # filters and lookups raise anything
+            cause = str(error) if str(error).endswith(" is undefined") and len(str(error).split()) == 3 else type(error).__name__
+            unresolved.append(spec.Problem(name, str(key), None, f"cannot be resolved: {cause}", "a value whose variables are defined", "VARIABLE_TEMPLATE"))
+    if unresolved:
+        return None, unresolved
+    app, problems = spec.parse(name, view.application(name, spec.KEYS))
+    return app, [*problems, *services.problems(app, providers)]
+
+
+def check_apps(findings: Findings, names: t.Iterable[str], catalog: Catalog, misfits: t.Iterable[spec.Problem], view: View, first: str, online: bool) -> None:
+    """``misfits`` is what the catalog has found. An application without hosts is read as the host ``first`` sees it."""
+
+    def hosts_of(name: str) -> list[str]:
+        return list(catalog[name]["hosts"]) if name in catalog else [first]
+
+    for problem in misfits:
+        report(findings, problem, hosts_of(problem.app))
+    providers = services.providers_of(catalog)
+    images: dict[str, dict[str, list[str]]] = {}
+    for name in names:
+        for host in hosts_of(name):
+            app, problems = read_on(view(host), name, providers)
+            for problem in problems:
+                report(findings, problem, [host])
+            if app and app["image"]:
+                images.setdefault(app["image"], {}).setdefault(name, []).append(host)
+    if images:
+        check_app_images(findings, images, view, [host for entry in catalog.values() if entry["kind"] == "service" for host in entry["hosts"]], online)
+
+
+def check_app_images(findings: Findings, images: t.Mapping[str, t.Mapping[str, list[str]]], view: View, service_hosts: list[str], online: bool) -> None:
+    """``images`` has the hosts by image and application."""
+    listed = [entry for host in dict.fromkeys(service_hosts) for entry in view(host).value("registry_images", [])]
+    work = {}
+    for reference, users in images.items():
+        host = next(iter(users.values()))[0]
+        access = access_of({name: view(host).value(name, "") for name in REGISTRY_VARIABLES})
+        work[reference] = lambda reference=reference, access=access: image_problem(reference, access, listed, online)
+    for reference, (code, problem) in together(work, 8).items():
+        accepted = "an image that the controller and the hosts can pull, with a login in docker_registry_logins where its registry wants one"
+        for name, hosts in images[reference].items() if code else ():
+            report(findings, spec.Problem(name, "image", reference, problem, accepted, code), hosts)
+
+
+def image_problem(reference: str, access: image.Access, listed: list[t.Any], online: bool) -> tuple[str, str]:
+    """Code and text, both empty where nothing is known against the image. The run deploys the digest that is found here."""
+    try:
+        parsed = image.image_of(reference)
+    except image.ImageError as error:
+        return "IMAGE_FORMAT", f"cannot be used: {error}"
+    own = parsed.registry == access.registry
+    # The run itself brings it to the platform's registry.
+    if not online or (own and source_for(parsed, listed)):
+        return "", ""
+    try:
+        resolve(reference, access)
+    except image.ImageError as error:
+        # A new password reaches the platform's registry later in the run.
+        if not (own and registry_presence(parsed, RegistryAccess(access.registry, access.logins, access.ca_file)).found is None):
+            return "IMAGE_NOT_FOUND", f"cannot be had: {error}"
+    return "", ""
