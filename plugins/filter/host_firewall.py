@@ -60,6 +60,7 @@ import functools
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.filter.addresses import addresses
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import fact_of, with_leftovers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.firewall import Network, host_rules, vrrp_peers
 
 
@@ -72,10 +73,8 @@ def host_firewall(
     def address(name: str) -> str:
         return addresses([name], {name: variables_of(name)})[0]
 
-    def installed(name: str) -> t.Any:
-        return variables_of(name).get("ansible_facts", {}).get("ansible_local", {}).get("platform", {}).get("tiers", ())
-
-    network = Network(catalog, groups, functools.cache(address), installed, operations)
+    facts = {name: fact_of(variables_of(name)) for name in groups["all"]}
+    network = Network(with_leftovers(catalog, facts), groups, functools.cache(address), lambda name: facts[name].get("tiers", ()), operations)
     return {"rules": host_rules(network, host, variables or {}, extra), "vrrp": vrrp_peers(network, host)}
 
 

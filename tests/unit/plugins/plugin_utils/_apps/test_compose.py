@@ -112,5 +112,8 @@ def test_a_command_that_runs_once_is_no_part_of_the_member():
 
 
 def test_a_plan_names_the_old_and_the_new_tag():
-    old, new = (files({}, config)["release/compose.yml"].encode() for config in (IMAGE, image.ImageConfig(f"example.org/backend:1.1@sha256:{'b' * 64}", ["/entry"], ["serve"])))
+    old, new = (
+        files({}, config)["release/compose.yml"].encode()
+        for config in (IMAGE, image.ImageConfig(f"example.org/backend:1.1@sha256:{'b' * 64}", ["/entry"], ["serve"]))
+    )
     assert describe("compose.yml", old, new) == [f"image app 1.0 ({'a' * 12}) -> 1.1 ({'b' * 12})"]

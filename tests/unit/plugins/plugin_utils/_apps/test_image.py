@@ -39,4 +39,8 @@ def test_a_tag_that_moves_keeps_its_first_digest(tmp_path, monkeypatch):
     monkeypatch.setattr(image, "inspect", inspect)
     with pytest.raises(image.ImageError):
         image.resolve("web:1", image.Access(), str(tmp_path))
-    assert [image.resolve(name, image.Access(), str(tmp_path)).reference for name in ("web:1", "docker.io/library/web:1", "web:2")] == ["first", "first", "second"]
+    assert [image.resolve(name, image.Access(), str(tmp_path)).reference for name in ("web:1", "docker.io/library/web:1", "web:2")] == [
+        "first",
+        "first",
+        "second",
+    ]
