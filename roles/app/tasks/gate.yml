@@ -8,7 +8,7 @@
         root: "{{ platform_root }}"
         member: "{{ {'name': inventory_hostname, 'address': platform_address} if __app_tier.ports else omit }}"
         peers: "{{ dict(__app_others | zip(__app_others | novacorrente.platform.addresses(hostvars))) }}"
-        slots: "{{ __app_tier.update.slots }}"
+        slots: "{{ __app_tier['update'].slots }}"
         hints: "{{ __app_hints }}"
       register: __app_gate
   always:

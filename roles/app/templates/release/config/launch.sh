@@ -28,4 +28,9 @@ if [ ! -e "$__platform_program" ]; then
   exit 127
 fi
 [ -z "${__platform_waits:-}" ] || exec /.platform/busybox sleep 2147483647
-exec "$__platform_program" "$@"
+set -- "$__platform_program" "$@"
+# A shell drops variables with names such as discovery.type. None of them is a secret.
+while IFS='' read -r -d '' __platform_pair; do
+  case ${__platform_pair%%=*} in *[!A-Za-z0-9_]*) set -- "$__platform_pair" "$@" ;; esac
+done <"/proc/$$/environ"
+exec /.platform/busybox env "$@"
