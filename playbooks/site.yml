@@ -24,11 +24,17 @@
   import_playbook: prometheus.yml
   vars: {service_told_later: true}
 
+- name: Announce the applications that will be removed
+  import_playbook: internal/leftovers.yml
+
 - name: Prepare all members and plan the rollout
   import_playbook: internal/prepare.yml
 
 - name: Roll the tiers
   import_playbook: internal/roll.yml
+
+- name: Remove the applications that the inventory no longer has
+  import_playbook: internal/remove_apps.yml
 
 - name: Provide the backups
   import_playbook: backup_host.yml

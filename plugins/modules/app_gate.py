@@ -15,7 +15,7 @@ author:
 description:
   - Checks the containers in the member's current slot as M(novacorrente.platform.container_gate) does, and asks the proxy beside them whether they are
     healthy and have passed the smoke test. The application's image does not take part.
-  - V(before) wants another member to take requests, where there are O(peers).
+  - V(before) wants another member to take requests, where there are O(peers). V(final) wants all of them to.
   - Lines of logs in the result have no secret of this host's releases.
 extends_documentation_fragment:
   - novacorrente.platform.gate
@@ -23,6 +23,7 @@ notes:
   - C(CONTAINER_NOT_READY) the application does not listen on its port, or its health path fails. The text names the key.
   - C(CONTAINER_SMOKE_TEST) it is healthy, but a path of the key C(probe) fails. It gets no requests.
   - C(APP_LAST_MEMBER) no other member takes requests. Bring one back.
+  - C(APP_MEMBER_NOT_READY) another member takes no requests. Ask the gate on its host.
   - C(APP_CANARY_ERRORS) the canary has at least 5 server errors, and their share is above 1.5 times that of the others plus 2 %.
   - C(APP_CANARY_SLOW) its mean response time is above 3 times that of the others plus 100 ms.
 requirements:
@@ -156,7 +157,7 @@ def clients(params: dict[str, t.Any]) -> tuple[https.Client | None, dict[str, ht
         return https.Client(https.Place(address, int(port), name, name), context, TIMEOUT)
 
     own = client(params["member"]["name"], params["member"]["address"], (releases.slots(here.release) or params["slots"])[here.slot])
-    peers = params["peers"] if params["canary"] or params["phase"] == contract.BEFORE else {}
+    peers = params["peers"] if params["canary"] or params["phase"] in (contract.BEFORE, contract.FINAL) else {}
     return own, {f"{name}-{slot}": client(name, address, port) for name, address in peers.items() for slot, port in params["slots"].items()}
 
 

@@ -80,7 +80,7 @@ class Proxy:
 
 @dataclasses.dataclass(frozen=True)
 class Snapshot:
-    """``own`` is None for a member without a port. ``peers`` has both slots of the other hosts."""
+    """``own`` is None for a member without a port. ``peers`` has both slots of the other hosts, each as <host>-<slot>."""
 
     containers: container.Snapshot
     own: Proxy | None = None
@@ -99,6 +99,8 @@ def evaluate(snapshot: Snapshot, question: Question, earlier: Earlier[Snapshot],
     elif snapshot.own and snapshot.containers.containers:
         # Before a rollout nothing is waited for: the rollout may be what fixes it.
         reasons += [dataclasses.replace(each, verdict=FAIL) if question.phase == PREFLIGHT else each for each in unready(snapshot.own)]
+        if question.phase == FINAL:
+            reasons += absent(snapshot.peers)
         if canary and earlier.first:
             reasons += worse(snapshot, earlier.first, question.target)
     proxy = {"proxy": dataclasses.asdict(snapshot.own)} if snapshot.own else {}
@@ -133,6 +135,12 @@ def unready(proxy: Proxy) -> t.Iterator[Reason]:
             yield Reason("CONTAINER_SMOKE_TEST", FAIL if health.seconds >= WARM_UP else WAIT, text, name)
         else:
             yield Reason("CONTAINER_SMOKE_TEST", WAIT, f"is healthy, and has not answered the smoke test yet ({smoke.result or 'not asked'}).", name)
+
+
+def absent(peers: t.Mapping[str, Proxy]) -> t.Iterator[Reason]:
+    """The other hosts on which neither slot takes requests. Members that are new have had no gate of their own."""
+    for host in sorted({name.rpartition("-")[0] for name in peers} - {name.rpartition("-")[0] for name, peer in peers.items() if peer.serves}):
+        yield Reason("APP_MEMBER_NOT_READY", WAIT, "takes no requests.", host, forceable=True)
 
 
 def since(now: Proxy, then: Proxy | None) -> tuple[int, int]:

@@ -6,7 +6,9 @@ __app_tier: "{{ __platform_catalog[tier] }}"
 __app_edges: "{{ __platform_catalog.values() | selectattr('kind', 'eq', 'edge') | map(attribute='hosts') | flatten }}"
 # A slot's server in the edge's HAProxy is this and the slot's name.
 __app_server: "{{ __app_tier.backend.name }}/{{ inventory_hostname }}-"
-__app_others: "{{ __app_tier.hosts | reject('eq', inventory_hostname) | list }}"
+# A host that did not answer is left as it is, where the policy allows that.
+__app_others: "{{ __app_tier.hosts | reject('in', __app_silent + [inventory_hostname]) | list }}"
+__app_silent: "{{ rollout.plan.tiers[tier].members | default({}) | dict2items | selectattr('value.state', 'eq', 'silent') | map(attribute='key') | list }}"
 
 # What an error adds where the log has the pattern.
 __app_hints:

@@ -3,39 +3,43 @@
 - name: Ask the gate of the edge
   novacorrente.platform.http_gate:
     members: "{{ groups['edge'] | novacorrente.platform.members(hostvars, 443) | map('combine', {'server_name': platform_domain}) }}"
-    # The edge's own page: whether the API answers is not for the edge to say.
-    path: /
+    # The edge's own page: whether an application answers is not for the edge to say.
+    path: /.platform/edge
     ca_file: "{{ __edge_root }}/live/tls/ca.crt"
     # Before the last reload another member answers there, maybe with the very certificate that is being replaced.
-    through: "{{ omit if rollout_only_reloads | default(false) else 'https://' ~ platform_domain ~ '/' }}"
+    through: "{{ omit if rollout_only_reloads | default(false) else 'https://' ~ platform_domain ~ '/.platform/edge' }}"
     through_address: "{{ platform_vip }}:443"
   register: edge_gate
 
-# That page says nothing of what the edge passes on: a wrong rule or backend would take the API from everybody, one member after the other. Where the API
-# answered through the member before its turn, it has to after it.
-- name: Look whether the API answers through the member
+# That page says nothing of what the edge passes on: a wrong rule or backend would take an application from everybody, one member after the other. What
+# answered through the member before its turn has to answer after it.
+- name: Check which applications answer through the member
   novacorrente.platform.http_gate:
     members: &member "{{ groups['edge'] | novacorrente.platform.members(hostvars, 443) | selectattr('name', 'eq', inventory_hostname)
       | map('combine', {'server_name': platform_domain}) }}"
-    path: /health
+    path: "{{ item }}"
     ca_file: "{{ __edge_root }}/live/tls/ca.crt"
+    # An application's answer may be any document.
+    dependencies_key: ""
     phase: preflight
     wait: false
     required: false
+  loop: "{{ __platform_catalog.values() | map(attribute='backend') | select | map(attribute='through') | select | list
+    if rollout_step | default('') == 'gate before' else [] }}"
   register: edge_asked
-  when: rollout_step | default('') == 'gate before'
 
 # The task above is skipped later, and its answer with it.
-- name: Note whether it does
+- name: Note which ones do
   ansible.builtin.set_fact:
-    edge_passes: "{{ edge_asked.verdict | default('') == 'pass' }}"
+    edge_passes: "{{ edge_asked.results | selectattr('verdict', 'defined') | selectattr('verdict', 'eq', 'pass') | map(attribute='item') | list }}"
   when: rollout_step | default('') == 'gate before'
 
-- name: Demand that the API answers through the member again
+- name: Demand that they answer through the member again
   novacorrente.platform.http_gate:
     members: *member
-    path: /health
+    path: "{{ item }}"
     ca_file: "{{ __edge_root }}/live/tls/ca.crt"
+    dependencies_key: ""
     # The gate above has waited.
     min_healthy_time: 0
-  when: rollout_step | default('') == 'gate after' and edge_passes | default(false)
+  loop: "{{ edge_passes | default([]) if rollout_step | default('') == 'gate after' else [] }}"

@@ -91,3 +91,8 @@ def test_the_canary_is_compared_since_the_gate_began(own, theirs, verdicts):
 @pytest.mark.parametrize("body", [b"<html>", b"{}", b'{"replicas": {"app": {}}}'])
 def test_another_server_on_the_port_is_not_taken_for_the_proxy(body):
     assert "something else" in app.proxy_of(https.Answer(200, body=body)).error
+
+
+def test_the_final_gate_wants_every_host_to_take_requests():
+    peers = {"app-2-a": Proxy("refused"), "app-2-b": READY, "app-3-a": Proxy("refused"), "app-3-b": Proxy()}
+    assert [(reason.code, reason.subject) for reason in found(snapshot(peers=peers), "final")] == [("APP_MEMBER_NOT_READY", "app-3")]

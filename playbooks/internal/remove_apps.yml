@@ -1,0 +1,41 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Removes what leftovers.yml has announced, once the rollout has succeeded: the edge has dropped the routes by then, and no rollback brings them back.
+- name: Remove applications
+  # All hosts: each firewall may have a rule for them.
+  hosts: "{{ 'all' if remove_left and lookup('novacorrente.platform.rollout', 'succeeded') else 'nobody' }}"
+  gather_facts: false
+  become: true
+  vars_files: [../../roles/rollout/vars/main.yml]
+  vars:
+    # There are no hosts yet while a playbook is read.
+    remove_left: "{{ groups['all'] | map('extract', hostvars | default({}), 'app_left') | select('defined') | list }}"
+    remove_catalog: "{{ lookup('novacorrente.platform.catalog') }}"
+    remove_gone: "{{ remove_left | map(attribute='members') | flatten | unique | reject('in', remove_catalog) | list }}"
+  tasks:
+    - name: Remove applications, their accounts and their firewall rules
+      block:
+        - name: Remove the members of this host
+          ansible.builtin.include_role: {name: novacorrente.platform.app, tasks_from: remove.yml, rolespec_validate: false}
+          when: app_left is defined
+
+        - name: Remove their accounts
+          ansible.builtin.include_role: {name: "{{ remove_provider.role }}", tasks_from: settle.yml, rolespec_validate: false}
+          loop: "{{ remove_catalog.values() | selectattr('offers') | selectattr('hooks', 'contains', 'settle') | selectattr('hosts.0', 'eq', inventory_hostname)
+            | list if remove_gone else [] }}"
+          loop_control: {loop_var: remove_provider, label: "{{ remove_provider.name }}"}
+          vars:
+            tier: "{{ remove_provider.name }}"
+            __platform_removed_apps: "{{ remove_gone }}"
+
+        - name: Read the host's own facts again
+          ansible.builtin.setup:
+            gather_subset: ["!all", "!min", local]
+          become: false
+
+        - name: Close their ports
+          ansible.builtin.include_role: {name: novacorrente.platform.host, rolespec_validate: false}
+      rescue:
+        - name: Note what went wrong
+          ansible.builtin.set_fact:
+            rollout_problems: "{{ rollout_problems | default([]) + ['The removal of applications on ' ~ inventory_hostname ~ ': ' ~ __rollout_cause] }}"
