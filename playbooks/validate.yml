@@ -23,7 +23,8 @@
         # A host without a tier is asked for one thing only: whether it still runs one.
         address: "{{ __validate_me.address | default(omit) }}"
         ports: "{{ __validate_me.ports | default([]) }}"
-        tiers: "{{ group_names }}"
+        tiers: "{{ __validate_me.tiers | default(group_names) }}"
+        stoppable: "{{ validate_checked.stoppable }}"
         root: "{{ __validate_me.root | default(omit) }}"
         directories: "{{ [__validate_me.root, '/var/lib/docker'] if __validate_me else [] }}"
         min_disk_gib: "{{ __validate_me.disk_gib | default(omit) }}"

@@ -9,15 +9,20 @@ import os
 import typing as t
 
 from ansible import constants as C
+from ansible.errors import AnsibleActionFail
 from ansible.parsing.vault import EncryptedString
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry, on_host, rolled, unplaced
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import CatalogError, Inventory, extra_sources, own_sources, survey
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import with_agents
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.addresses import check_addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_clusters, check_groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import ERROR
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller import inventory_files, is_time_zone, is_vaulted, read_optional
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.edge import check_edge_certificate
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.extra_tiers import check_extra_tiers, check_same_tiers, invalid_tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import (
     Presence,
@@ -29,14 +34,15 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images_fetch import RegistryAccess, registry_presences, source_presence
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.minio import check_access_keys
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.names import check_names
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import COMMON_ROLES, all_roles, all_secrets, required_variables, role_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.patience import check_patience
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import check_preflight_result
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import count_levels, report, summary
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.resources import check_ports, memory_of, ports_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import accept_risks, check_risks, risks_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.roles import load_roles
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import SECRET_NAME, all_secrets, check_secrets, missing_secret
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import SERVICES, TIERS, expected_tiers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import SECRET_NAME, check_secrets, missing_secret
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import tiers_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import number, plain, texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.variables import (
     Problem,
@@ -44,14 +50,12 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
     check_role_variables,
     check_unknown,
     problem_from_error,
-    spec_secrets,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import scrub, show
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import check_zones
 
-COLLECTION = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-# Roles that run on every host, in this order, before those of the host's own groups.
-COMMON_ROLES = ("platform", "host", "docker", "tls", "rollout")
+# The role of all applications. Inventories use its name as a prefix for variables of their own.
+APPLICATION_ROLE = "app"
 # Provided by a run itself, so that nothing can be said about them before it.
 LATER = ("ansible_facts", "rollout")
 ISSUED = ("platform_leaf_certificate", "platform_leaf_key")
@@ -62,10 +66,11 @@ CONNECTION = ("ansible_host", "ansible_user", "ansible_port", "ansible_python_in
 class HostView:
     """One host's variables as the roles on it will see them."""
 
-    def __init__(self, name: str, raw: dict[str, t.Any], roles: list[str]) -> None:
+    def __init__(self, name: str, raw: dict[str, t.Any], tiers: Catalog) -> None:
         self.name = name
         self.raw = raw
-        self.roles = roles
+        self.tiers = tiers
+        self.roles = list(dict.fromkeys([*COMMON_ROLES, *map(role_name, tiers.values())]))
         self.values: dict[str, t.Any] = {}
         self.problems: dict[str, Problem] = {}
 
@@ -83,7 +88,7 @@ class ActionModule(ActionBase):
             argument_spec={
                 "online": {"type": "bool", "default": True},
                 "fail": {"type": "bool", "default": True},
-                "tiers": {"type": "list", "elements": "str", "choices": [*TIERS, *SERVICES]},
+                "tiers": {"type": "list", "elements": "str"},
                 "checked": {"type": "dict"},
                 "preflight": {"type": "dict"},
             },
@@ -91,8 +96,10 @@ class ActionModule(ActionBase):
         )
         if args["checked"] is not None:
             findings, hosts, secrets = self._gather(args["checked"], args["preflight"], task_vars)
+            stoppable = args["checked"].get("stoppable", [])
         else:
             findings, hosts, secrets = self._check(args["tiers"], args["online"], task_vars)
+            stoppable = [name for name, entry in rolled(self._known).items() if entry["validation"]["stoppable"]]
         views = {name: host["risks"] for name, host in hosts.items()}
         risks = {name: {"platform_accept_risks": names} for name, names in views.items()}
         final = accept_risks(findings.sorted(), risks)
@@ -105,6 +112,7 @@ class ActionModule(ActionBase):
             changed=False,
             findings=[finding.as_dict() for finding in final],
             hosts=hosts,
+            stoppable=stoppable,
             report=text,
             error_count=errors,
             warning_count=warnings,
@@ -117,61 +125,78 @@ class ActionModule(ActionBase):
                 result.update(failed=True, msg=f"{summary(final)}, listed above; nothing has been changed: {codes}")
                 if not self._task.register:
                     # What nobody asked for as data would push the report off the screen.
-                    for name in ("findings", "hosts", "report"):
+                    for name in ("findings", "hosts", "stoppable", "report"):
                         result.pop(name)
         return result
 
     # -- the controller's part --
 
-    def _check(self, tiers: list[str] | None, online: bool, task_vars: dict[str, t.Any]) -> tuple[Findings, dict[str, t.Any], set[str]]:
+    def _check(self, asked: list[str] | None, online: bool, task_vars: dict[str, t.Any]) -> tuple[Findings, dict[str, t.Any], set[str]]:
         findings = Findings()
         groups = {name: list(members) for name, members in task_vars["groups"].items()}
-        wanted = tiers or expected_tiers(groups)
-        present = check_groups(findings, groups, wanted)
-        self._roles = load_roles(os.path.join(COLLECTION, "roles"))
+        raw = {name: dict(task_vars["hostvars"].raw_get(name)) for name in groups["all"]}
+        check_same_tiers(findings, {name: values.get("platform_extra_tiers") for name, values in raw.items()})
+        given = self._templar.template(task_vars.get("platform_extra_tiers"))
+        extra = check_extra_tiers(findings, {} if given is None else plain(given))
+        self._known = unplaced([*own_sources(), *extra_sources(extra)])
+        try:
+            catalog, _problems = survey(Inventory({**task_vars, "platform_extra_tiers": extra}, self._templar))
+        except CatalogError as error:
+            invalid_tier(findings, error)
+            return findings, {}, set()
+        for values in raw.values():
+            # Defaults that read the catalog get the one without what is reported as wrong.
+            values.update({"platform_extra_tiers": extra, "__platform_catalog": catalog})
+        if unknown := [name for name in asked or () if name not in self._known and name not in catalog]:
+            raise AnsibleActionFail(f"tiers names {', '.join(unknown)}. Accepted are: {', '.join({**self._known, **catalog})}.")
+        check_groups(findings, groups, catalog, self._known, asked or extra)
+        self._roles = all_roles({**self._known, **catalog})
+        self._required = required_variables(catalog, self._roles)
+        catalog = {name: entry for name, entry in catalog.items() if not asked or name in asked}
+        tiers = tiers_of(with_agents(catalog, groups["all"]))
         # What earlier tasks of the run registered or set is not the inventory's; nothing public tells the two apart.
         manager = getattr(task_vars["hostvars"], "_variable_manager", None)
         volatile = getattr(manager, "_nonpersistent_fact_cache", None) or {}
         self._registered = {str(host): set(names) for host, names in volatile.items()}
-        names = list(dict.fromkeys(host for name in present for host in groups[name]))
-        views = self._views(names, groups, present, task_vars)
+        views = self._views(catalog, raw, task_vars)
         hosts = {view.name: view.values for view in views}
 
         vaulted, plain_files = self._inventory_names(views)
-        secrets = vaulted | {name for role in self._roles.values() for name in spec_secrets(role.options)} | set(all_secrets())
+        secrets = vaulted | all_secrets(self._roles)
         self._check_variables(findings, views, secrets)
         self._check_secrets(findings, views, hosts, plain_files)
         check_access_keys(findings, hosts)
-        check_addresses(findings, hosts, groups)
+        check_addresses(findings, hosts, [host for tier in tiers.values() if tier.kind == "edge" for host in tier.hosts])
         check_names(findings, hosts, is_time_zone)
         check_patience(findings, hosts)
         check_zones(findings, hosts)
-        check_clusters(findings, groups, hosts, present)
-        check_ports(findings, groups, hosts, present)
-        self._check_images(findings, groups, hosts, present, online)
+        check_clusters(findings, hosts, tiers)
+        check_ports(findings, hosts, tiers)
+        self._check_images(findings, hosts, tiers, online)
         self._check_ca(findings, hosts)
         check_edge_certificate(findings, hosts, datetime.datetime.now(datetime.UTC))
-        check_risks(findings, hosts)
+        check_risks(findings, hosts, tiers_of({**self._known, **catalog}))
 
-        shown = {view.name: self._summary(view, groups, present) for view in views}
+        shown = {view.name: self._summary(view, tiers) for view in views}
         values = {str(text) for view in views for name in view.values if name in secrets or SECRET_NAME.search(name) for text in texts(view.values[name])}
         return findings, shown, values
 
-    def _views(self, names: list[str], groups: dict[str, list[str]], present: list[str], task_vars: dict[str, t.Any]) -> list[HostView]:
+    def _views(self, catalog: Catalog, variables: dict[str, dict[str, t.Any]], task_vars: dict[str, t.Any]) -> list[HostView]:
         hostvars = task_vars["hostvars"]
         shared = {name: hostvars[name] for name in hostvars}
         trees = {role: self._role_files(role) for role in self._roles}
         views = []
-        for name in names:
-            raw = dict(hostvars.raw_get(name))
+        for name in dict.fromkeys(host for entry in catalog.values() for host in entry["hosts"]):
+            raw = variables[name]
             raw["hostvars"] = shared
             if not raw.get("ansible_facts"):
                 # Its absence gives an error that names it, instead of one about an attribute.
                 raw.pop("ansible_facts", None)
-            roles = [role for role in (*COMMON_ROLES, *[tier for tier in present if name in groups[tier]]) if role in self._roles]
-            view = HostView(name, raw, roles)
-            for role in roles:
+            view = HostView(name, raw, on_host(catalog, name))
+            for role in COMMON_ROLES:
                 self._resolve(view, role, trees)
+            for entry in view.tiers.values():
+                self._resolve(view, role_name(entry), trees, entry)
             views.append(view)
         return views
 
@@ -190,19 +215,20 @@ class ActionModule(ActionBase):
             chain += [item for item in self._chain(dependency) if item not in chain]
         return [*chain, role]
 
-    def _resolve(self, view: HostView, role: str, trees: dict[str, tuple[dict[str, t.Any], dict[str, t.Any]]]) -> None:
+    def _resolve(self, view: HostView, role: str, trees: dict[str, tuple[dict[str, t.Any], dict[str, t.Any]]], entry: Entry | None = None) -> None:
         variables: dict[str, t.Any] = {}
-        chain = [item for item in self._chain(role) if item in trees]
+        chain = [item for item in dict.fromkeys(["platform", *self._chain(role)]) if item in trees]
         for item in chain:
             variables.update(trees[item][0])
         variables.update(view.raw)
         for item in chain:
             variables.update(trees[item][1])
-        variables["tier"] = role
+        variables["tier"] = entry["name"] if entry else role
         # Issued by the run, and dear to open: nothing is judged by them here.
         variables.update((name, "") for name in ISSUED if name not in view.raw)
         templar = self._templar.copy_with_new_env(available_variables=variables)
-        for name in self._roles[role].options:
+        named = [*entry["memory"], *(port["variable"] for port in entry["ports"]), *(row["name"] for row in entry["validation"]["variables"])] if entry else []
+        for name in [*self._roles[role].options, *named]:
             if name not in variables or name in view.values or name in view.problems:
                 continue
             try:
@@ -238,18 +264,22 @@ class ActionModule(ActionBase):
 
     def _check_variables(self, findings: Findings, views: list[HostView], secrets: set[str]) -> None:
         known = {name for role in self._roles.values() for name in role.options}
+        known |= {row["name"] for entry in self._known.values() for row in entry["validation"]["variables"]}
+        known |= {name for role in self._roles for name in self._role_files(role)[0]}
+        prefixes = [role.name for role in self._roles.values() if role.options and role.name != APPLICATION_ROLE]
         for view in views:
             missing: set[str] = set()
             for role in view.roles:
-                options = self._roles[role].options
-                missing |= check_role_variables(findings, view.name, role, options, view.values, view.problems, secrets)
-            for name in self._wanted_secrets(view.roles):
+                options = {name: {**spec, "required": name in self._required} for name, spec in self._options(view, role).items()}
+                missing |= check_role_variables(findings, view.name, self._roles[role].name, options, view.values, view.problems, secrets)
+            for name in self._wanted_secrets(view, secrets):
                 if name in missing or (not view.values.get(name) and name not in view.problems and not view.raw.get(name)):
                     missing.add(name)
                     missing_secret(findings, name, [view.name])
             # Images that are missing are reported as such, not as what is missing in the variables that use them.
             images = view.values.get("platform_images")
-            missing |= {name for tier in TIERS.values() for name in tier.images if isinstance(images, dict) and not images.get(name)}
+            run = {name for entry in (*self._known.values(), *view.tiers.values()) for choice in entry["images"] for name in choice.split("|")}
+            missing |= {name for name in run if isinstance(images, dict) and not images.get(name)}
             check_problems(findings, view.name, view.problems, missing)
 
             def shown(name: str, view: HostView = view) -> str:
@@ -257,7 +287,7 @@ class ActionModule(ActionBase):
                 hidden = name in secrets or bool(SECRET_NAME.search(name)) or isinstance(value, EncryptedString)
                 return show(value, hidden)
 
-            check_unknown(findings, view.name, self._inventory_variables(view), known, self._roles, shown)
+            check_unknown(findings, view.name, self._inventory_variables(view), known, prefixes, shown)
 
     def _inventory_variables(self, view: HostView) -> set[str]:
         """What the inventory and the command line define: no facts, results or magic variables of a run."""
@@ -266,14 +296,22 @@ class ActionModule(ActionBase):
         names -= {"omit", "playbook_dir", "play_hosts", "role_name", "role_names", "role_path", "environment"}
         return names - self._registered.get(view.name, set())
 
-    def _wanted_secrets(self, roles: list[str]) -> list[str]:
-        """Secrets that roles require: their own, and those of other roles that stand in their templates."""
-        required = {name for role in self._roles.values() for name in spec_secrets(role.options) if role.options[name].get("required")}
-        return sorted({name for role in roles for name in required & (self._roles[role].words | set(self._roles[role].options))})
+    def _options(self, view: HostView, role: str) -> dict[str, dict[str, t.Any]]:
+        """The options of a role, and the variables that only the descriptors of its tiers name."""
+        specified = {name for other in view.roles for name in self._roles[other].options}
+        named = [row["name"] for entry in view.tiers.values() if role_name(entry) == role for row in entry["validation"]["variables"]]
+        return {**{name: {"type": "raw"} for name in named if name not in specified}, **self._roles[role].options}
+
+    def _wanted_secrets(self, view: HostView, secrets: set[str]) -> list[str]:
+        """Required secrets that a host's roles use: their own, and those of other roles that stand in their templates."""
+        # Hosts also log in to a registry that the platform does not run.
+        required = (self._required & secrets) | ({"platform_registry_password"} if view.values.get("platform_registry") else set())
+        return sorted({name for role in view.roles for name in required & (self._roles[role].words | set(self._options(view, role)))})
 
     def _check_secrets(self, findings: Findings, views: list[HostView], hosts: dict[str, t.Any], plain_files: dict[str, str]) -> None:
         raw = {view.name: view.raw for view in views}
-        strict = {name for view in views for name in self._wanted_secrets(view.roles)} | set(all_secrets())
+        # Also those of tiers that the inventory does not have yet.
+        strict = required_variables(self._known, self._roles) & all_secrets(self._roles)
 
         def own(host: str, name: str) -> bool:
             value = raw[host].get(name)
@@ -293,11 +331,11 @@ class ActionModule(ActionBase):
                     mend="Encrypt the file (ansible-vault encrypt), or move the secret to group_vars/all/vault.yml, and change the secret.",
                 )
 
-    def _check_images(self, findings: Findings, groups: dict[str, list[str]], hosts: dict[str, t.Any], present: list[str], online: bool) -> None:
-        images = check_images(findings, groups, hosts, present)
+    def _check_images(self, findings: Findings, hosts: dict[str, t.Any], tiers: Tiers, online: bool) -> None:
+        images = check_images(findings, hosts, tiers)
         sources: list[t.Any] = []
-        for host in groups.get("registry", ()):
-            listed = hosts.get(host, {}).get("registry_images")
+        for values in hosts.values():
+            listed = values.get("registry_images")
             sources += listed if isinstance(listed, list) else []
         users: dict[str, tuple[str, list[str]]] = {}
         for host, values in hosts.items():
@@ -340,17 +378,17 @@ class ActionModule(ActionBase):
             if certificate is not None:
                 check_ca(findings, certificate, key, passphrase if isinstance(passphrase, str) else None, now, directory, names)
 
-    def _summary(self, view: HostView, groups: dict[str, list[str]], present: list[str]) -> dict[str, t.Any]:
+    def _summary(self, view: HostView, tiers: Tiers) -> dict[str, t.Any]:
         """What the check of the host itself needs, and what a later report says about it."""
         values = view.values
-        mine = [tier for tier in present if view.name in groups[tier]]
+        mine = {name: tiers[name] for name in view.tiers}
         memory = memory_of(values, mine)
         return {
-            "tiers": mine,
+            "tiers": list(mine),
             "address": values.get("platform_address"),
             "zone": values.get("platform_zone"),
             "root": values.get("platform_root") or "/srv/platform",
-            "ports": ports_of(view.name, groups, values, mine),
+            "ports": ports_of(view.name, values, tiers),
             "memory": memory,
             "memory_mib": int(sum(memory.values()) + number(values.get("platform_memory_reserve_mib"), 0)),
             "disk_gib": number(values.get("platform_minimum_disk_gib"), 0),

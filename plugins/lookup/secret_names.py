@@ -12,11 +12,12 @@ version_added: 0.1.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:
-  - Reads the argument specs of the roles of this collection, and returns the options that are both C(required) and C(no_log).
+  - Returns the secrets (options with C(no_log)) that the tiers of the inventory require, by their roles' argument specs or their descriptors.
+  - Where the inventory has no tier, it returns those of all tiers of this collection.
   - A generator of secrets therefore knows the secrets of a new role without being told.
 options:
   _terms:
-    description: C(optional) for those that an inventory may leave out, too.
+    description: C(optional) for those that the inventory may leave out, too.
     required: false
 """
 
@@ -33,13 +34,13 @@ _list:
   elements: str
 """
 
-import os
 import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.roles import load_roles
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.variables import spec_secrets
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import catalog_of, own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets, required_variables
 
 
 class LookupModule(LookupBase):
@@ -47,8 +48,7 @@ class LookupModule(LookupBase):
 
     def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[str]:
         self.set_options(var_options=variables, direct=kwargs)
-        collection = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-        names: set[str] = set()
-        for role in load_roles(os.path.join(collection, "roles")).values():
-            names |= {name for name in spec_secrets(role.options) if "optional" in terms or role.options[name].get("required")}
-        return sorted(names)
+        catalog = catalog_of(variables or {}, self._templar) or unplaced(own_sources())
+        roles = all_roles(catalog)
+        secrets = all_secrets(roles)
+        return sorted(secrets if "optional" in terms else secrets & required_variables(catalog, roles))

@@ -187,6 +187,7 @@ class Container:
     name: str
     tier: str | None
     ports: tuple[int, ...] = ()
+    application: bool = False
 
 
 def parse_containers(answer: str) -> list[Container]:
@@ -195,7 +196,8 @@ def parse_containers(answer: str) -> list[Container]:
     for item in json.loads(answer):
         ports = tuple(sorted({port["PublicPort"] for port in item.get("Ports") or () if port.get("PublicPort")}))
         name = (item.get("Names") or ["/?"])[0].lstrip("/")
-        found.append(Container(item["Id"], name, (item.get("Labels") or {}).get("novacorrente.tier"), ports))
+        labels = item.get("Labels") or {}
+        found.append(Container(item["Id"], name, labels.get("novacorrente.tier"), ports, "novacorrente.app" in labels))
     return found
 
 
@@ -370,7 +372,7 @@ OURS = {
     "prometheus-node": "exporter",
 }
 ENGINE = ("docker-proxy", "dockerd", "rootlesskit")
-# Tiers of which a member may be stopped by hand.
+# Tiers of which a member may be stopped by hand, for a caller that does not pass the descriptors' list.
 STOPPABLE = ("api", "edge", "neo4j", "redis", "scheduler", "worker")
 
 
@@ -404,14 +406,16 @@ def judge_ports(
     return findings
 
 
-def judge_left(tiers: t.Collection[str] | None, containers: t.Sequence[Container] | None) -> list[Finding]:
+def judge_left(tiers: t.Collection[str] | None, containers: t.Sequence[Container] | None, stoppable: t.Container[str] | None = None) -> list[Finding]:
     """Tiers that still run here although the host has left their groups: an edge that holds the virtual address, a worker with an old release.
 
     Members of the clusters with data have to run until they are let go, or cannot leave at all, which their own gates say.
+    A rollout removes an application by itself.
     """
     if tiers is None:
         return []
-    left = sorted({container.tier for container in containers or () if container.tier in STOPPABLE} - set(tiers))
+    running = {container.tier for container in containers or () if container.tier and not container.application}
+    left = sorted(tier for tier in running - set(tiers) if tier in (STOPPABLE if stoppable is None else stoppable))
     return [
         finding(
             "TIER_LEFT",
@@ -429,7 +433,7 @@ def _stranger(port: t.Mapping[str, t.Any], holder: Holder | None, containers: t.
     if holder is None:
         return "a process that cannot be seen"
     if holder.container is None and holder.name not in ENGINE:
-        return None if OURS.get(holder.name) == port["tier"] else str(holder)
+        return None if OURS.get(holder.name) == port["tier"] or holder.name in (port.get("processes") or ()) else str(holder)
     if containers is None:
         # The engine does not answer: a container's port is taken for the platform's, and what is wrong shows when it starts.
         return None
@@ -639,6 +643,7 @@ class Wanted:
     memory_limits: t.Mapping[str, int]
     supported: t.Sequence[t.Mapping[str, str]] = SUPPORTED
     tiers: t.Collection[str] | None = None
+    stoppable: t.Collection[str] | None = None
     dry_run: bool = False
 
 
@@ -669,7 +674,7 @@ def look(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
     findings += judge_memory(total_mib, wanted.memory_mib, wanted.memory_limits)
     if os.geteuid() == 0:
         containers = ask_engine()
-        findings += judge_ports(wanted.ports, taken, holders, containers) + judge_left(wanted.tiers, containers)
+        findings += judge_ports(wanted.ports, taken, holders, containers) + judge_left(wanted.tiers, containers, wanted.stoppable)
     facts = {
         "os": {"id": release.get("ID"), "version": release.get("VERSION_ID"), "name": release.get("PRETTY_NAME")},
         "architecture": machine.machine,

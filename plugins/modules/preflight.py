@@ -46,6 +46,11 @@ options:
         description: The number.
         type: int
         required: true
+      processes:
+        description: Names of the tier's processes outside containers, which may hold the port.
+        type: list
+        elements: str
+        version_added: 0.3.0
       tier:
         description: The tier that needs it.
         type: str
@@ -58,8 +63,13 @@ options:
         description: The variable that sets it, if there is one.
         type: str
         default: ""
+  stoppable:
+    description: Tiers that must not run here unless O(tiers) names them. By default the stateless tiers of this collection, Redis and Neo4j.
+    type: list
+    elements: str
+    version_added: 0.3.0
   tiers:
-    description: Groups that the host is in. A tier that runs without its group is a finding. Not looked at where it is not given.
+    description: Tiers that the host belongs to. Another one that runs here is a finding, except for an application. Not looked at where it is not given.
     type: list
     elements: str
   root:
@@ -234,11 +244,13 @@ def main() -> None:
                 "options": {
                     "port": {"type": "int", "required": True},
                     "tier": {"type": "str", "required": True},
+                    "processes": {"type": "list", "elements": "str"},
                     "purpose": {"type": "str", "default": "service"},
                     "variable": {"type": "str", "default": ""},
                 },
             },
             "tiers": {"type": "list", "elements": "str"},
+            "stoppable": {"type": "list", "elements": "str"},
             "root": {"type": "path", "default": "/srv/platform"},
             "directories": {"type": "list", "elements": "path", "default": ["/srv/platform", "/var/lib/docker"]},
             "min_disk_gib": {"type": "float", "default": 5},
@@ -267,6 +279,7 @@ def main() -> None:
         memory_limits=params["memory_limits"],
         supported=params["supported"],
         tiers=params["tiers"],
+        stoppable=params["stoppable"],
         dry_run=module.check_mode,
     )
     try:

@@ -51,10 +51,9 @@ options:
     type: bool
     default: true
   tiers:
-    description: Groups that are wanted and checked. All of the platform's by default.
+    description: Tiers that are wanted and checked. By default all that the inventory has.
     type: list
     elements: str
-    choices: [minio, redis, api, worker, scheduler, edge, registry]
   checked:
     description: Result of an earlier execution with O(fail=false).
     type: dict
@@ -151,6 +150,12 @@ warning_count:
   returned: always
   type: int
   sample: 0
+stoppable:
+  description: Tiers whose members must be stopped on a host that has left them. It is for M(novacorrente.platform.preflight).
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.3.0
 hosts:
   description: What was resolved for each host of the platform, meant for M(novacorrente.platform.preflight).
   returned: where the task did not fail, or is registered

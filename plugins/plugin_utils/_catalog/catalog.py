@@ -68,3 +68,13 @@ def rolled(catalog: t.Mapping[str, Entry]) -> Catalog:
 
 def on_host(catalog: t.Mapping[str, Entry], host: str) -> Catalog:
     return {name: entry for name, entry in catalog.items() if host in entry["hosts"]}
+
+
+def described(catalog: t.Mapping[str, Entry]) -> Catalog:
+    """The tiers that other descriptors can depend on by name. An application that has taken the name of an example tier is not that tier."""
+    return {name: entry for name, entry in catalog.items() if entry["prefix"] == name}
+
+
+def unplaced(sources: t.Iterable[Source]) -> Catalog:
+    """An entry without hosts for each tier that an inventory could have."""
+    return {source.name: {**entry_of(source, {}), "hosts": [], "clients": []} for source in sources}

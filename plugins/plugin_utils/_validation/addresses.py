@@ -13,7 +13,7 @@ import ipaddress
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Groups, Hosts
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, show
 
 
@@ -25,7 +25,8 @@ def as_address(value: t.Any) -> ipaddress.IPv4Address | None:
         return None
 
 
-def check_addresses(findings: Findings, hosts: Hosts, groups: Groups) -> None:
+def check_addresses(findings: Findings, hosts: Hosts, edges: t.Container[str]) -> None:
+    """``edges`` are the hosts that share the virtual address."""
     owners: dict[t.Any, list[str]] = collections.defaultdict(list)
     for host, values in hosts.items():
         if "platform_address" not in values:
@@ -54,12 +55,11 @@ def check_addresses(findings: Findings, hosts: Hosts, groups: Groups) -> None:
                 accepted="an address of its own for each host",
                 mend="Correct ansible_host or platform_address of one of them.",
             )
-    _check_vip(findings, hosts, groups, owners)
+    _check_vip(findings, hosts, edges, owners)
     _check_networks(findings, hosts, owners)
 
 
-def _check_vip(findings: Findings, hosts: Hosts, groups: Groups, owners: t.Mapping[t.Any, list[str]]) -> None:
-    edges = [host for host in groups.get("edge", ()) if host in hosts]
+def _check_vip(findings: Findings, hosts: Hosts, edges: t.Container[str], owners: t.Mapping[t.Any, list[str]]) -> None:
     for host, values in hosts.items():
         if "platform_vip" not in values or not values["platform_vip"]:
             continue

@@ -10,68 +10,84 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry, described
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import too_few_code, zone_loss_code
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import SERVICES, TIERS, tier_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier, Tiers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Groups, Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import closest, listing, quantity, show
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import several_zones, zones_of
 
 
-def check_groups(findings: Findings, groups: Groups, wanted: t.Iterable[str]) -> list[str]:
-    """Groups that must exist and have hosts. Returns those that do."""
-    good = []
-    for name in wanted:
-        if groups.get(name):
-            good.append(name)
+def required_tiers(catalog: t.Mapping[str, Entry], known: t.Mapping[str, Entry]) -> dict[str, list[str]]:
+    """Tiers that others cannot run without, and those others."""
+    edges = [name for name, entry in known.items() if entry["kind"] == "edge"]
+    found: dict[str, list[str]] = {}
+    for name, entry in catalog.items():
+        for needed in dict.fromkeys([*entry["validation"]["requires"], *(edges if entry["routes"] else ())]):
+            found.setdefault(needed, []).append(name)
+    return found
+
+
+def check_groups(findings: Findings, groups: Groups, catalog: t.Mapping[str, Entry], known: t.Mapping[str, Entry], asked: t.Iterable[str] = ()) -> None:
+    """Tiers that were ``asked`` for, or that others need, must have hosts. ``known`` has all tiers that the inventory could have."""
+    taken = {"all", "ungrouped", *(entry["group"] for entry in (*known.values(), *catalog.values()))}
+    wanted = {**{name: [] for name in asked if name not in catalog}, **required_tiers(catalog, known)}
+    for name, clients in wanted.items():
+        if name in described(catalog):
             continue
-        others = [group for group in groups if group not in TIERS and group not in SERVICES and group not in ("all", "ungrouped")]
-        guess = closest(name, others)
-        exists = "is empty" if name in groups else "does not exist"
+        group = known[name]["group"] if name in known else name
+        guess = closest(group, [other for other in groups if other not in taken]) if group not in groups else None
+        problem = f"The group {group} {'is empty' if group in groups else 'does not exist'}" + f", and {listing(clients)} cannot run without it" * bool(clients)
         findings.add(
             "GROUP_MISSING",
-            f"The group {name} {exists}" + (f"; did you mean the group {guess}?" if guess and name not in groups else "."),
-            (),
-            variable=f"group {name}",
+            problem + (f"; did you mean the group {guess}?" if guess else "."),
+            variable=f"group {group}",
             value="no hosts",
-            accepted=f"{tier_of(name).minimum} or more hosts",
-            mend=f"Rename the group {guess} to {name}." if guess and name not in groups else f"Add the group {name} with its hosts to the inventory.",
+            accepted=f"{known[name]['members']['minimum'] if name in known else 1} or more hosts",
+            mend=f"Rename the group {guess} to {group}." if guess else f"Add the group {group} with its hosts to the inventory.",
         )
-    return good
+    if not catalog and not wanted:
+        findings.add(
+            "GROUP_MISSING",
+            "No host of the inventory runs a tier or an application.",
+            variable="groups",
+            value=show(sorted(groups)),
+            accepted=f"an entry in platform_apps, or hosts in one of the groups {', '.join(sorted(taken - {'all', 'ungrouped'}))}",
+            mend="Check the path after -i, and the names of the groups.",
+        )
 
 
-def check_clusters(findings: Findings, groups: Groups, hosts: Hosts, tiers: t.Iterable[str]) -> None:
-    for name in tiers:
-        tier = tier_of(name)
-        members = list(groups.get(name, ()))
-        if name in TIERS and members:
-            check_members(findings, name, tier, members, hosts)
-        if tier.rule is not None and members:
-            tier.rule(findings, name, tier, members, hosts)
+def check_clusters(findings: Findings, hosts: Hosts, tiers: Tiers) -> None:
+    for name, tier in tiers.items():
+        if tier.kind != "service":
+            check_members(findings, name, tier, list(tier.hosts), hosts)
+        if tier.rule is not None:
+            tier.rule(findings, name, tier, list(tier.hosts), hosts)
 
 
 def check_members(findings: Findings, name: str, tier: Tier, members: t.Sequence[str], hosts: Hosts) -> None:
     """Enough members for the loss of one; after the loss of any zone one is left."""
     if len(members) < tier.minimum:
         findings.add(
-            f"{name.upper()}_TOO_FEW_{tier.noun}",
+            too_few_code(name, tier.noun),
             f"The cluster {name} has {quantity(len(members), tier.noun.lower().rstrip('s'))} ({listing(members)}): {tier.why}.",
             members,
-            variable=f"group {name}",
+            variable=f"group {tier.group}",
             value=show(list(members)),
             accepted=f"{tier.minimum} or more {tier.noun.lower()}",
-            mend=f"Add hosts to the group {name}, or accept the risk: platform_accept_risks: [{name.upper()}_TOO_FEW_{tier.noun}].",
+            mend=f"Add hosts to the group {tier.group}, or accept the risk: platform_accept_risks: [{too_few_code(name, tier.noun)}].",
         )
-    elif tier.rule is None:
+    elif tier.rule is None and tier.minimum > 1:
         zones = zones_of(hosts, members)
         if len(zones) == 1 and len(next(iter(zones.values()))) == len(members) and several_zones(hosts):
             zone = next(iter(zones))
             findings.add(
-                f"{name.upper()}_ZONE_LOSS",
+                zone_loss_code(name),
                 f"The cluster {name} does not survive the loss of zone {zone}: all of its members ({listing(members)}) are there.",
                 members,
                 variable="platform_zone",
                 value=show(zone),
                 accepted="members in two or more zones",
-                mend=f"Spread the hosts of the group {name} over the zones.",
+                mend=f"Spread the hosts of the group {tier.group} over the zones.",
             )

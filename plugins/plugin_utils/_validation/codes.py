@@ -9,6 +9,7 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 
 ERROR = "error"
@@ -24,12 +25,26 @@ class Code:
     summary: str
 
 
+def too_few_code(tier: str, noun: str) -> str:
+    return f"{tier}_TOO_FEW_{noun}".upper().replace("-", "_")
+
+
+def zone_loss_code(tier: str) -> str:
+    return f"{tier}_ZONE_LOSS".upper().replace("-", "_")
+
+
 def _tier_codes(noun: str, tiers: t.Iterable[str]) -> dict[str, Code]:
     codes = {}
     for tier in tiers:
-        codes[f"{tier.upper()}_TOO_FEW_{noun}"] = Code(ERROR, True, f"The cluster {tier} does not survive the loss of a host.")
-        codes[f"{tier.upper()}_ZONE_LOSS"] = Code(WARNING, False, f"The cluster {tier} does not survive the loss of a zone.")
+        codes[too_few_code(tier, noun)] = Code(ERROR, True, f"The cluster {tier} does not survive the loss of a host.")
+        codes[zone_loss_code(tier)] = Code(WARNING, False, f"The cluster {tier} does not survive the loss of a zone.")
     return codes
+
+
+def code_of(code: str) -> Code | None:
+    """An entry of CODES, or one of the two codes that every other tier has."""
+    match = re.fullmatch(r"(\w+)_(?:TOO_FEW_(\w+)|ZONE_LOSS)", code)
+    return CODES.get(code) or (_tier_codes(match[2] or "HOSTS", [match[1].lower()]).get(code) if match else None)
 
 
 # Stable names: inventories refer to them, docs/validation.md lists them in this order, and so does a report.
@@ -41,6 +56,7 @@ CODES: dict[str, Code] = {
     "VARIABLE_UNKNOWN": Code(ERROR, True, "A variable has the prefix of a role, but no role knows it."),
     "VARIABLE_SIMILAR": Code(WARNING, False, "A variable that nobody knows is spelled almost like one of a role."),
     "RISK_UNKNOWN": Code(ERROR, False, "platform_accept_risks names something that is not an acceptable code."),
+    "TIER_INVALID": Code(ERROR, False, "platform_extra_tiers names a role that does not exist, or whose descriptor is not valid."),
     "GROUP_MISSING": Code(ERROR, False, "A group that the platform needs does not exist or is empty."),
     "ADDRESS_INVALID": Code(ERROR, False, "A host's address or the virtual address is not an IPv4 address."),
     "ADDRESS_DUPLICATE": Code(ERROR, False, "Two hosts have the same address."),

@@ -11,7 +11,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import CODES, ERROR
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import CODES, ERROR, code_of
 
 
 @dataclasses.dataclass
@@ -43,7 +43,7 @@ class Findings:
         self._items: dict[tuple[t.Any, ...], Finding] = {}
 
     def add(self, code: str, message: str, hosts: str | t.Iterable[str] = (), **fields: t.Any) -> None:
-        level = fields.pop("level", CODES[code].level)
+        level = fields.pop("level", None) or (code_of(code) or CODES[code]).level
         item = Finding(code=code, level=level, message=message, **fields)
         item = self._items.setdefault(item.key, item)
         for host in [hosts] if isinstance(hosts, str) else hosts:

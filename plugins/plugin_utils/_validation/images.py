@@ -13,8 +13,8 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import tier_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Groups, Hosts
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import closest, show
 
 REFERENCE = re.compile(
@@ -50,21 +50,22 @@ def parse_image(reference: t.Any) -> Image | None:
     return Image(registry, match.group("name"), match.group("tag"), match.group("digest"))
 
 
-def check_images(findings: Findings, groups: Groups, hosts: Hosts, tiers: t.Iterable[str]) -> dict[str, Image]:
+def check_images(findings: Findings, hosts: Hosts, tiers: Tiers) -> dict[str, Image]:
     """Form and completeness of platform_images. Returns the parsed ones, by the reference's text."""
     good: dict[str, Image] = {}
-    tiers = list(tiers)
     for host, values in hosts.items():
         images = values.get("platform_images")
         if not isinstance(images, t.Mapping):
             continue
-        needed = {image: name for name in tiers if host in groups.get(name, ()) for image in tier_of(name).images}
-        for wanted, tier in sorted(needed.items()):
-            if not images.get(wanted):
+        needed = {image: name for name, tier in tiers.items() if host in tier.hosts for image in tier.images}
+        for choice, tier in sorted(needed.items()):
+            if not any(images.get(name) for name in choice.split("|")):
+                wanted = choice.rpartition("|")[2]
                 guess = closest(wanted, [key for key in images if key not in needed])
                 findings.add(
                     "IMAGE_MISSING",
-                    f"platform_images has no image {wanted}, which the tier {tier} runs." + (f" Did you mean its entry {guess}?" if guess else ""),
+                    f"platform_images has no image {choice.replace('|', ' or ')}, which the tier {tier} runs."
+                    + (f" Did you mean its entry {guess}?" if guess else ""),
                     host,
                     variable=f"platform_images.{wanted}",
                     value="undefined",

@@ -11,15 +11,17 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import CODES, ERROR, WARNING
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import CODES, ERROR, WARNING, code_of, too_few_code
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Finding, Findings
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import closest, show
 
 
-def check_risks(findings: Findings, hosts: Hosts) -> None:
+def check_risks(findings: Findings, hosts: Hosts, tiers: Tiers) -> None:
     names = sorted({str(item) for values in hosts.values() for item in risks_of(values)})
     acceptable = [code for code, entry in CODES.items() if entry.acceptable]
+    acceptable += sorted({too_few_code(name, tier.noun) for name, tier in tiers.items() if tier.minimum > 1} - set(acceptable))
     for name in names:
         if name in acceptable:
             continue
@@ -46,7 +48,8 @@ def accept_risks(findings: t.Sequence[Finding], hosts: Hosts) -> list[Finding]:
     for finding in findings:
         concerned = [hosts[host] for host in finding.hosts if host in hosts] or list(hosts.values())
         accepted = bool(concerned) and all(finding.code in risks_of(values) for values in concerned)
-        if finding.level == ERROR and finding.code in CODES and CODES[finding.code].acceptable and accepted:
+        code = code_of(finding.code)
+        if finding.level == ERROR and code and code.acceptable and accepted:
             finding = dataclasses.replace(finding, level=WARNING, accepted_risk=True)
         result.append(finding)
     return sorted(result, key=lambda item: item.level != ERROR)

@@ -37,24 +37,24 @@ class Role:
     words: frozenset[str]
 
 
+def load_role(path: str, collection: str = "novacorrente.platform") -> Role:
+    """A role with the options of all its entry points together."""
+    specs, meta = (os.path.join(path, "meta", file) for file in ("argument_specs.yml", "main.yml"))
+    said = (read_yaml(meta) or {}) if os.path.isfile(meta) else {}
+    options: dict[str, dict[str, t.Any]] = {}
+    for entry in (((read_yaml(specs) or {}) if os.path.isfile(specs) else said).get("argument_specs") or {}).values():
+        options.update(entry.get("options") or {})
+    dependencies = []
+    for item in said.get("dependencies") or []:
+        role = item if isinstance(item, str) else str(item.get("role") or item.get("name"))
+        dependencies.append(role.removeprefix(f"{collection}."))
+    return Role(os.path.basename(path), path, options, tuple(dependencies), _words(path))
+
+
 def load_roles(directory: str, collection: str = "novacorrente.platform") -> dict[str, Role]:
-    """Roles of a collection that have argument specs; options of all entry points together."""
-    roles = {}
-    for name in sorted(os.listdir(directory)):
-        path = os.path.join(directory, name)
-        specs = os.path.join(path, "meta", "argument_specs.yml")
-        if not os.path.isfile(specs):
-            continue
-        options: dict[str, dict[str, t.Any]] = {}
-        for entry in (read_yaml(specs) or {}).get("argument_specs", {}).values():
-            options.update(entry.get("options") or {})
-        meta = os.path.join(path, "meta", "main.yml")
-        dependencies = []
-        for item in ((read_yaml(meta) or {}).get("dependencies") or []) if os.path.isfile(meta) else []:
-            role = item if isinstance(item, str) else str(item.get("role") or item.get("name"))
-            dependencies.append(role.removeprefix(f"{collection}."))
-        roles[name] = Role(name, path, options, tuple(dependencies), _words(path))
-    return roles
+    """Roles of a collection that have argument specs."""
+    names = [name for name in sorted(os.listdir(directory)) if os.path.isfile(os.path.join(directory, name, "meta", "argument_specs.yml"))]
+    return {name: load_role(os.path.join(directory, name), collection) for name in names}
 
 
 IDENTIFIER = re.compile(r"[A-Za-z_]\w+")

@@ -54,28 +54,6 @@ COMMON_WORDS = (
 )
 MINIMUM_BITS = 48
 MINIMUM_DISTINCT = 8
-# The secrets of each tier; what the roles' argument specs mark no_log is added.
-SECRETS: dict[str, tuple[str, ...]] = {
-    "platform": ("platform_registry_password", "platform_ca_passphrase"),
-    "minio": ("minio_root_password", "minio_api_secret_key", "minio_pipeline_secret_key"),
-    "redis": ("redis_admin_password", "redis_api_password", "redis_pipeline_password", "redis_sentinel_password", "redis_replication_password"),
-    "mongodb": ("mongodb_keyfile", "mongodb_admin_password", "mongodb_api_password", "mongodb_applier_password"),
-    "neo4j": ("neo4j_password", "neo4j_api_password", "neo4j_applier_password"),
-    "api": ("api_secret_key", "api_admin_password"),
-    "edge": ("edge_vrrp_password",),
-    "prometheus": ("prometheus_password",),
-    "backup": (
-        "backup_encryption_password",
-        "backup_server_password",
-        "backup_mongodb_password",
-        "backup_minio_secret_key",
-        "backup_redis_password",
-    ),
-}
-
-
-def all_secrets() -> list[str]:
-    return [name for names in SECRETS.values() for name in names]
 
 
 def minimum_length(name: str) -> int:

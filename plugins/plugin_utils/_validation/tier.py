@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is said of a tier in the table of tiers, and the form of a tier's own rule.
+"""What validation knows of a tier, and the form of a tier's own rule.
 
 Private to this collection.
 """
@@ -11,6 +11,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import port_number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values
 
@@ -26,10 +27,7 @@ class Port:
     virtual: bool = False
 
     def on(self, values: Values) -> int:
-        try:
-            return int(str(values[self.variable]).rpartition(":")[2]) if self.variable else self.number
-        except (KeyError, TypeError, ValueError):
-            return self.number
+        return port_number({"port": self.number, "variable": self.variable}, values)
 
 
 Rule = t.Callable[[Findings, str, "Tier", t.Sequence[str], Hosts], None]
@@ -46,5 +44,11 @@ class Tier:
     images: tuple[str, ...] = ()
     memory: tuple[str, ...] = ()
     why: str = "one of them may be lost or under maintenance at any time"
-    # A platform without such a group is a platform without the tier.
-    optional: bool = False
+    hosts: tuple[str, ...] = ()
+    group: str = ""
+    kind: str = "data"
+    memory_mib: int = 0
+    processes: tuple[str, ...] = ()
+
+
+Tiers = t.Mapping[str, Tier]

@@ -129,16 +129,13 @@ argument_specs:
         description: Password of the user C(backup) at the repositories' servers, at most 72 bytes.
       backup_mongodb_password:
         type: str
-        required: true
         no_log: true
-        description: Password of the user C(backup) of MongoDB.
+        description: Password of the user C(backup) of MongoDB. Required where there is a group C(mongodb).
       backup_minio_secret_key:
         type: str
-        required: true
         no_log: true
-        description: Secret key of the user C(backup) of MinIO, at most 40 characters.
+        description: Secret key of the user C(backup) of MinIO, at most 40 characters. Required where there is a group C(minio).
       backup_redis_password:
         type: str
-        required: true
         no_log: true
-        description: Password of the user C(backup) of Redis.
+        description: Password of the user C(backup) of Redis. Required where there is a group C(redis).

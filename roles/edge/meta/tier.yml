@@ -5,7 +5,7 @@ kind: edge
 # After the applications: a new route is opened once its application answers.
 order: 60
 members: {minimum: 2, why: the virtual address needs a second host to move to}
-images: [frontend, haproxy, keepalived]
+images: ["frontend|nginx", haproxy, keepalived]
 memory: [edge_nginx_memory_mib, edge_haproxy_memory_mib, edge_keepalived_memory_mib]
 sysctl:
   # Docker never tries again to start a container whose port was bound before the host had its address.

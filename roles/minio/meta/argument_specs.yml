@@ -77,13 +77,9 @@ argument_specs:
       minio_buckets:
         type: list
         elements: dict
-        default:
-          - {name: bronze, versioning: true, noncurrent_days: 30, locked_days: 1}
-          - {name: silver, versioning: true, noncurrent_days: 30}
-          - {name: gold, versioning: true, noncurrent_days: 90, locked_days: 30}
-          - {name: probe, versioning: false, expire_days: 1}
-          - {name: ledger, versioning: false, expire_days: 7}
-        description: Buckets that must exist. None is ever removed.
+        description:
+          - Buckets that must exist. None is ever removed.
+          - By default C(probe) and C(ledger), and with the example application C(bronze), C(silver) and C(gold). Their settings are in C(vars/main.yml).
         options:
           name:
             type: str
@@ -129,45 +125,7 @@ argument_specs:
       minio_policies:
         type: list
         elements: dict
-        default:
-          - name: api
-            statements:
-              - Effect: Allow
-                Action: [s3:ListBucket, s3:GetBucketLocation]
-                Resource: ["arn:aws:s3:::gold"]
-              - Effect: Allow
-                Action: [s3:GetObject]
-                Resource: ["arn:aws:s3:::gold/*"]
-          - name: pipeline
-            statements:
-              - Effect: Allow
-                Action: [s3:ListBucket, s3:GetBucketLocation]
-                Resource: ["arn:aws:s3:::bronze", "arn:aws:s3:::silver", "arn:aws:s3:::gold"]
-              - Effect: Allow
-                Action: [s3:GetObject, s3:PutObject, s3:AbortMultipartUpload]
-                Resource: ["arn:aws:s3:::bronze/*", "arn:aws:s3:::silver/*", "arn:aws:s3:::gold/*"]
-              - Effect: Allow
-                Action: [s3:DeleteObject]
-                Resource: ["arn:aws:s3:::bronze/*", "arn:aws:s3:::gold/*"]
-              - Effect: Allow
-                Action: [s3:GetObject, s3:PutObject]
-                Resource: ["arn:aws:s3:::probe/*"]
-              - Effect: Deny
-                Action: [s3:DeleteObjectVersion]
-                Resource: ["arn:aws:s3:::*"]
-              - Effect: Deny
-                Action: [s3:PutObject]
-                Resource: ["arn:aws:s3:::*"]
-                Condition: {StringLike: {"s3:versionid": ["?*"]}}
-          - name: backup
-            statements:
-              - Effect: Allow
-                Action: [s3:ListBucket, s3:ListBucketVersions, s3:GetBucketLocation, s3:GetObject, s3:GetObjectVersion]
-                Resource: ["arn:aws:s3:::*"]
-              - Effect: Allow
-                Action: [s3:PutObject]
-                Resource: ["arn:aws:s3:::ledger/*"]
-        description: Policies. A policy that is not named is left alone.
+        description: Policies, by default one for each default user (C(vars/main.yml)). A policy that is not named is left alone.
         options:
           name:
             type: str
@@ -187,8 +145,8 @@ argument_specs:
         type: list
         elements: dict
         description: >-
-          Users, by default C(api), C(pipeline) and, where there is a group C(backup), C(backup), with the policies of these names. One that is not named is
-          left alone.
+          Users, each by default with the policy of its name. These are C(api) and C(pipeline) with the example application, C(platform-probe) without
+          C(pipeline), and C(backup) where there is a group C(backup). One that is not named is left alone.
         options:
           access_key:
             type: str
@@ -215,11 +173,13 @@ argument_specs:
         description: Secret key of the administrator. Nodes speak to each other with it, so it is changed on all at once, see C(inventories/README.md).
       minio_api_secret_key:
         type: str
-        required: true
         no_log: true
-        description: Secret key of the user C(api).
+        description:
+          - Secret key of the user C(api).
+          - Required with the example API.
       minio_pipeline_secret_key:
         type: str
-        required: true
         no_log: true
-        description: Secret key of the user C(pipeline).
+        description:
+          - Secret key of the user C(pipeline).
+          - Required with the example's worker or scheduler.

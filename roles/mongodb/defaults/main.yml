@@ -30,30 +30,26 @@ mongodb_members: "{{ __mongodb_members }}"
 mongodb_sync_timeout: 14400
 
 mongodb_database: platform
-mongodb_roles:
-  - name: applier
-    privileges:
-      - resource: {db: "{{ mongodb_database }}", collection: outbox}
-        actions: [find]
+mongodb_roles: "{{ __mongodb_example_roles if __platform_example_api else __mongodb_probe_roles }}"
 mongodb_users:
   - name: admin
     password: "{{ mongodb_admin_password }}"
     roles: [{role: root}]
   - name: "api{{ __platform_login }}"
-    password: "{{ mongodb_api_password }}"
+    password: "{{ mongodb_api_password | default('') }}"
     roles: [{role: readWrite, db: "{{ mongodb_database }}"}]
+    state: "{{ 'present' if __platform_example_api else 'absent' }}"
   - name: "applier{{ __platform_login }}"
-    password: "{{ mongodb_applier_password }}"
+    password: "{{ mongodb_applier_password | default('') }}"
     roles: [{role: applier}]
+    state: "{{ 'present' if __platform_example_api else 'absent' }}"
+  # The probe uses the account of the example API where there is one.
+  - name: platform-probe
+    password: "{{ (mongodb_admin_password ~ ':probe') | hash('sha256') }}"
+    roles: [{role: platform-probe}]
+    state: "{{ 'absent' if __platform_example_api else 'present' }}"
   - name: backup
     password: "{{ backup_mongodb_password | default('') }}"
     roles: [{role: backup}, {role: clusterMonitor}, {role: readWrite, db: ledger}]
     state: "{{ 'present' if groups['backup'] | default([]) else 'absent' }}"
-mongodb_indexes:
-  - {database: "{{ mongodb_database }}", collection: insights, name: newest, keys: [{created: -1}, {_id: -1}]}
-  - {database: "{{ mongodb_database }}", collection: insights, name: by_word, keys: [{words: 1}, {created: -1}, {_id: -1}]}
-  - {database: "{{ mongodb_database }}", collection: insights, name: by_tag, keys: [{tags: 1}, {created: -1}, {_id: -1}]}
-  - {database: "{{ mongodb_database }}", collection: insights, name: by_table, keys: [{table: 1}, {created: -1}, {_id: -1}]}
-  - {database: "{{ mongodb_database }}", collection: insights, name: pending, keys: [{pending.change_id: 1}], sparse: true}
-  - {database: "{{ mongodb_database }}", collection: insights, name: buried, keys: [{buried: 1}], sparse: true}
-  - {database: "{{ mongodb_database }}", collection: outbox, name: change_id, keys: [{change_id: 1}], unique: true}
+mongodb_indexes: "{{ __mongodb_example_indexes if __platform_example_api else [] }}"

@@ -168,9 +168,7 @@ argument_specs:
       mongodb_roles:
         type: list
         elements: dict
-        default:
-          - {name: applier, privileges: [{resource: {db: "{{ mongodb_database }}", collection: outbox}, actions: [find]}]}
-        description: Custom roles. One that is not named is left alone.
+        description: Custom roles, by default C(applier) with the example API and C(platform-probe) without it. One that is not named is left alone.
         options:
           name:
             type: str
@@ -199,8 +197,8 @@ argument_specs:
         type: list
         elements: dict
         description: >-
-          Users, by default C(admin), C(api) (reads and writes the database), C(applier) (reads the outbox) and, where there is a group C(backup), C(backup)
-          (reads all). One that is not named is left alone.
+          Users. By default C(admin), C(backup) (reads all) where there is a group C(backup), and with the example API C(api) (reads and writes the database)
+          and C(applier) (reads the outbox). Without that API there is C(platform-probe). One that is not named is left alone.
         options:
           name:
             type: str
@@ -228,7 +226,7 @@ argument_specs:
         type: list
         elements: dict
         description:
-          - Indexes that must exist, by default those of the reference application (C(apps/api/app/schema.py)).
+          - Indexes that must exist, by default those of the example API where the inventory has it (C(apps/api/app/schema.py)).
           - One that exists with other keys or options is not replaced; the run stops and says what to do.
         options:
           database:
@@ -278,11 +276,13 @@ argument_specs:
         description: Password of the user C(admin), who may do everything.
       mongodb_api_password:
         type: str
-        required: true
         no_log: true
-        description: Password of the user C(api).
+        description:
+          - Password of the user C(api).
+          - Required with the example API.
       mongodb_applier_password:
         type: str
-        required: true
         no_log: true
-        description: Password of the user C(applier).
+        description:
+          - Password of the user C(applier).
+          - Required with the example API.

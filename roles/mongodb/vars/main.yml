@@ -18,3 +18,22 @@ __mongodb_members: >-
   }) -%}
   {%- endfor -%}
   {{ found }}
+
+__mongodb_example_roles:
+  - name: applier
+    privileges:
+      - resource: {db: "{{ mongodb_database }}", collection: outbox}
+        actions: [find]
+__mongodb_probe_roles:
+  - name: platform-probe
+    privileges:
+      - resource: {db: "{{ mongodb_database }}", collection: probe}
+        actions: [find, insert, update]
+__mongodb_example_indexes:
+  - {database: "{{ mongodb_database }}", collection: insights, name: newest, keys: [{created: -1}, {_id: -1}]}
+  - {database: "{{ mongodb_database }}", collection: insights, name: by_word, keys: [{words: 1}, {created: -1}, {_id: -1}]}
+  - {database: "{{ mongodb_database }}", collection: insights, name: by_tag, keys: [{tags: 1}, {created: -1}, {_id: -1}]}
+  - {database: "{{ mongodb_database }}", collection: insights, name: by_table, keys: [{table: 1}, {created: -1}, {_id: -1}]}
+  - {database: "{{ mongodb_database }}", collection: insights, name: pending, keys: [{pending.change_id: 1}], sparse: true}
+  - {database: "{{ mongodb_database }}", collection: insights, name: buried, keys: [{buried: 1}], sparse: true}
+  - {database: "{{ mongodb_database }}", collection: outbox, name: change_id, keys: [{change_id: 1}], unique: true}

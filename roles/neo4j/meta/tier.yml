@@ -17,7 +17,9 @@ ports:
   - {port: 6363, purpose: backups and restores where applications write directly, from: [backup]}
   - {port: 9102, purpose: metrics of the applier}
 certificate: {usages: [serverAuth, clientAuth]}
-validation: {rule: neo4j}
+validation:
+  rule: neo4j
+  variables: [{name: neo4j_api_password, with: [api]}, {name: neo4j_applier_password, with: [api]}]
 offers:
   name: neo4j
   port: 7687

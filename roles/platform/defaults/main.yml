@@ -10,6 +10,7 @@ platform_container_networks: 198.19.0.0/17
 platform_registry: "{{ (hostvars[groups['registry'] | first].platform_address | default(hostvars[groups['registry'] | first].ansible_host)) ~ ':5000'
   if groups['registry'] | default([]) else '' }}"
 platform_registry_username: platform
+platform_images: {}
 platform_pki_dir: "{{ inventory_dir }}/pki"
 platform_verified_backup: "{{ inventory_dir }}/verified_backup.json"
 # Empty until the role tls has made them.
@@ -28,6 +29,8 @@ platform_extra_tiers: {}
 __platform_catalog: "{{ lookup('novacorrente.platform.catalog') }}"
 # Names of the example application's tiers that this inventory has.
 __platform_example: "{{ __platform_catalog.values() | selectattr('example') | map(attribute='name') }}"
+__platform_example_api: "{{ 'api' in __platform_example }}"
+__platform_example_pipeline: "{{ __platform_example | intersect(['worker', 'scheduler']) | length > 0 }}"
 # Values of the variables that replace ports in the descriptors.
 __platform_port_variables: >-
   {%- set names = __platform_catalog.values() | map(attribute='ports') | flatten | map(attribute='variable') | select | unique | list -%}

@@ -52,8 +52,9 @@ argument_specs:
         description: Names that O(platform_zone) may have. Empty means that any name is accepted.
       platform_vip:
         type: str
-        required: true
-        description: Virtual IP address that the edge hosts share; clients connect to it. In the network of the edge hosts, and no host's own.
+        description:
+          - Virtual IP address that the edge hosts share; clients connect to it. In the network of the edge hosts, and no host's own.
+          - Required where there is a group C(edge).
       platform_domain:
         type: str
         default: platform.example.org
@@ -83,12 +84,13 @@ argument_specs:
         description: User name at the image registry.
       platform_registry_password:
         type: str
-        required: true
         no_log: true
-        description: Password at the image registry, at least 16 characters.
+        description:
+          - Password at the image registry, at least 16 characters.
+          - Required where O(platform_registry) is not empty.
       platform_images:
         type: dict
-        required: true
+        default: {}
         description:
           - Images of the platform by name, each as C(host:port/name@sha256:<64 hexadecimal digits>).
           - The names are C(minio), C(redis), C(mongodb), C(neo4j), C(api), C(pipeline), C(frontend), C(haproxy) and C(keepalived).

@@ -40,6 +40,7 @@ OPENING = 2.0  # seconds after its first success in which a kind opens its conne
 SELDOM = 7.0  # seconds that they are waited for once each kind has succeeded
 PAUSE = 5.0  # seconds between two tries to log in, or to find something to read
 WARM = 8  # requests after which each member of the API has fetched a table
+CONNECTIONS = 16  # that the requests for one application may have; the edge limits those of a client
 RENEWAL = 60.0  # seconds between two logins at most, as users log in all the time
 # Refusals that only say that not all members have a new password yet, or that too many log in from here.
 UNTOLD = ("HTTP 401", "HTTP 429")
@@ -83,8 +84,24 @@ class Resolver(aiohttp.abc.AbstractResolver):
         pass
 
 
+def http(session: aiohttp.ClientSession, url: str, requests: list[Config]) -> Request:
+    """GET of an application's paths in turn. TLS asks for the platform's own name, since the certificate may not have a new host name yet."""
+
+    async def get(number: int) -> None:
+        request = requests[number % len(requests)]
+        headers = {"Host": request["host"]} if request["host"] else {}
+        # A redirect may lead away from the platform.
+        async with session.get(url + request["path"], headers=headers, allow_redirects=False) as answer:
+            async for _part in answer.content.iter_any():
+                pass
+            if answer.status >= request["below"]:
+                raise Refused(f"HTTP {answer.status}")
+
+    return get
+
+
 class Web:
-    """What goes through the edge: the API, its WebSocket, and S3."""
+    """What goes through the edge: applications, the example API with its WebSocket, and S3."""
 
     def __init__(self, config: Config, note: t.Callable[[str], None], record: t.Callable[[str, float, str], None]) -> None:
         self.api: Config = config.get("api", {})
@@ -111,6 +128,7 @@ class Web:
 
         # The edge allows a client 100 to the API. Those to S3 go another way: where it hangs, the API is not to wait for them.
         self.session, self.store = session(90), session(0)
+        self.applications = {kind: http(session(CONNECTIONS), config["url"], rows) for kind, rows in config.get("http", {}).items()}
         self.headers: dict[str, str] = {}
         self.refusal = "no token"  # why there are no headers yet
         self.reads: dict[str, str] = {}  # URLs that were answered once
@@ -412,6 +430,9 @@ class Probe:
                 requests[name] = make(config[name], config["ca_file"])
         if "neo4j" in self.rates:
             requests["neo4j"] = neo4j(config["neo4j"], config["ca_file"], web.change_graph)
+        requests.update(web.applications)
+        if unknown := self.rates.keys() - requests.keys():
+            sys.exit(f"The probe has no kind of request {', '.join(sorted(unknown))}. See probe.kinds in the tier descriptors.")
         self.note("started", rates=self.rates)
         work = [self.watch(stop, parent, config["max_seconds"]), *(self.pace(kind, requests[kind]) for kind in self.rates)]
         if self.rates.keys() & {"api_read", "api_write", "websocket"}:

@@ -21,8 +21,9 @@ argument_specs:
         type: dict
         default: {}
         description:
-          - Requests a second by kind, V(5) where it is not said, V(0) for none. Kinds are C(api_read), C(api_write), C(websocket), C(s3), C(mongodb), C(redis)
-            and C(neo4j); those whose hosts the inventory has are asked for. C(api_write) and C(neo4j) need MongoDB, too.
+          - Requests a second by kind, V(5) where it is not said, V(0) for none. With more than four applications, these share 20 by default.
+          - Each application with routes is a kind of its name. The tiers bring C(s3), C(mongodb) and C(redis), and the example application C(api_read),
+            C(api_write), C(websocket) and C(neo4j). An application named C(s3) or C(websocket) is the kind C(s3_http) or C(websocket_http).
           - The edge lets an address send C(edge_request_rate) requests a second. For more, the probe's address belongs in C(edge_unlimited_networks).
       probe_budget:
         type: dict
@@ -32,7 +33,8 @@ argument_specs:
             with the defaults.
           - Defaults are 0 failed and no gap for C(api_read), 0 failed and 2 s for C(api_write) and C(websocket), 60 s for C(s3), 5 s for C(mongodb), C(redis)
             and C(neo4j); the last four may fail any number of requests.
-          - There is no default for what goes through a tier on a single host, other than the API, as nobody is served while that restarts. The report shows it.
+          - The default for an application is 0 failed.
+          - There is no default for what goes through a single host of the edge or of a data tier, as nobody is served while that restarts. The report shows it.
       probe_patience:
         type: int
         default: 15

@@ -27,7 +27,8 @@
       no_log: "{{ platform_secure_logging }}"
       vars:
         __probe_config: >-
-          {{ __probe_systems | combine({'directory': __probe_directory, 'rates': __probe_rates, 'address': platform_vip | default(''),
+          {{ __probe_systems | combine({'directory': __probe_directory, 'rates': __probe_plan.rates, 'http': __probe_plan.http,
+             'url': 'https://' ~ platform_domain, 'address': platform_vip | default(''),
              'ca': platform_ca_certificate, 'patience': probe_patience, 'max_seconds': probe_max_seconds}) }}
 
     - name: End with an error where it did not start

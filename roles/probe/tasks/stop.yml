@@ -48,8 +48,8 @@
           events: "{{ probe_events }}"
           journals: "{{ probe_journals }}"
           since: "{{ rollout.started }}"
-          budget: "{{ __probe_budget | combine(probe_budget, recursive=true) }}"
-          rates: "{{ __probe_rates }}"
+          budget: "{{ __probe_plan.budget }}"
+          rates: "{{ __probe_plan.rates }}"
           members: "{{ dict(groups['all'] | novacorrente.platform.addresses(hostvars) | zip(groups['all'])) }}"
 
     - name: Hand over the report

@@ -1,5 +1,5 @@
 ---
-# On each host: Prometheus learns from it how full the disks are, and on hosts of the group backup how the backups are.
+# On each host: Prometheus learns from it how full the disks are, and what is written to /var/lib/platform-*/metrics/*.prom.
 - name: Learn what the host is
   ansible.builtin.setup:
     gather_subset: ["!all", "!min", local]

@@ -6,23 +6,14 @@ __prometheus_packages: [prometheus, prometheus-alertmanager, prometheus-blackbox
 __prometheus_settings: /etc/prometheus/platform
 # The packages' user. A dry run on a bare host does not have it.
 __prometheus_user: "{{ 'root' if ansible_check_mode and __prometheus_installed is changed else 'prometheus' }}"
-# Slots of a member of the API and their ports, as HAProxy knows them.
-__prometheus_api_slots: {a: 8001, b: 8002}
-# Where members of the other tiers answer with TLS.
-__prometheus_probes:
-  - {tier: edge, port: 443}
-  - {tier: minio, port: 9000}
-  - {tier: redis, port: 6379}
-  - {tier: redis, port: 6380}
-  - {tier: mongodb, port: 27017}
-  - {tier: neo4j, port: 7473}
-  - {tier: registry, port: "{{ platform_registry.split(':') | last | int }}"}
-  - {tier: exporter, hosts: all, port: 9110}
+__prometheus_tiers: "{{ __platform_catalog | novacorrente.platform.monitoring(groups=groups, hostvars=hostvars, variables=__platform_port_variables) }}"
 # How alerts are told of. Templates of Alertmanager.
 __prometheus_alert_title: !unsafe '[{{ .CommonLabels.platform }}] {{ .Status }}: {{ .GroupLabels.alertname }}{{ with .GroupLabels.tier }} ({{ . }}){{ end }}'
 __prometheus_alert_text: !unsafe "{{ range .Alerts }}{{ .Labels.severity }}: {{ .Annotations.summary }}\n{{ end }}"
 # A public certificate of the edge is not of the private CA.
-__prometheus_edge_is_public: "{{ (platform_pki_dir ~ '/acme/platform.pem') is file or hostvars[groups['edge'] | first].edge_certificate is defined }}"
+__prometheus_edge_is_public: "{{ (platform_pki_dir ~ '/acme/platform.pem') is file
+  or __prometheus_edges[:1] | map('extract', hostvars, 'edge_certificate') | select('defined') | list | length > 0 }}"
+__prometheus_edges: "{{ __platform_catalog.values() | selectattr('kind', 'eq', 'edge') | map(attribute='hosts') | flatten }}"
 # What neither service may do.
 __prometheus_confined: |-
   NoNewPrivileges=yes

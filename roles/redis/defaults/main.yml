@@ -20,27 +20,10 @@ redis_down_after_ms: 5000
 redis_failover_timeout_ms: 10000
 redis_start_patience: 60
 
-redis_acl:
-  api:
-    cache: >-
-      ~cache:* resetchannels -@all +hello +auth +ping +client|setname +client|setinfo +get +set +incr +expire +multi +exec
-    queue: >-
-      ~rq:queues ~rq:queue:* ~rq:job:* ~pipeline:runs ~pipeline:run:* ~pipeline:alive resetchannels &pipeline-events -@all
-      +hello +auth +ping +client|setname +client|setinfo +info +multi +exec +hset +hgetall +expire +lpush +ltrim +lrange +llen +rpush +sadd +wait
-      +subscribe +unsubscribe
-  pipeline:
-    queue: >-
-      ~rq:* ~pipeline:* resetchannels &pipeline-events &rq:pubsub:* -@all
-      +hello +auth +ping +info +client|setname +client|setinfo +client|info +multi +exec +discard +watch +unwatch
-      +publish +subscribe +unsubscribe +eval +evalsha +script|load +script|exists
-      +get +set +del +exists +expire +persist +hset +hsetnx +hget +hmget +hgetall +hdel +hexists +hincrby +hincrbyfloat
-      +lpush +rpush +lrem +lrange +llen +ltrim +lmove +blmove +sadd +srem +smembers
-      +zadd +zrem +zrange +zrangebyscore +zremrangebyscore +zscore +xadd
-  backup:
-    queue: >-
-      ~platform:ledger resetchannels -@all +hello +auth +ping +client|setname +client|setinfo +info +sync +psync +replconf +rpush +ltrim +lrange +wait
+redis_acl: "{{ __redis_acl | dict2items | selectattr('key', 'in', __redis_users) | items2dict }}"
 redis_acl_passwords:
-  api: "{{ redis_api_password }}"
-  pipeline: "{{ redis_pipeline_password }}"
+  api: "{{ redis_api_password if __platform_example_api else '' }}"
+  pipeline: "{{ redis_pipeline_password if __platform_example_pipeline else '' }}"
+  platform-probe: "{{ (redis_admin_password ~ ':probe') | hash('sha256') }}"
   backup: "{{ backup_redis_password if groups['backup'] | default([]) else '' }}"
 redis_second_passwords: {}

@@ -85,28 +85,10 @@ argument_specs:
           - A master whose data are gone begins anew once no other server has listened for as long.
       redis_acl:
         type: dict
-        default:
-          api:
-            cache: >-
-              ~cache:* resetchannels -@all +hello +auth +ping +client|setname +client|setinfo +get +set +incr +expire +multi +exec
-            queue: >-
-              ~rq:queues ~rq:queue:* ~rq:job:* ~pipeline:runs ~pipeline:run:* ~pipeline:alive resetchannels &pipeline-events -@all
-              +hello +auth +ping +client|setname +client|setinfo +info +multi +exec +hset +hgetall +expire +lpush +ltrim +lrange +llen +rpush +sadd +wait
-              +subscribe +unsubscribe
-          pipeline:
-            queue: >-
-              ~rq:* ~pipeline:* resetchannels &pipeline-events &rq:pubsub:* -@all
-              +hello +auth +ping +info +client|setname +client|setinfo +client|info +multi +exec +discard +watch +unwatch
-              +publish +subscribe +unsubscribe +eval +evalsha +script|load +script|exists
-              +get +set +del +exists +expire +persist +hset +hsetnx +hget +hmget +hgetall +hdel +hexists +hincrby +hincrbyfloat
-              +lpush +rpush +lrem +lrange +llen +ltrim +lmove +blmove +sadd +srem +smembers
-              +zadd +zrem +zrange +zrangebyscore +zremrangebyscore +zscore +xadd
-          backup:
-            queue: >-
-              ~platform:ledger resetchannels -@all +hello +auth +ping +client|setname +client|setinfo +info +sync +psync +replconf +rpush +ltrim +lrange +wait
         description:
           - Users of applications. Each has the ACL rules that it gets on the servers V(cache) and V(queue); on a server that is not named it does not exist.
           - Each may ask the Sentinels for the masters.
+          - By default C(backup), C(api) and C(pipeline) with the example application, and C(platform-probe) without its API. Their rules are in C(vars/main.yml).
       redis_acl_passwords:
         type: dict
         no_log: true
@@ -125,14 +107,16 @@ argument_specs:
         description: Password of the user C(admin), who may do everything.
       redis_api_password:
         type: str
-        required: true
         no_log: true
-        description: Password of the user C(api).
+        description:
+          - Password of the user C(api).
+          - Required with the example API.
       redis_pipeline_password:
         type: str
-        required: true
         no_log: true
-        description: Password of the user C(pipeline).
+        description:
+          - Password of the user C(pipeline).
+          - Required with the example's worker or scheduler.
       redis_sentinel_password:
         type: str
         required: true

@@ -3,3 +3,27 @@ __redis_ports:
   cache: 6379
   queue: 6380
   sentinel: 26379
+
+# The probe uses the account of the example API where there is one.
+__redis_users: "{{ ['api' if __platform_example_api else 'platform-probe', 'backup'] + (['pipeline'] if __platform_example_pipeline else []) }}"
+__redis_acl:
+  api:
+    cache: >-
+      ~cache:* resetchannels -@all +hello +auth +ping +client|setname +client|setinfo +get +set +incr +expire +multi +exec
+    queue: >-
+      ~rq:queues ~rq:queue:* ~rq:job:* ~pipeline:runs ~pipeline:run:* ~pipeline:alive resetchannels &pipeline-events -@all
+      +hello +auth +ping +client|setname +client|setinfo +info +multi +exec +hset +hgetall +expire +lpush +ltrim +lrange +llen +rpush +sadd +wait
+      +subscribe +unsubscribe
+  pipeline:
+    queue: >-
+      ~rq:* ~pipeline:* resetchannels &pipeline-events &rq:pubsub:* -@all
+      +hello +auth +ping +info +client|setname +client|setinfo +client|info +multi +exec +discard +watch +unwatch
+      +publish +subscribe +unsubscribe +eval +evalsha +script|load +script|exists
+      +get +set +del +exists +expire +persist +hset +hsetnx +hget +hmget +hgetall +hdel +hexists +hincrby +hincrbyfloat
+      +lpush +rpush +lrem +lrange +llen +ltrim +lmove +blmove +sadd +srem +smembers
+      +zadd +zrem +zrange +zrangebyscore +zremrangebyscore +zscore +xadd
+  platform-probe:
+    cache: ~cache:probe:* resetchannels -@all +hello +auth +ping +client|setname +client|setinfo +get +set
+  backup:
+    queue: >-
+      ~platform:ledger resetchannels -@all +hello +auth +ping +client|setname +client|setinfo +info +sync +psync +replconf +rpush +ltrim +lrange +wait

@@ -196,6 +196,7 @@ class Server:
         self.answered: dict[str, list[float]] = {"GET": [], "PUT": [], "DELETE": []}
         self.sockets: list[web.WebSocketResponse] = []
         self.objects: dict[str, bytes] = {}
+        self.pages: set[tuple[str, str]] = set()
         self.port = 0
         self.up = threading.Event()
         self.loop = asyncio.new_event_loop()
@@ -211,6 +212,7 @@ class Server:
         application.router.add_get("/api/v1/runs", self.insight)
         application.router.add_route("*", "/api/v1/insights/{name}", self.insight)
         application.router.add_route("*", "/probe/{name}", self.object)
+        application.router.add_get("/status/{status}", self.page)
         runner = web.AppRunner(application)
         await runner.setup()
         site = web.TCPSite(runner, "127.0.0.1", 0, ssl_context=context)
@@ -222,6 +224,10 @@ class Server:
     async def token(self, request: web.Request) -> web.Response:
         assert (await request.json())["password"] == "secret of the tests"
         return web.json_response({"access_token": "a-token", "expires_in": 3600})
+
+    async def page(self, request: web.Request) -> web.Response:
+        self.pages.add((request.host.partition(":")[0], request.path))
+        return web.Response(status=int(request.match_info["status"]), headers={"Location": "/status/500"})
 
     async def tables(self, _request: web.Request) -> web.Response:
         return web.json_response({"tables": [{"name": "weather"}]})
@@ -345,6 +351,36 @@ def test_the_report_shows_what_the_server_did(platform: tuple[Server, dict[str, 
     for path in directory.iterdir():
         assert "secret of the tests" not in path.read_text()
         assert "a-token" not in path.read_text()
+
+
+def report_of(config):
+    client("stop", config["directory"])
+    budget = {kind: {"failed": 0} for kind in config["rates"]}
+    question = {"directory": config["directory"], "rates": config["rates"], "budget": budget, "run": "r1", "platform": "test", "since": 0}
+    text = json.dumps({**question, "events": [], "members": {}, "journals": {}})
+    return json.loads(subprocess.run([sys.executable, str(FILES / "report.py")], input=text, text=True, capture_output=True, check=True).stdout)
+
+
+@pytest.mark.servers
+def test_each_application_has_a_row_also_with_a_name_that_the_certificate_lacks(platform):
+    server, config = platform
+    asked = {
+        "web-shop": [{"host": "new.example.org", "path": "/status/302", "below": 400}, {"host": "", "path": "/status/404", "below": 500}],
+        "blog": [{"host": "", "path": f"/status/{status}", "below": 400} for status in (200, 400)],
+    }
+    config = {**config, "url": config.pop("api")["url"], "http": asked, "rates": dict.fromkeys(asked, 50)}
+    assert json.loads(client("start", config=config))["waiting"] == {}
+    report = report_of(config)
+    assert [(kind["title"], list(kind["classes"])) for kind in report["kinds"]] == [("web-shop", []), ("blog", ["HTTP 400"])]
+    assert [sentence.split(":")[0] for sentence in report["exceeded"]] == ["blog"]
+    assert server.pages == {("new.example.org", "/status/302"), *(("platform.test", f"/status/{status}") for status in (200, 400, 404))}
+
+
+def test_with_nothing_to_probe_the_report_says_so(tmp_path):
+    config = {"directory": str(tmp_path), "rates": {}, "http": {}, "address": "", "ca": "", "patience": 20, "max_seconds": 60}
+    assert json.loads(client("start", config=config))["waiting"] == {}
+    assert report_of(config)["ok"]
+    assert all("Nothing was probed" in (tmp_path / name).read_text() for name in ("report.md", "report.html"))
 
 
 @pytest.mark.servers

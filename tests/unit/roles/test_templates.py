@@ -316,6 +316,8 @@ WARNINGS = {
     "a member that answers": ("probe_success", "mongodb", "1x60", "MemberDown", "10m", []),
     "a member that is restarted": ("probe_success", "mongodb", "1x5 0x2 1x20", "MemberDown", "8m", []),
     "a member that is down": ("probe_success", "mongodb", "1x5 0x20", "MemberDown", "12m", ["warning"]),
+    "one of two slots answers": ('probe_success{member="1",slot="a"} probe_success{member="1",slot="b"}', "", "0x20; 1x20", "MemberDown", "10m", []),
+    "no slot answers": ('probe_success{member="1",slot="a"} probe_success{member="1",slot="b"}', "", "0x20", "MemberDown", "10m", ["warning"]),
     "an exporter that is gone": ("probe_success", "exporter", "1x5 0x20", "MemberDown", "12m", ["warning"]),
     "no exporter answers": ('probe_success{tier="exporter",member="1"} probe_success{tier="exporter",member="2"}', "", "0x20", "TierDown", "10m", []),
     "a disk with room": (DISK, "", "11x60; 100x60; 0x60", "DiskFull", "30m", []),
@@ -345,7 +347,7 @@ WARNINGS = {
 
 @pytest.mark.skipif(shutil.which("promtool") is None, reason="needs promtool (Debian: prometheus)")
 def test_prometheus_warns_of_trouble(tmp_path: pathlib.Path) -> None:
-    for name in (RULES, PLATFORM_RULES):
+    for name in (RULES, PLATFORM_RULES, "etc/prometheus/platform/rules/tiers.yml"):
         (tmp_path / pathlib.Path(name).name).write_text(render("prometheus", name, "files", groups=inventory()[0]), encoding="utf-8")
     tests = [
         {
@@ -367,7 +369,7 @@ def test_prometheus_warns_of_trouble(tmp_path: pathlib.Path) -> None:
     days = [test for test in tests if "BackupSizeChanged" in json.dumps(test)]
     minutes = [test for test in tests if test not in days]
     assert days and minutes
-    files = ["backup.yml", "platform.yml"]
+    files = ["backup.yml", "platform.yml", "tiers.yml"]
     for name, interval, some in (("days", "10m", days), ("minutes", "1m", minutes)):
         (tmp_path / name).write_text(json.dumps({"rule_files": files, "evaluation_interval": interval, "tests": some}), encoding="utf-8")
     command = ["promtool", "test", "rules", str(tmp_path / "days"), str(tmp_path / "minutes")]
@@ -434,9 +436,10 @@ def test_each_host_has_an_exporter_with_a_certificate_for_prometheus_alone() -> 
     assert (leaves(inventory()[0]), leaves(without("prometheus"))) == (["api.pem", "exporter.pem"], ["api.pem"])
     assert "proto-dst { 9110 } ct original ip daddr 192.0.2.23 ip saddr @exporter_" in firewall("app3")
     assert "9110" not in firewall("app3", groups=without("prometheus"))
-    for groups, measured_too in ((["worker"], False), (["backup"], True)):
-        unit = render("prometheus", "etc/systemd/system/platform-exporter.service", "exporter", group_names=groups, platform_address="192.0.2.23")
-        assert "--web.listen-address=192.0.2.23:9110" in unit and ("--collector.textfile" in unit) == measured_too
+    unit = render("prometheus", "etc/systemd/system/platform-exporter.service", "exporter", platform_address="192.0.2.23")
+    assert "--web.listen-address=192.0.2.23:9110" in unit
+    (read,) = (word.partition("=")[2] for word in unit.split() if word.startswith("--collector.textfile.directory="))
+    assert all(pathlib.Path(path).match(read) for path in (evaluate("backup", "{{ __backup_metrics }}"), "/var/lib/platform-exporter/metrics"))
 
 
 def test_one_address_can_not_take_all_connections_of_the_edge() -> None:

@@ -15,6 +15,7 @@ import typing as t
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
+from plays import write_files
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[4]
 PLAYBOOKS = pathlib.Path(sys.executable).with_name("ansible-playbook")
@@ -203,3 +204,43 @@ def test_the_examples_name_variables_that_there_are(inventory: str) -> None:
         # What is commented out counts, too: an operator takes it for real.
         names = re.findall(r"^(?:# )?([a-z]+_[a-z0-9_]+):", path.read_text(encoding="utf-8"), re.MULTILINE)
         assert {name for name in names if not name.startswith("ansible_")} <= known, path
+
+
+def outside_role(path: pathlib.Path, descriptor: dict[str, t.Any]) -> str:
+    options = {"cache_size": {"type": "int", "default": 1}, "cache_password": {"type": "str", "required": True, "no_log": True}}
+    files = {"meta/tier.yml": descriptor, "meta/argument_specs.yml": {"argument_specs": {"main": {"options": options}}}}
+    write_files(path, {**files, "defaults/main.yml": {"cache_size": 1}, "tasks/main.yml": [], "tasks/gate.yml": []})
+    return str(path)
+
+
+def test_a_platform_without_the_example_needs_only_what_its_tiers_need(tmp_path: pathlib.Path) -> None:
+    inventory = Inventory(tmp_path)
+    shutil.rmtree(inventory.path)
+    hosts = {f"h{number}": {"ansible_host": f"192.0.2.{number}"} for number in range(1, 5)}
+    groups = {"edge": ["h1", "h2"], "redis": ["h1", "h2", "h3"], "caches": ["h4"]}
+    variables = {
+        "platform_vip": "192.0.2.10",
+        "platform_operations_networks": ["192.0.2.0/24"],
+        "platform_images": {name: f"images.example.org/{name}@sha256:{'ab' * 32}" for name in ("frontend", "haproxy", "keepalived", "redis")},
+        "platform_extra_tiers": {"cache": outside_role(tmp_path / "cache", {"group": "caches"})},
+        "app_of_my_own": 1,
+    }
+    children = {name: {"hosts": dict.fromkeys(members)} for name, members in groups.items()}
+    write_files(inventory.path, {"hosts.yml": {"all": {"hosts": hosts, "children": children}}, "group_vars/all/main.yml": variables})
+    done = inventory.run("secrets")
+    assert done.returncode == 0, done.stdout + done.stderr
+    password = VaultLib([("platform", VaultSecret(inventory.password.read_bytes().strip()))])
+    made = yaml.safe_load(password.decrypt((inventory.path / "group_vars/all/vault.yml").read_bytes()))
+    redis = {f"redis_{user}_password" for user in ("admin", "replication", "sentinel")}
+    assert set(made) == {"cache_password", "edge_vrrp_password", "platform_ca_passphrase", *redis}
+    code, output = inventory.validate()
+    assert code == 0 and "Validation: 0 errors and 0 warnings." in output, output
+
+    broken = {"gone": "no_such_role", "typo": outside_role(tmp_path / "typo", {"prots": []})}
+    broken["rule"] = outside_role(tmp_path / "rule", {"validation": {"rule": "nothing"}})
+    mistakes = {"cache_size": "large", "cache_sise": 2, "cache_password": "", "platform_registry": "images.example.org"}
+    code, output = inventory.validate(platform_extra_tiers={**variables["platform_extra_tiers"], **broken}, **mistakes)
+    assert code != 0 and found(output) == {"TIER_INVALID", "VARIABLE_TYPE", "VARIABLE_UNKNOWN", "SECRET_MISSING"}, output
+    told = ["platform_extra_tiers.gone: there is no such role", "prots", "validation.rule is 'nothing'", "did you mean cache_size?", "VARIABLE_TYPE on h4"]
+    for text in (*told, "The secret cache_password is not", "The secret platform_registry_password is not"):
+        assert text in output

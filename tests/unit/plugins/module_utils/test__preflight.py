@@ -209,6 +209,17 @@ def test_tiers_without_their_group(groups: list[str] | None, running: list[str |
     assert [finding["variable"] for finding in findings] == [f"group {tier}" for tier in left]
 
 
+def test_a_tier_from_outside_can_be_left_and_an_application_cannot() -> None:
+    labels = [{"novacorrente.tier": "cache"}, {"novacorrente.tier": "api", "novacorrente.app": "api"}, {"novacorrente.tier": "redis"}]
+    containers = preflight.parse_containers(json.dumps([{"Id": OUTER, "Labels": each} for each in labels]))
+    assert [finding["variable"] for finding in preflight.judge_left([], containers, ["api", "cache"])] == ["group cache"]
+
+
+@pytest.mark.parametrize(("processes", "found"), [(["memcached"], []), (None, ["PORT_TAKEN"])])
+def test_a_process_that_the_descriptor_names_may_hold_its_port(processes, found) -> None:
+    assert codes(preflight.judge_ports([{**MINIO, "processes": processes}], [ANY], {1: preflight.Holder(812, "memcached")}, None)) == found
+
+
 def test_how_to_free_a_port() -> None:
     unit = preflight.judge_ports([MINIO], [ANY], {1: preflight.Holder(812, "nginx", "nginx.service")}, None)[0]
     assert "systemctl disable --now nginx.service" in unit["mend"]

@@ -6,6 +6,9 @@ from __future__ import annotations
 import copy
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build, unplaced
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import with_agents
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.addresses import check_addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_clusters, check_groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import CODES
@@ -17,8 +20,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.resources import check_ports
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import check_risks
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import all_secrets, check_secrets
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import expected_tiers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import check_secrets
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import tiers_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import check_zones
 
 DIGEST = "sha256:" + "ab" * 32
@@ -85,20 +88,27 @@ def shrink(**members: list[str]) -> Findings:
     return judge({name: values for name, values in hosts.items() if name in kept}, groups)
 
 
-def judge(hosts: dict[str, dict[str, t.Any]], groups: dict[str, list[str]]) -> Findings:
+def table(groups, *more):
+    everyone = list(dict.fromkeys(host for hosts in groups.values() for host in hosts))
+    return tiers_of(with_agents(build([*own_sources(), *more], groups), everyone))
+
+
+def judge(hosts: dict[str, dict[str, t.Any]], groups: dict[str, list[str]], *more: Source) -> Findings:
     """All rules that need no disk and no network, in the order of the action."""
     findings = Findings()
-    present = check_groups(findings, groups, expected_tiers(groups))
+    sources = [*own_sources(), *more]
+    check_groups(findings, groups, build(sources, groups), unplaced(sources))
+    tiers = table(groups, *more)
     check_access_keys(findings, hosts)
-    check_secrets(findings, hosts, all_secrets())
-    check_addresses(findings, hosts, groups)
+    check_secrets(findings, hosts, GOOD_SECRETS)
+    check_addresses(findings, hosts, groups.get("edge", ()))
     check_names(findings, hosts, lambda name: name != "Mars/Olympus")
     check_patience(findings, hosts)
     check_zones(findings, hosts)
-    check_clusters(findings, groups, hosts, present)
-    check_ports(findings, groups, hosts, present)
-    check_images(findings, groups, hosts, present)
-    check_risks(findings, hosts)
+    check_clusters(findings, hosts, tiers)
+    check_ports(findings, hosts, tiers)
+    check_images(findings, hosts, tiers)
+    check_risks(findings, hosts, tiers)
     return findings
 
 

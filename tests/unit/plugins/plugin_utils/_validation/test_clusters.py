@@ -5,10 +5,12 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build, unplaced
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import expected_tiers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import accept_risks
 from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import judge, only, platform, shrink
 
 
@@ -25,7 +27,12 @@ def test_a_good_platform_has_no_findings() -> None:
         ({"worker": ["app2"]}, {"WORKER_TOO_FEW_HOSTS"}),
         ({"scheduler": ["app1"]}, {"SCHEDULER_TOO_FEW_HOSTS"}),
         ({"api": ["app1", "data1"]}, {"API_ZONE_LOSS"}),
-        ({"registry": []}, {"GROUP_MISSING"}),
+        ({"registry": []}, set()),
+        ({"edge": []}, {"GROUP_MISSING"}),
+        ({"minio": []}, {"GROUP_MISSING"}),
+        ({"api": [], "worker": [], "edge": [], "minio": []}, set()),
+        ({"api": [], "worker": [], "scheduler": [], "minio": [], "redis": []}, set()),
+        (dict.fromkeys(["api", "worker", "scheduler", "minio", "redis", "edge", "registry"], []), {"GROUP_MISSING"}),
     ],
 )
 def test_topology(members: dict[str, list[str]], codes: set[str]) -> None:
@@ -41,8 +48,31 @@ def test_a_misspelt_group_is_recognised() -> None:
 
 def test_an_optional_tier_is_missed_only_where_it_is_asked_for() -> None:
     _hosts, groups = platform()
-    assert "neo4j" not in expected_tiers(groups)
-    assert "neo4j" in expected_tiers({**groups, "neo4j": ["data1"]})
-    findings = Findings()
-    check_groups(findings, groups, ["neo4j"])
-    assert findings.codes() == ["GROUP_MISSING"]
+    for asked, codes in (([], []), (["neo4j"], ["GROUP_MISSING"])):
+        findings = Findings()
+        check_groups(findings, groups, build(own_sources(), groups), unplaced(own_sources()), asked)
+        assert findings.codes() == codes
+
+
+@pytest.mark.parametrize(("routes", "codes"), [([], []), ([{"path": "/"}], ["GROUP_MISSING"])])
+def test_only_routes_need_the_edge(routes, codes):
+    hosts, _groups = platform()
+    assert judge({"app1": hosts["app1"]}, {"app": ["app1"]}, Source("shop", "app", "", {"group": "app", "routes": routes})).codes() == codes
+
+
+def test_a_tier_from_outside_has_codes_of_its_own():
+    cache = Source("cache", "cache", "", {"group": "caches", "members": {"minimum": 2}})
+    hosts, groups = platform(all={"platform_accept_risks": ["CACHE_TOO_FEW_HOSTS"]})
+    (finding,) = judge(hosts, {**groups, "caches": ["app1"]}, cache).sorted()
+    assert (finding.code, finding.level, finding.variable) == ("CACHE_TOO_FEW_HOSTS", "error", "group caches")
+    assert accept_risks([finding], hosts)[0].accepted_risk
+    assert judge(hosts, {**groups, "caches": ["app1", "data1"]}, cache).codes() == ["CACHE_ZONE_LOSS"]
+    assert judge(hosts, groups).codes() == ["RISK_UNKNOWN"]
+
+
+@pytest.mark.parametrize(("given", "codes"), [(["frontend"], []), (["nginx"], []), ([], ["IMAGE_MISSING"])])
+def test_one_of_two_images_is_enough(given, codes):
+    hosts, groups = platform()
+    images = hosts["edge1"]["platform_images"]
+    images.update(dict.fromkeys(given, images.pop("frontend")))
+    assert judge(hosts, groups).codes() == codes

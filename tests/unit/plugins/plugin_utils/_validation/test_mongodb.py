@@ -8,8 +8,7 @@ import typing as t
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import expected_tiers
-from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import judge, platform
+from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import judge, platform, table
 
 KEY = "dR4kWz8TnX2vLq6MhY9pJc3GbS7fKt5N"
 OTHER_KEY = "Vu7yQm3HxZ9sBw2KdP6nRf8JtC4gLa5E"
@@ -73,5 +72,5 @@ def test_mongodb(members: list[str], values: dict[str, t.Any], single: dict[str,
 
 
 def test_a_platform_without_mongodb_lacks_nothing() -> None:
-    assert "mongodb" not in expected_tiers(platform()[1])
-    assert "mongodb" in expected_tiers(with_mongodb(["data1"], {})[1])
+    assert "mongodb" not in table(platform()[1])
+    assert "mongodb" in table(with_mongodb(["data1"], {})[1])

@@ -3,9 +3,10 @@
 
 from __future__ import annotations
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.resources import memory_of, ports_of
-from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import judge, platform, shrink
+from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import judge, platform, shrink, table
 
 
 def test_two_tiers_want_one_port() -> None:
@@ -22,8 +23,8 @@ def test_minio_shares_a_host_with_the_virtual_address() -> None:
 
 def test_each_host_has_an_exporter_where_there_is_a_prometheus() -> None:
     groups = {"worker": ["app1"], "prometheus": ["ops1"]}
-    assert [port["port"] for port in ports_of("app1", groups, {}, ["worker"])] == [9110]
-    assert ports_of("app1", {"worker": ["app1"]}, {}, ["worker"]) == []
+    assert [port["port"] for port in ports_of("app1", {}, table(groups))] == [9110]
+    assert ports_of("app1", {}, table({"worker": ["app1"]})) == []
 
 
 def test_memory_of_a_host() -> None:
@@ -34,4 +35,15 @@ def test_memory_of_a_host() -> None:
         "worker_memory_mib": "x",
         "edge_nginx_memory_mib": "1g",
     }
-    assert memory_of(values, ["redis", "api", "worker", "registry"]) == {"redis_cache_memory_limit": 384, "api_memory_mib": 1024}
+    assert memory_of(values, table(dict.fromkeys(["redis", "api", "worker", "registry"], ["app1"]))) == {
+        "redis_cache_memory_limit": 384,
+        "api_memory_mib": 1024,
+    }
+
+
+def test_ports_and_memory_of_an_application_count():
+    shop = Source("shop", "app", "", {"group": "app", "memory_mib": 600, "ports": [{"port": 8001}]})
+    hosts, groups = platform()
+    assert judge(hosts, {**groups, "app": ["data1"]}, shop).codes() == []
+    assert judge(hosts, {**groups, "app": ["app1"]}, shop).codes() == ["PORT_CONFLICT"]
+    assert memory_of({}, table({"app": ["app1"]}, shop)) == {"shop": 600}

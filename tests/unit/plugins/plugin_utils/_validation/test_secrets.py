@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import all_secrets, check_secrets, weakness
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import check_secrets, weakness
 from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import GOOD_SECRETS, check_mistake, platform
 
 
@@ -52,5 +52,5 @@ def test_random_secrets_are_not_weak() -> None:
 def test_values_derived_from_another_are_not_reuse() -> None:
     hosts, _groups = platform(all={"redis_api_password": GOOD_SECRETS["redis_admin_password"]})
     findings = Findings()
-    check_secrets(findings, hosts, all_secrets(), lambda host, name: name != "redis_api_password")
+    check_secrets(findings, hosts, GOOD_SECRETS, lambda host, name: name != "redis_api_password")
     assert findings.codes() == []

@@ -3,18 +3,22 @@
 
 from __future__ import annotations
 
-import pathlib
-
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import SERVICES, TIERS
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import tiers_of
 from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import NAMES
 
 
 def test_the_table_of_tiers_names_variables_and_images_that_there_are() -> None:
-    from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.roles import load_roles
-
-    roles = load_roles(str(pathlib.Path(__file__).resolve().parents[5] / "roles"))
-    for name, tier in {**TIERS, **SERVICES}.items():
-        assert set(tier.memory) | {port.variable for port in tier.ports if port.variable} <= set(roles[name].options) | set(roles["platform"].options)
-        assert set(tier.images) <= set(NAMES)
+    known = unplaced(own_sources())
+    roles = all_roles(known)
+    for name, tier in tiers_of(known).items():
+        said = known[name]["validation"]
+        named = {*tier.memory, *(port.variable for port in tier.ports if port.variable), *(row["name"] for row in said["variables"])}
+        assert named <= {option for role in roles.values() for option in role.options}
+        assert {image.partition("|")[0] for image in tier.images} <= set(NAMES)
+        assert (tier.rule is not None) == bool(said["rule"])
+        assert {*said["requires"], *(other for row in said["variables"] for other in row["with"])} <= set(known)
     # Playbooks read these without a role, and site.yml would refuse what no role knows.
     assert {"rollout_probe", "platform_verified_backup", "backup_max_age"} <= {name for role in roles.values() for name in role.options}

@@ -1,0 +1,62 @@
+---
+# Which users exist. The probe uses the pipeline's where there is one.
+__minio_accounts:
+  api: "{{ __platform_example_api }}"
+  pipeline: "{{ __platform_example_pipeline }}"
+  platform-probe: "{{ not __platform_example_pipeline }}"
+
+__minio_example_buckets:
+  # With any lock, nobody can have MinIO remove a folder with all versions (x-minio-force-delete), for which s3:DeleteObject is enough.
+  - {name: bronze, versioning: true, noncurrent_days: 30, locked_days: 1}
+  - {name: silver, versioning: true, noncurrent_days: 30}
+  - {name: gold, versioning: true, noncurrent_days: 90, locked_days: 30}
+__minio_platform_buckets:
+  # Written during rollouts by the role probe.
+  - {name: probe, versioning: false, expire_days: 1}
+  # Written each minute by the backup host: after a restore the newest number tells what is lost.
+  - {name: ledger, versioning: false, expire_days: 7}
+
+__minio_policies:
+  - name: api
+    statements:
+      - Effect: Allow
+        Action: [s3:ListBucket, s3:GetBucketLocation]
+        Resource: ["arn:aws:s3:::gold"]
+      - Effect: Allow
+        Action: [s3:GetObject]
+        Resource: ["arn:aws:s3:::gold/*"]
+  - name: pipeline
+    statements:
+      - Effect: Allow
+        Action: [s3:ListBucket, s3:GetBucketLocation]
+        Resource: ["arn:aws:s3:::bronze", "arn:aws:s3:::silver", "arn:aws:s3:::gold"]
+      - Effect: Allow
+        Action: [s3:GetObject, s3:PutObject, s3:AbortMultipartUpload]
+        Resource: ["arn:aws:s3:::bronze/*", "arn:aws:s3:::silver/*", "arn:aws:s3:::gold/*"]
+      - Effect: Allow
+        Action: [s3:DeleteObject]
+        Resource: ["arn:aws:s3:::bronze/*", "arn:aws:s3:::gold/*"]
+      - Effect: Allow
+        Action: [s3:GetObject, s3:PutObject]
+        Resource: ["arn:aws:s3:::probe/*"]
+      # No older version is removed or overwritten. MinIO asks for the first right only where it is denied, and takes a PUT with the id of a version.
+      - Effect: Deny
+        Action: [s3:DeleteObjectVersion]
+        Resource: ["arn:aws:s3:::*"]
+      - Effect: Deny
+        Action: [s3:PutObject]
+        Resource: ["arn:aws:s3:::*"]
+        Condition: {StringLike: {"s3:versionid": ["?*"]}}
+  - name: platform-probe
+    statements:
+      - Effect: Allow
+        Action: [s3:GetObject, s3:PutObject]
+        Resource: ["arn:aws:s3:::probe/*"]
+  - name: backup
+    statements:
+      - Effect: Allow
+        Action: [s3:ListBucket, s3:ListBucketVersions, s3:GetBucketLocation, s3:GetObject, s3:GetObjectVersion]
+        Resource: ["arn:aws:s3:::*"]
+      - Effect: Allow
+        Action: [s3:PutObject]
+        Resource: ["arn:aws:s3:::ledger/*"]

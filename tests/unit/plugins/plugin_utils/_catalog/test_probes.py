@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the probe asks, by the descriptors."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, load, probes
+
+EXAMPLE = {name: ["h1", "h2"] for name in ("edge", "api", "minio", "redis", "mongodb", "neo4j")}
+
+
+def application(name):
+    descriptor = {"group": "app", "update": {"slots": {"a": 1, "b": 2}}, "probe": {"requests": [{"path": "/"}]}}
+    return catalog.Source(name, "app", "", descriptor, prefix=f"app_{name}")
+
+
+def plan(groups, *names, rates=None, budget=None):
+    return probes.probe_plan(catalog.build([*load.own_sources(), *map(application, names)], groups), rates or {}, budget or {})
+
+
+@pytest.mark.parametrize(
+    ("absent", "kinds"),
+    [
+        ([], "api_read api_write websocket neo4j mongodb redis s3"),
+        (["mongodb"], "api_read websocket redis s3"),
+        (["api"], "mongodb redis s3"),
+        (["api", "edge"], "mongodb redis"),
+        (list(EXAMPLE), ""),
+    ],
+)
+def test_kinds_follow_from_the_tiers(absent, kinds):
+    assert plan({name: hosts for name, hosts in EXAMPLE.items() if name not in absent})["rates"] == dict.fromkeys(kinds.split(), 5)
+
+
+@pytest.mark.parametrize(
+    ("single", "free"),
+    [("api", ""), ("mongodb", "api_read api_write neo4j mongodb"), ("neo4j", "neo4j"), ("edge", "api_read api_write websocket neo4j s3 shop")],
+)
+def test_what_goes_through_a_single_host_has_no_budget(single, free):
+    found = plan({**EXAMPLE, "app": ["h1"], single: ["h1"]}, "shop")["budget"]
+    assert {kind for kind, allowed in found.items() if not allowed} == set(free.split())
+
+
+def test_an_application_has_rate_and_budget_by_its_name():
+    found = plan({"edge": ["h1", "h2"], "app": ["h1"]}, "shop", "blog", rates={"shop": "20"}, budget={"blog": {"gap": 1}})
+    assert (found["rates"], found["budget"]) == ({"shop": 20, "blog": 5}, {"shop": {"failed": 0}, "blog": {"failed": 0, "gap": 1}})
+    assert (found["http"]["shop"], found["roles"]) == ([{"path": "/", "host": "", "below": 400}], [])
+
+
+def test_many_applications_share_a_rate():
+    assert sum(plan({"edge": ["h1"], "app": ["h1"]}, *"abcdefghij")["rates"].values()) == probes.HTTP_RATE
+
+
+def test_the_name_of_an_application_takes_no_other_kind_away():
+    assert set(plan({"edge": ["h1"], "minio": ["h1"], "app": ["h1"]}, "s3", "api")["rates"]) == {"s3", "s3_http", "api"}

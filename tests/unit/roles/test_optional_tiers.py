@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A platform without the example application: its accounts, and its templates without the secrets of absent tiers."""
+
+from __future__ import annotations
+
+import pytest
+import templates
+from templates import REPOSITORY, evaluate, inventory, render
+
+ADMINS = {"minio_root_password": "of-minio", "mongodb_admin_password": "of-mongodb"}
+DATA = ["minio", "redis", "mongodb"]
+
+
+def only(*names):
+    return {name: hosts for name, hosts in inventory()[0].items() if name in ("all", *names)}
+
+
+@pytest.fixture(autouse=True)
+def without_secrets_of_the_example(monkeypatch):
+    for name in ("redis_api_password", "redis_pipeline_password"):
+        monkeypatch.delitem(templates.SECRETS, name)
+
+
+def test_the_data_tiers_have_nothing_of_the_example():
+    given = {"groups": only("edge", *DATA), **ADMINS}
+    minio = "{{ [minio_buckets | map(attribute='name'), minio_policies | map(attribute='name'), minio_users | rejectattr('state', 'eq', 'absent')] }}"
+    buckets, policies, users = evaluate("minio", minio, **given)
+    assert (buckets, policies, [user["access_key"] for user in users]) == (["probe", "ledger"], ["platform-probe", "backup"], ["platform-probe"])
+    roles, users, indexes = evaluate("mongodb", "{{ [mongodb_roles | map(attribute='name'), mongodb_users, mongodb_indexes] }}", **given)
+    assert (roles, [user["name"] for user in users if user.get("state") != "absent"], indexes) == (["platform-probe"], ["admin", "platform-probe"], [])
+    assert list(evaluate("redis", "{{ redis_acl }}", **given)) == ["platform-probe", "backup"]
+
+
+@pytest.mark.parametrize("example", [[], ["api", "worker"]])
+def test_the_probe_logs_in_to_accounts_that_exist(example):
+    apps = ("minio_api_secret_key", "minio_pipeline_secret_key", "mongodb_api_password", "redis_api_password", "redis_pipeline_password")
+    secrets = {**templates.SECRETS, **ADMINS, **{name: f'"{name}: #' for name in apps if example}}
+    given = {"groups": only("edge", *DATA, *example), "hostvars": {host: {**values, **secrets} for host, values in inventory()[1].items()}, **secrets}
+    s3, mongodb, redis = map(evaluate("probe", "{{ __probe_systems }}", **given).get, ("s3", "mongodb", "redis"))
+    users = evaluate("minio", "{{ minio_users | selectattr('state', 'eq', 'present') | items2dict('access_key', 'secret_key') }}", **given)
+    assert users[s3["access_key"]] == s3["secret_key"] != ADMINS["minio_root_password"] and 8 <= len(s3["secret_key"]) <= 40
+    users = {user["name"]: user["password"] for user in evaluate("mongodb", "{{ mongodb_users }}", **given) if user.get("state") != "absent"}
+    assert users[mongodb["username"]] == mongodb["password"] != ADMINS["mongodb_admin_password"]
+    assert evaluate("redis", "{{ redis_acl_passwords }}", **given)[redis["username"]] == redis["password"]
+    assert f"user {redis['username']} on" in render("redis", "secrets/cache.acl", **given)
+
+
+@pytest.mark.parametrize("tiers", [["edge"], ["redis"], ["edge", "registry", "minio", "mongodb"]], ids="+".join)
+def test_templates_render_with_any_tiers(tiers):
+    given = {"groups": only("prometheus", *tiers), "mongodb_keyfile": "a" * 40, "edge_vrrp_password": "of-vrrp", **ADMINS}
+    trees = [(tier, "release") for tier in tiers if tier != "registry"] + [("prometheus", "files")]
+    for role, tree in trees:
+        folder = REPOSITORY / "roles" / role / "templates" / tree
+        texts = [render(role, str(path.relative_to(folder).with_suffix("")), tree, **given) for path in folder.rglob("*.j2")]
+        assert texts and not any(f"user {name} " in text or "ApiFailing" in text for text in texts for name in ("api", "pipeline"))
+    assert evaluate("probe", "{{ __probe_systems }}", **{**given, "groups": only("edge")}) == {}
