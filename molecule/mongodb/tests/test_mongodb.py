@@ -99,6 +99,9 @@ def test_applications_have_their_roles_and_no_others(value: Value, administrator
     """That their passwords are right is what the role itself has tested by a login, or it would have changed something."""
     answers = administrator(*[("admin", {"usersInfo": {"user": user["name"], "db": "admin"}}) for user in value("mongodb_users")])
     for user, answer in zip(value("mongodb_users"), answers, strict=True):
+        if user.get("state") == "absent":
+            assert answer["users"] == []
+            continue
         (account,) = answer["users"]
         assert account["mechanisms"] == ["SCRAM-SHA-256"]
         assert {(role["role"], role["db"]) for role in account["roles"]} == {(role["role"], role.get("db", "admin")) for role in user["roles"]}

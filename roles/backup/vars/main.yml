@@ -63,7 +63,8 @@ __backup_drivers:
 # A drill starts the example API on the restored data.
 __backup_example: "{{ {'api': {'image': platform_images.api}} if __platform_catalog.api.example | default(false) else {} }}"
 
-__backup_minio_buckets: "{{ hostvars[__backup_tiers.minio.hosts[0]].minio_buckets | default([{'name': 'bronze'}, {'name': 'silver'}, {'name': 'gold'}])
+__backup_minio_buckets: "{{ hostvars[__backup_tiers.minio.hosts[0]].minio_buckets
+  | default([{'name': 'bronze'}, {'name': 'silver'}, {'name': 'gold'}] if __platform_example else [])
   if 'minio' in __backup_tiers else [] }}"
 __backup_app_buckets: "{{ query('novacorrente.platform.app_accounts', 's3') | selectattr('state', 'eq', 'present') | map(attribute='buckets') | flatten }}"
 

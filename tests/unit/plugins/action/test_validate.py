@@ -216,13 +216,14 @@ def outside_role(path: pathlib.Path, descriptor: dict[str, t.Any]) -> str:
 def test_a_platform_without_the_example_needs_only_what_its_tiers_need(tmp_path: pathlib.Path) -> None:
     inventory = Inventory(tmp_path)
     shutil.rmtree(inventory.path)
-    hosts = {f"h{number}": {"ansible_host": f"192.0.2.{number}"} for number in range(1, 5)}
-    groups = {"edge": ["h1", "h2"], "redis": ["h1", "h2", "h3"], "caches": ["h4"]}
+    hosts = {f"h{number}": {"ansible_host": f"192.0.2.{number}"} for number in range(1, 7)}
+    groups = {"edge": ["h1", "h2"], "redis": ["h1", "h2", "h3"], "caches": ["h4"], "app": ["h5", "h6"]}
     variables = {
         "platform_vip": "192.0.2.10",
         "platform_operations_networks": ["192.0.2.0/24"],
-        "platform_images": {name: f"images.example.org/{name}@sha256:{'ab' * 32}" for name in ("frontend", "haproxy", "keepalived", "redis")},
+        "platform_images": {name: f"images.example.org/{name}@sha256:{'ab' * 32}" for name in ("nginx", "haproxy", "keepalived", "redis")},
         "platform_extra_tiers": {"cache": outside_role(tmp_path / "cache", {"group": "caches"})},
+        "platform_apps": {"web-shop": {"image": "images.example.org/shop:1", "hosts": "app", "port": 8000, "routes": ["/"], "uses": {"redis": {}}}},
         "app_of_my_own": 1,
     }
     children = {name: {"hosts": dict.fromkeys(members)} for name, members in groups.items()}
