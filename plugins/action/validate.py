@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import datetime
+import functools
 import os
 import typing as t
 
@@ -17,6 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.cat
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import CatalogError, Inventory, extra_sources, own_sources, survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import with_agents
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.addresses import check_addresses
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.apps import check_apps, check_same_apps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_clusters, check_groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import ERROR
@@ -139,8 +141,11 @@ class ActionModule(ActionBase):
         given = self._templar.template(task_vars.get("platform_extra_tiers"))
         extra = check_extra_tiers(findings, {} if given is None else plain(given))
         self._known = unplaced([*own_sources(), *extra_sources(extra)])
+        if not check_same_apps(findings, {name: values.get("platform_apps") for name, values in raw.items()}):
+            return findings, {}, set()
+        inventory = Inventory({**task_vars, "platform_extra_tiers": extra}, self._templar)
         try:
-            catalog, _problems = survey(Inventory({**task_vars, "platform_extra_tiers": extra}, self._templar))
+            catalog, misfits = survey(inventory)
         except CatalogError as error:
             invalid_tier(findings, error)
             return findings, {}, set()
@@ -152,6 +157,9 @@ class ActionModule(ActionBase):
         check_groups(findings, groups, catalog, self._known, asked or extra)
         self._roles = all_roles({**self._known, **catalog})
         self._required = required_variables(catalog, self._roles)
+        if inventory.applications():
+            view = functools.cache(lambda host: self._app_view({**raw[host], "hostvars": task_vars["hostvars"]}))
+            check_apps(findings, inventory.applications(), catalog, misfits, view, groups["all"][0], online)
         catalog = {name: entry for name, entry in catalog.items() if not asked or name in asked}
         tiers = tiers_of(with_agents(catalog, groups["all"]))
         # What earlier tasks of the run registered or set is not the inventory's; nothing public tells the two apart.
@@ -181,6 +189,10 @@ class ActionModule(ActionBase):
         values = {str(text) for view in views for name in view.values if name in secrets or SECRET_NAME.search(name) for text in texts(view.values[name])}
         return findings, shown, values
 
+    def _app_view(self, variables: dict[str, t.Any]) -> Inventory:
+        variables = {**self._role_files("platform")[0], **variables}
+        return Inventory(variables, self._templar.copy_with_new_env(available_variables=variables))
+
     def _views(self, catalog: Catalog, variables: dict[str, dict[str, t.Any]], task_vars: dict[str, t.Any]) -> list[HostView]:
         hostvars = task_vars["hostvars"]
         shared = {name: hostvars[name] for name in hostvars}
@@ -197,6 +209,8 @@ class ActionModule(ActionBase):
                 self._resolve(view, role, trees)
             for entry in view.tiers.values():
                 self._resolve(view, role_name(entry), trees, entry)
+            # check_apps names the application and the key, and shows no secret.
+            view.problems.pop("platform_apps", None)
             views.append(view)
         return views
 

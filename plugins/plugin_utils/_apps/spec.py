@@ -73,6 +73,12 @@ KEYS: dict[str, Key] = {
 SHAPING = frozenset(name for name, key in KEYS.items() if key.shapes)
 
 
+class Unresolved(t.NamedTuple):
+    """In place of a value whose template fails."""
+
+    cause: str
+
+
 @dataclasses.dataclass(frozen=True)
 class Problem:
     """What is wrong with a key of an application. ``value`` is None where there is none to show."""
@@ -110,6 +116,8 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
     for key in stated:
         if key not in KEYS:
             problems.append(Problem(name, key, None, f"is not a key of an application{suggestion(key, KEYS)}", f"one of {', '.join(KEYS)}", "APP_KEY_UNKNOWN"))
+        elif isinstance(given[key], Unresolved):
+            problems.append(Problem(name, key, None, f"cannot be resolved: {given[key].cause}", "a value whose variables are defined", "VARIABLE_TEMPLATE"))
         elif key in only:
             try:
                 app[key] = KEYS[key].read(given[key])

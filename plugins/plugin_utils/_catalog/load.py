@@ -18,7 +18,7 @@ import yaml
 from ansible import constants as C
 from ansible.errors import AnsibleError
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, Problem, Unresolved
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Source, build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import problems
@@ -124,7 +124,15 @@ class Inventory:
     def application(self, name: str, keys: t.Container[str]) -> t.Any:
         """An entry of platform_apps with these keys resolved. The others may need the variables of a role, or of another host."""
         entry = self.outer(self.applications()[name])
-        return {key: self.templar.template(value) if key in keys else value for key, value in entry.items()} if isinstance(entry, t.Mapping) else entry
+        return {key: self.resolved(value) if key in keys else value for key, value in entry.items()} if isinstance(entry, t.Mapping) else entry
+
+    def resolved(self, value: t.Any) -> t.Any:
+        """The error of a template may quote a secret, so only the name of an undefined variable is kept."""
+        try:
+            return self.templar.template(value)
+        except Exception as error:  # filters and lookups raise anything
+            undefined = re.search(r"'\w+' is undefined", str(error))
+            return Unresolved(undefined[0] if undefined else type(error).__name__)
 
     def outer(self, value: t.Any) -> t.Any:
         return self.templar.template(value) if isinstance(value, str) else value

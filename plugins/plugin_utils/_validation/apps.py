@@ -41,22 +41,6 @@ def check_same_apps(findings: Findings, given: t.Mapping[str, t.Any]) -> bool:
     return not differing
 
 
-def read_on(view: Inventory, name: str, providers: services.Providers) -> tuple[spec.App | None, list[spec.Problem]]:
-    """An application with all its keys. The error of a template may quote a secret, so only its first words are shown."""
-    entry = view.application(name, ())
-    unresolved = []
-    for key in entry if isinstance(entry, t.Mapping) else ():
-        try:
-            view.application(name, (key,))
-        except Exception as error:  # filters and lookups raise anything
-            cause = str(error) if str(error).endswith(" is undefined") and len(str(error).split()) == 3 else type(error).__name__
-            unresolved.append(spec.Problem(name, str(key), None, f"cannot be resolved: {cause}", "a value whose variables are defined", "VARIABLE_TEMPLATE"))
-    if unresolved:
-        return None, unresolved
-    app, problems = spec.parse(name, view.application(name, spec.KEYS))
-    return app, [*problems, *services.problems(app, providers)]
-
-
 def check_apps(findings: Findings, names: t.Iterable[str], catalog: Catalog, misfits: t.Iterable[spec.Problem], view: View, first: str, online: bool) -> None:
     """``misfits`` is what the catalog has found. An application without hosts is read as the host ``first`` sees it."""
 
@@ -69,10 +53,10 @@ def check_apps(findings: Findings, names: t.Iterable[str], catalog: Catalog, mis
     images: dict[str, dict[str, list[str]]] = {}
     for name in names:
         for host in hosts_of(name):
-            app, problems = read_on(view(host), name, providers)
-            for problem in problems:
+            app, problems = spec.parse(name, view(host).application(name, spec.KEYS))
+            for problem in [*problems, *services.problems(app, providers)]:
                 report(findings, problem, [host])
-            if app and app["image"]:
+            if app["image"]:
                 images.setdefault(app["image"], {}).setdefault(name, []).append(host)
     if images:
         check_app_images(findings, images, view, [host for entry in catalog.values() if entry["kind"] == "service" for host in entry["hosts"]], online)

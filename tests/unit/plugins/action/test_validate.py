@@ -245,3 +245,18 @@ def test_a_platform_without_the_example_needs_only_what_its_tiers_need(tmp_path:
     told = ["platform_extra_tiers.gone: there is no such role", "prots", "validation.rule is 'nothing'", "did you mean cache_size?", "VARIABLE_TYPE on h4"]
     for text in (*told, "The secret cache_password is not", "The secret platform_registry_password is not"):
         assert text in output
+
+
+def test_all_that_is_wrong_with_applications_is_named_and_no_secret(complete: Inventory) -> None:
+    base = {"image": "{{ platform_registry }}/web:1", "hosts": "api"}
+    apps = {
+        "good": {**base, "port": 80, "routes": ["/good"], "uses": ["redis"], "env": {"A": "${redis.url}", "B": "{{ platform_address }}"}},
+        "web": {**base, "prot": 80, "env": {"A": "${redis.url}"}, "secrets": {"B": "hunter2 {{ vault_missing }}"}},
+        "twin": {**base, "image": "Web", "port": 80, "routes": ["/good/"], "uses": ["postgresql"]},
+    }
+    code, output = complete.validate(platform_apps=apps)
+    assert code != 0 and found(output) == {"APP_KEY_UNKNOWN", "APP_REFERENCE", "VARIABLE_TEMPLATE", "IMAGE_FORMAT", "APP_ROUTE", "APP_USES"}, output
+    assert set(re.findall(r"platform_apps[.]\S*\w", output)) == {
+        f"platform_apps.{key}" for key in ("web.prot", "web.env.A", "web.secrets", "twin.image", "twin.routes", "twin.uses.postgresql")
+    }
+    assert "'vault_missing' is undefined" in output and "hunter2" not in output
