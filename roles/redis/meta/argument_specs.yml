@@ -88,7 +88,7 @@ argument_specs:
         description:
           - Users of applications. Each has the ACL rules that it gets on the servers V(cache) and V(queue); on a server that is not named it does not exist.
           - Each may ask the Sentinels for the masters.
-          - By default C(backup), C(api) and C(pipeline) with the example application, and C(platform-probe) without its API. Their rules are in C(vars/main.yml).
+          - By default C(backup), C(api) and C(pipeline) with the example application, and C(platform-probe) without its API (C(vars/main.yml)).
       redis_acl_passwords:
         type: dict
         no_log: true
