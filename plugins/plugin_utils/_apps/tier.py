@@ -97,6 +97,7 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
             routes=[*({**route, "websocket": True} for route in app["routes"]), *hidden_metrics(app)],
             backend={**backend, "timeout_seconds": app["timeout_seconds"], "max_body_mib": app["max_body_mib"]},
             probe={"requests": app["requests"]},
+            alerts=[failing_alert(app["name"])],
         )
     return descriptor
 
@@ -105,6 +106,17 @@ def hidden_metrics(app: App) -> list[dict[str, t.Any]]:
     """Metrics are not public, unless their path itself is a route."""
     path = app["metrics"].partition("?")[0]
     return [{"host": route["host"], "path": path, "exact": True, "hidden": True} for route in app["routes"] if path and route_of({"routes": [route]}, path)]
+
+
+def failing_alert(name: str) -> dict[str, t.Any]:
+    answers, errors = (f'haproxy_backend_http_responses_total{{proxy="{prefix_of(name)}"{code}}}[5m]' for code in ("", ', code="5xx"'))
+    return {
+        "alert": "ApplicationFailing",
+        "expr": f"sum(rate({errors})) / sum(rate({answers})) > 0.01 and sum(increase({errors})) > 10",
+        "for": "2m",
+        "labels": {"severity": "critical", "tier": name},
+        "annotations": {"summary": f"More than 1 % of the requests to {name} get a server error."},
+    }
 
 
 def job_alerts(name: str) -> list[dict[str, t.Any]]:

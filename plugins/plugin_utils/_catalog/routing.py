@@ -13,20 +13,21 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
 
 Backend = dict[str, t.Any]
-# The variable edge_<backend>_<key> replaces what the descriptor and the inventory say, where it is defined.
-Override = t.Callable[[str, t.Any], t.Any]
+# Values that replace what the catalog says, by the name of a backend.
+Overrides = t.Mapping[str, t.Mapping[str, t.Any]]
 
 
-def backend_of(entry: Entry, address: t.Callable[[str], str], override: Override) -> Backend:
+def backend_of(entry: Entry, address: t.Callable[[str], str], overrides: Overrides) -> Backend:
     name = entry["backend"]["name"] or entry["name"]
-    members = override(f"edge_{name}_members", None) or {host: address(host) for host in entry["hosts"]}
-    slots = {f"-{slot}": port for slot, port in override(f"edge_{name}_slots", entry["update"]["slots"]).items() if port}
+    given = {**entry["backend"], "slots": entry["update"]["slots"], **overrides.get(name, {})}
+    members = given["members"] if "members" in given else {host: address(host) for host in entry["hosts"]}
+    slots = {f"-{slot}": port for slot, port in given["slots"].items() if port}
     ports = slots or {"": entry["backend"]["port"]}
     return {
         **entry["backend"],
         "name": name,
-        "health": override(f"edge_{name}_health_path", entry["backend"]["health"]),
-        "timeout_seconds": int(override(f"edge_{name}_timeout_seconds", entry["backend"]["timeout_seconds"])),
+        "health": given["health"],
+        "timeout_seconds": int(given["timeout_seconds"]),
         "servers": [{"name": f"{host}{slot}", "host": host, "address": f"{at}:{port}"} for host, at in members.items() for slot, port in ports.items()],
     }
 
@@ -39,9 +40,9 @@ def matches_of(route: t.Mapping[str, t.Any]) -> list[str]:
     return [path] if path.endswith("/") else [f"= {path}", f"{path}/"]
 
 
-def routing(catalog: t.Mapping[str, Entry], domain: str, address: t.Callable[[str], str], override: Override) -> dict[str, t.Any]:
+def routing(catalog: t.Mapping[str, Entry], domain: str, address: t.Callable[[str], str], overrides: Overrides) -> dict[str, t.Any]:
     """``sites`` has the locations by host name. The first site, without a name, is that of the platform's own names."""
-    backends = {name: backend_of(entry, address, override) for name, entry in catalog.items() if entry["backend"]}
+    backends = {name: backend_of(entry, address, overrides) for name, entry in catalog.items() if entry["backend"]}
     routes = [{**route, "backend": backends[name]} for name, entry in catalog.items() if name in backends for route in entry["routes"]]
     sites: dict[str, dict[str, t.Any]] = {"": {}}
     # A path that one tier hides can be a route of another.

@@ -1,6 +1,10 @@
 ---
 __edge_root: "{{ platform_root }}/edge"
-__edge_routing: "{{ lookup('novacorrente.platform.edge_routing') }}"
+__edge_routing: "{{ __platform_catalog | novacorrente.platform.edge_routing(hostvars, platform_domain, __edge_overrides) }}"
+# Two backends have variables of this role beside their descriptors.
+__edge_overrides:
+  api: {members: "{{ edge_api_members }}", slots: "{{ edge_api_slots }}", timeout_seconds: "{{ edge_api_timeout_seconds }}"}
+  s3: {members: "{{ edge_s3_members }}", health: "{{ edge_s3_health_path }}", timeout_seconds: "{{ edge_s3_timeout_seconds }}"}
 __edge_members: "{{ groups['edge'] | novacorrente.platform.addresses(hostvars) }}"
 
 # Mozilla's intermediate recommendation; the suites of TLS 1.3 are the library's own.

@@ -67,7 +67,7 @@ def test_routes_become_locations():
         "v2": {"port": 80, "routes": ["/api/v2/", {"host": "v2.example.org"}]},
     }
     catalog, problems = catalog_with(apps)
-    found = routing.routing(catalog, DOMAIN, str.upper, lambda name, default: {"edge_api_timeout_seconds": "7"}.get(name, default))
+    found = routing.routing(catalog, DOMAIN, str.upper, {"api": {"timeout_seconds": "7"}})
     sites = {host: {match: None if route["hidden"] else route["backend"]["name"] for match, route in site.items()} for host, site in found["sites"].items()}
     assert (problems, sites["v2.example.org"]) == ([], {"/": "app_v2"})
     assert sites[""] == {
