@@ -45,9 +45,11 @@
               - --filter=label=com.docker.compose.oneoff=False
               - --filter=label=novacorrente.tier={{ item.tier }}
               - --filter=label=com.docker.compose.service={{ item.service }}
-          loop: "{{ [{'tier': 'api', 'service': 'api'}, {'tier': 'neo4j', 'service': 'applier'}] | selectattr('tier', 'in', group_names) }}"
-          loop_control:
-            label: "{{ item.service }}"
+          loop:
+            - {tier: api, service: api}
+            - {tier: applier, service: applier}
+            # An older release of Neo4j has the applier in it.
+            - {tier: neo4j, service: applier}
           register: contract_containers
           check_mode: false
           changed_when: false

@@ -19,6 +19,7 @@ description:
     needs O(min_available=0) or force.
   - With O(edition=enterprise) each database is judged by the vendor's checks of C(/dbms/cluster/status), by C(SHOW SERVERS) and C(SHOW DATABASES) as
     the other members see them, and by C(dbms.cluster.statusCheck), which replicates an entry that changes no data. Needs Neo4j 5.24 or later.
+  - With O(subject=applier) only the lag behind the outbox is checked, in either edition, and a member that is down is left out.
   - In phase V(preflight) O(expect_version) is the version that is planned, and must be reachable in place from the one that runs.
   - Running backups are not visible to a query, so the caller looks after those.
   - TLS is always verified.
@@ -35,6 +36,7 @@ notes:
   - C(NEO_NO_DATABASE) (fail) O(database) does not exist there.
   - C(NEO_EDITION) (fail) the server is of another edition than O(edition).
   - C(NEO_LAG) (wait) more than O(max_lag) behind. Is the applier running? In phase V(final) a Community member that catches up is well.
+  - C(NEO_NOT_APPLIED) (wait) a new applier has not applied the records that were waiting for it. Look at its log.
   - C(NEO_AHEAD) (wait) the member has applied more than the outbox holds. If it stays, MongoDB has lost records; rebuild the member.
   - C(NEO_DIVERGED) (fail) the member has changes that MongoDB lost, and the API does not read it. Run C(playbooks/neo4j_rebuild.yml).
   - C(NEO_OUTBOX_UNKNOWN) (unknown) the newest number could not be read from MongoDB.
@@ -65,6 +67,12 @@ requirements:
   - neo4j >= 5.14 (Python)
   - pymongo >= 4.3 (Python), where O(outbox) is read from MongoDB
 options:
+  subject:
+    description: What is checked, the servers or their appliers. V(applier) needs O(outbox) or O(newest).
+    type: str
+    choices: [server, applier]
+    default: server
+    version_added: 0.3.0
   edition:
     description: The edition of the servers.
     type: str
@@ -154,7 +162,7 @@ options:
     default: 10.0
   min_available:
     description:
-      - Healthy Community members that must remain in phase V(before). By default all but one, and at least one.
+      - Healthy Community members that must remain in phase V(before). By default all but one, and at least one. With O(subject=applier) one.
       - V(0) accepts the outage of a single member. RV(observed) then has the key C(outage), which a plan announces.
     type: int
   interval:
@@ -264,7 +272,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import addresses, https, neo4j, neo4j_cluster, neo4j_fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates import addresses, https, neo4j, neo4j_applier, neo4j_cluster, neo4j_fetch
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
 
 BOLT_PORT = 7687
@@ -322,6 +330,7 @@ def main() -> t.NoReturn:
         argument_spec={
             **gate.OPTIONS,
             "interval": {"type": "float", "default": 3.0},
+            "subject": {"type": "str", "choices": ["server", "applier"], "default": "server"},
             "edition": {"type": "str", "choices": ["community", "enterprise"], "default": "community"},
             "members": {**gate.MEMBERS, "options": {**gate.MEMBER, "http_address": text, "advertised": text}},
             "username": {"type": "str", "default": "neo4j"},
@@ -347,6 +356,7 @@ def main() -> t.NoReturn:
             "min_available": {"type": "int"},
         },
         mutually_exclusive=[("newest", "outbox")],
+        required_if=[("subject", "applier", ("newest", "outbox"), True)],
         supports_check_mode=True,
     )
     params = module.params
@@ -363,6 +373,8 @@ def main() -> t.NoReturn:
     )
     try:
         https.tls_context(params["ca_file"])
+        if params["subject"] == "applier":
+            gate.run(module, "applier", community_fetcher(params).fetch, functools.partial(neo4j_applier.evaluate, limits=limits))
         if params["edition"] == "enterprise":
             cluster = cluster_fetcher(params)
             gate.run(module, "neo4j", cluster.fetch, functools.partial(neo4j_cluster.evaluate, limits=limits))

@@ -26,6 +26,8 @@ SECRETS = {
     "backup_redis_password": "backup-password",
 }
 
+# Roles whose variables another role has by a dependency.
+SHARED = {"applier": ["neo4j"]}
 
 LOADER = DataLoader()
 
@@ -42,7 +44,7 @@ def evaluate(role: str, text: str, **changes: t.Any) -> t.Any:
     """What a text of the role means on its first member, or the first host where the role is no tier's; `changes` are variables of all hosts."""
     groups, hostvars = inventory()
     values: dict[str, t.Any] = {}
-    for name in ("platform", role):
+    for name in ("platform", *SHARED.get(role, ()), role):
         for part in ("defaults", "vars"):
             file = REPOSITORY / "roles" / name / part / "main.yml"
             values.update((LOADER.load_from_file(str(file), trusted_as_template=True) or {}) if file.exists() else {})

@@ -53,6 +53,7 @@ IDLE = 1.0  # seconds between two looks when nothing is new
 BUSY = 0.05  # seconds until the first look after something was
 TRANSACTION = 30.0  # seconds
 ANSWER = 5.0  # seconds for a small question
+RECHECK = 10.0  # seconds after which the member is asked for its number again: it may have been emptied while nothing was to be applied
 AHEAD = 20.0  # seconds for which MongoDB must lack the member's last record before that is believed
 
 FOLLOWING, DIVERGED, GAP, UNKNOWN_OP = "following", "diverged", "gap", "unknown operation"
@@ -261,13 +262,13 @@ class Applier:
         self.position: graph.Position | None = None
         self._constrained = False
         self._ahead_since: float | None = None
+        self._asked = 0.0
 
     async def step(self) -> int:
         """Look once, apply what is there; how many records that were. Raises Stuck, Moved, and what clients raise."""
-        if not self._constrained:
-            await schema.ensure_neo4j(self.driver)  # MERGE is only safe with them
-            self._constrained = True
-        here = self.position = self.position or await reached(self.driver)
+        if self.position is None or time.monotonic() - self._asked >= RECHECK:
+            self.position, self._asked = await reached(self.driver), time.monotonic()
+        here = self.position
         found = await self.outbox.since(here.number, BATCH + 1, 5.0)
         try:
             records = check(here.number, here.change_id, found)
@@ -280,6 +281,9 @@ class Applier:
         self._ahead_since = None
         if here.diverged:
             await mark(self.driver, False)
+        if not self._constrained or (records and not here.number):
+            await schema.ensure_neo4j(self.driver)  # MERGE is only safe with them, and an emptied member has lost them
+            self._constrained = True
         if records:
             records = list(await apply(self.driver, here.number, records))
             RECORDS.inc(len(records))

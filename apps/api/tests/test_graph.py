@@ -264,6 +264,24 @@ def test_a_batch_is_whole_or_not_at_all(graph_servers: list[Neo4jServer], author
     asyncio.run(go())
 
 
+def test_an_idle_applier_fills_a_member_that_was_emptied(graph_servers: list[Neo4jServer], authority: Certificates, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(applier, "RECHECK", 0.0)
+    database = Database()
+
+    async def go() -> None:
+        await random_history(database, 10)
+        nodes, links = replay(database)
+        async with connected(authority, graph_servers[0]) as (driver,):
+            member = Applier(box_of(database), driver)
+            for _time in range(2):
+                await wipe(driver)
+                while await member.step():
+                    pass
+                assert await contents(driver) == (without_nulls(nodes), links)
+
+    asyncio.run(go())
+
+
 def test_a_member_with_changes_that_mongodb_lost_is_not_read_and_not_written(
     graph_servers: list[Neo4jServer], authority: Certificates, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -19,6 +19,7 @@ TIERS = ("minio", "redis", "mongodb", "neo4j", "edge", "api", "worker", "schedul
 def test_each_tier_runs_where_the_inventory_says_and_nowhere_else(host: Host, value: Value) -> None:
     running = {tier for tier in TIERS if checks.containers(host, tier)}
     assert running == set(TIERS) & set(value("group_names"))
+    assert bool(checks.containers(host, "applier")) == ("neo4j" in running and value("__platform_outbox"))
 
 
 def test_all_containers_run_and_none_is_unhealthy(host: Host) -> None:

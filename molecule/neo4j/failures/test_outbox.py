@@ -33,7 +33,7 @@ def token() -> str:
 
 
 def applier(host: str, question: str) -> dict[str, t.Any]:
-    return dict(json.loads(support.ssh(host, f"{COMPOSE} exec -T applier python3 -m app.applier --{question}")))
+    return dict(json.loads(support.ssh(host, f"docker exec applier-applier-1 python3 -m app.applier --{question}")))
 
 
 def equal(hosts: t.Sequence[str]) -> bool:
@@ -59,7 +59,7 @@ def check(traffic: load.Load) -> None:
 
 def test_no_read_and_no_write_fails_while_a_member_is_killed_and_comes_back(members: list[str], token: str) -> None:
     with load.Load(token) as traffic:
-        support.ssh(members[0], "docker kill neo4j-neo4j-1 neo4j-applier-1")
+        support.ssh(members[0], "docker kill neo4j-neo4j-1 applier-applier-1")
         time.sleep(10)
         converge("neo4j-killed")
         time.sleep(3)

@@ -22,7 +22,15 @@ PORTS = {7473, 7687}
 
 def test_member_keeps_the_rules_of_the_house(host: Host, value: Value, containers: Containers, secrets: dict[str, str]) -> None:
     checks.assert_member(host, value, "neo4j", containers, secrets)
-    assert set(containers) == {"neo4j", "applier"} if value("neo4j_applier") else {"neo4j"}
+    assert set(containers) == {"neo4j"}
+
+
+def test_the_applier_keeps_the_same_rules(host: Host, value: Value, secrets: dict[str, str]) -> None:
+    if not value("neo4j_applier"):
+        pytest.skip("Neo4j has no outbox")
+    containers = checks.containers(host, "applier")
+    assert set(containers) == {"applier"}
+    checks.assert_member(host, lambda name: value("neo4j_uid" if name == "applier_uid" else name), "applier", containers, secrets)
 
 
 def connect(value: Value, user: str, password: str, **options: t.Any) -> neo4j.Driver:
@@ -46,7 +54,7 @@ def test_listens_on_the_hosts_own_address_only(host: Host, value: Value) -> None
 
 
 def test_metrics_of_the_applier_stay_on_the_host(host: Host, value: Value) -> None:
-    assert {address for address, port in checks.listeners(host) if port == 9102} == ({"127.0.0.1"} if value("neo4j_applier") else set())
+    assert {address for address, port in checks.listeners(host) if port == 9103} == ({"127.0.0.1"} if value("neo4j_applier") else set())
 
 
 def test_answers_https_with_the_platforms_certificate(host: Host, value: Value) -> None:
@@ -98,8 +106,8 @@ def test_queries_reach_no_file_and_no_address(driver: neo4j.Driver, source: str)
         driver.execute_query("LOAD CSV FROM $source AS line RETURN line", source=source, database_="neo4j")
 
 
-def test_the_applier_follows_the_outbox(host: Host, value: Value, containers: Containers) -> None:
+def test_the_applier_follows_the_outbox(host: Host, value: Value) -> None:
     if not value("neo4j_applier"):
         pytest.skip("a single member without an outbox")
-    answer = json.loads(host.check_output("docker exec %s python3 -m app.applier --lag", containers["applier"]["Id"]))
+    answer = json.loads(host.check_output("docker exec %s python3 -m app.applier --lag", checks.containers(host, "applier")["applier"]["Id"]))
     assert answer["diverged"] is False and answer["lag"] <= 100

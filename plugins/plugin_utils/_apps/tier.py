@@ -13,7 +13,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, App, Problem, parse, route_of, suggestion
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import OWN_PATH
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Groups, Source, build
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Flags, Groups, Source, build, unset
 
 ROLE = "novacorrente.platform.app"
 READY = f"{OWN_PATH}/ready"
@@ -28,7 +28,7 @@ def prefix_of(name: str) -> str:
 
 
 def with_applications(
-    sources: t.Sequence[Source], given: t.Mapping[str, t.Any], path: str, groups: Groups, images: t.Container[str], domain: str
+    sources: t.Sequence[Source], given: t.Mapping[str, t.Any], path: str, groups: Groups, images: t.Container[str], domain: str, flags: Flags = unset
 ) -> tuple[Catalog, list[Problem]]:
     """The catalog of ``sources`` and the applications that can be read, and all problems. ``path`` is the role's. ``images`` is platform_images."""
     parsed = [parse(name, entry, SHAPING) for name, entry in given.items()]
@@ -39,7 +39,7 @@ def with_applications(
     kept = [source for source in sources if source.name not in unwanted]
     taken = {source.name for source in sources} - set(examples)
     providers = services.providers_of(build(kept, groups))
-    catalog = build([*kept, *(source_of(app, path, groups, providers) for app in apps if app["name"] not in taken)], groups)
+    catalog = build([*kept, *(source_of(app, path, groups, providers) for app in apps if app["name"] not in taken)], groups, flags)
     return catalog, [*(problem for _app, problems in parsed for problem in problems), *misfits(apps, groups, catalog, taken, domain)]
 
 

@@ -16,6 +16,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.des
 Entry = dict[str, t.Any]
 Catalog = dict[str, Entry]
 Groups = t.Mapping[str, t.Sequence[str]]
+# The value of a boolean variable (second argument) on a host (first argument). None where it is not set.
+Flags = t.Callable[[str, str], bool | None]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -52,9 +54,26 @@ def entry_of(source: Source, groups: Groups) -> Entry:
     }
 
 
-def build(sources: t.Iterable[Source], groups: Groups) -> Catalog:
+def unset(host: str, variable: str) -> None:
+    """The flags of an inventory that sets none."""
+
+
+def enabled_hosts(entry: Entry, tiers: t.Collection[str], flags: Flags) -> list[str]:
+    """The hosts on which a tier with the key ``enabled`` runs, in an inventory that has ``tiers``."""
+    default = all(name in tiers for name in entry["enabled"]["default_with"])
+    values = {host: flags(host, entry["enabled"]["variable"]) for host in entry["hosts"]}
+    return [host for host, value in values.items() if (default if value is None else value)]
+
+
+def build(sources: t.Iterable[Source], groups: Groups, flags: Flags = unset) -> Catalog:
     """The tiers that have hosts, in the order of a rollout. A later source replaces an earlier one of the same name."""
+    sources = list(sources)
     entries = {source.name: entry_of(source, groups) for source in sources}
+    names = [source.name for source in sources]
+    unreplaced = [name for name, entry in entries.items() if entry["hosts"] and names.count(name) == 1]
+    for entry in entries.values():
+        if entry["enabled"]:
+            entry["hosts"] = enabled_hosts(entry, unreplaced, flags)
     present = sorted((entry for entry in entries.values() if entry["hosts"]), key=lambda entry: entry["order"])
     for entry in present:
         entry["clients"] = [other["name"] for other in present if entry["name"] in other["uses"]]

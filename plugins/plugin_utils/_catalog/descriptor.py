@@ -60,6 +60,11 @@ MEMBERS: Spec = {
     "why": text("Why fewer are not enough.", "one of them may be lost or under maintenance at any time"),
 }
 
+ENABLED: Spec = {
+    "variable": required("str", "Boolean variable of the inventory, read for each host of the group."),
+    "default_with": names("Where the variable is not set, the tier runs if the inventory has all these tiers and no application replaces one."),
+}
+
 PORT: Spec = {
     "port": required("int", "TCP port on the tier's hosts."),
     "purpose": text("What answers there, for messages."),
@@ -227,6 +232,8 @@ DESCRIPTOR: Spec = {
     "example": flag("Part of the example application. An entry of platform_apps with the same name replaces it."),
     "order": whole("Position in a rollout. The data tiers have 10 to 40, applications 50, the edge 60.", 45),
     "group": text("Inventory group of its hosts. By default the tier's name."),
+    "enabled": optional("A variable decides on which hosts of the group the tier runs. By default it runs on all.", ENABLED),
+    "part_of": text("Tier that includes this one: a rollout or rollback of that tier alone covers this one, too."),
     "members": section("How many members it needs.", MEMBERS),
     "images": names("Keys of platform_images that it runs. `a|b` is a, or b where a is missing."),
     "memory": names("Variables with the memory limits of its containers."),

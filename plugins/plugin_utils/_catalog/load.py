@@ -17,6 +17,7 @@ import typing as t
 import yaml
 from ansible import constants as C
 from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, Problem, Unresolved
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
@@ -137,6 +138,11 @@ class Inventory:
     def outer(self, value: t.Any) -> t.Any:
         return self.templar.template(value) if isinstance(value, str) else value
 
+    def flag(self, host: str, name: str) -> bool | None:
+        """A boolean variable as the inventory has it for one host. Validation reports a value that is no boolean."""
+        found = (self.variables.get("hostvars") or {}).get(host, {}).get(name)
+        return None if found is None else boolean(found, strict=False)
+
 
 def sources_of(inventory: Inventory) -> list[Source]:
     """The tiers that come from roles."""
@@ -148,10 +154,9 @@ def survey(inventory: Inventory) -> tuple[Catalog, list[Problem]]:
     sources = sources_of(inventory)
     given = {name: inventory.application(name, SHAPING) for name in inventory.applications()}
     if not given:
-        return build(sources, inventory.groups), []
-    return with_applications(
-        sources, given, os.path.join(ROLES, "app"), inventory.groups, inventory.value("platform_images", {}), inventory.value("platform_domain", "")
-    )
+        return build(sources, inventory.groups, inventory.flag), []
+    images, domain = inventory.value("platform_images", {}), inventory.value("platform_domain", "")
+    return with_applications(sources, given, os.path.join(ROLES, "app"), inventory.groups, images, domain, inventory.flag)
 
 
 def catalog_of(variables: t.Mapping[str, t.Any], templar: t.Any) -> Catalog:

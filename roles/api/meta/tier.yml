@@ -35,7 +35,7 @@ probe:
     - {name: api_read, through: [edge], also_through: [mongodb], budget: {failed: 0, gap: 0}}
     - {name: api_write, through: [edge, mongodb], budget: {failed: 0, gap: 2}}
     - {name: websocket, through: [edge], budget: {failed: 0, gap: 2}}
-    - {name: neo4j, through: [edge, mongodb, neo4j], budget: {gap: 5}}
+    - {name: neo4j, through: [edge, mongodb, neo4j, applier], budget: {gap: 5}}
 alerts:
   # With few requests, a few errors are more than one of a hundred.
   - alert: ApiFailing

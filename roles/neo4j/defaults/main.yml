@@ -27,7 +27,7 @@ __neo4j_outbox_constraints:
   - {name: outbox_id, label: Outbox, properties: [id]}
 neo4j_indexes: []
 
-neo4j_applier: "{{ __platform_outbox_default }}"
+neo4j_applier: "{{ inventory_hostname in __platform_catalog.applier.hosts | default([]) }}"
 neo4j_applier_image: "{{ platform_images.api | default('') }}"
 neo4j_applier_memory_mib: 192
 neo4j_applier_cpus: 0.5

@@ -3,9 +3,8 @@
 title: Neo4j
 order: 40
 members: {minimum: 1, noun: NODES}
-images: [neo4j, api]
-memory: [neo4j_memory_mib, neo4j_applier_memory_mib]
-uses: [mongodb]
+images: [neo4j]
+memory: [neo4j_memory_mib]
 ports:
   # The controller configures users and constraints, and asks the gate.
   - {port: 7687, purpose: Bolt, from: [self, clients, ops, operations, containers], tls: true}
@@ -15,11 +14,9 @@ ports:
   - {port: 7688, purpose: routing of Enterprise, from: [self]}
   - {port: 6362, purpose: backups of Enterprise, from: [backup]}
   - {port: 6363, purpose: backups and restores where applications write directly, from: [backup]}
-  - {port: 9102, purpose: metrics of the applier}
 certificate: {usages: [serverAuth, clientAuth]}
 validation:
   rule: neo4j
-  variables: [{name: neo4j_api_password, with: [api]}, {name: neo4j_applier_password, with: [api]}]
 offers:
   name: neo4j
   port: 7687

@@ -8,5 +8,5 @@
     directories:
       - path: "{{ neo4j_root }}/data"
       - path: "{{ neo4j_root }}/logs"
-    images: "{{ [neo4j_image] + ([neo4j_applier_image] if neo4j_applier | bool else []) }}"
+    images: "{{ [neo4j_image] }}"
   register: neo4j_release

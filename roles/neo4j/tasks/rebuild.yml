@@ -9,7 +9,7 @@
       - not __neo4j_from or __neo4j_from in __neo4j_others
       - not __neo4j_from or __neo4j_serving | length > 0 or neo4j_rebuild_outage | default(false) | bool
     fail_msg: >-
-      Nothing was changed. neo4j_rebuild_member must be a host of the group neo4j of the Community edition with an outbox (group mongodb), neo4j_rebuild_from
+      Nothing was changed. neo4j_rebuild_member must be a host of the group neo4j of the Community edition with the outbox (neo4j_applier), neo4j_rebuild_from
       another one ({{ __neo4j_others | join(', ') or 'there is none' }}). While {{ __neo4j_from or 'a member' }} writes its dump,
       {{ __neo4j_serving | join(', ') or 'nobody' }} serves; where that is nobody, leave neo4j_rebuild_from out, or accept the outage with
       -e neo4j_rebuild_outage=true.
@@ -24,6 +24,9 @@
 - name: Take a dump of another member
   ansible.builtin.include_tasks: rebuild_dump.yml
   when: __neo4j_from | length > 0
+
+- name: Stop the appliers of the member
+  ansible.builtin.include_tasks: rebuild_stop_appliers.yml
 
 - name: Stop the member and move its data aside
   ansible.builtin.shell:
@@ -71,6 +74,11 @@
   ansible.builtin.include_tasks: settle.yml
   vars:
     neo4j_members: "{{ [inventory_hostname] | novacorrente.platform.addresses(hostvars) }}"
+
+- name: Start the appliers
+  ansible.builtin.command:
+    argv: "{{ ['docker', 'start'] + __neo4j_appliers.stdout_lines }}"
+  changed_when: true
 
 - name: Wait until it has caught up
   ansible.builtin.include_tasks: rebuild_look.yml

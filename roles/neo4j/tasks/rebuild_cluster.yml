@@ -6,16 +6,7 @@
   when: neo4j_applier | bool
   block:
     - name: Stop the appliers, as two would make the same node while there are no constraints
-      ansible.builtin.command:
-        argv: [docker, compose, --project-name, neo4j, stop, applier]
-      register: __neo4j_stopped
-      changed_when: true
-
-    # The restore goes on with a lost connection, to come to its end. The others build the graph.
-    - name: Notice a host that cannot be reached
-      ansible.builtin.fail:
-        msg: The host cannot be reached.
-      when: __neo4j_stopped is unreachable
+      ansible.builtin.include_tasks: rebuild_stop_appliers.yml
 
     # https://neo4j.com/docs/operations-manual/5/database-administration/standard-databases/create-databases/: constraints go as well.
     - name: Replace the graph by an empty one
@@ -42,10 +33,9 @@
       run_once: true
 
     - name: Start the appliers
-      novacorrente.platform.release:
-        state: active
-        tier: neo4j
-        root: "{{ platform_root }}"
+      ansible.builtin.command:
+        argv: "{{ ['docker', 'start'] + __neo4j_appliers.stdout_lines }}"
+      changed_when: true
 
     - name: Wait until the graph has caught up
       ansible.builtin.include_tasks: rebuild_look.yml

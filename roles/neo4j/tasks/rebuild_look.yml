@@ -2,7 +2,7 @@
 # Fails unless __neo4j_member follows the outbox and is close to its end within __neo4j_tries looks, one each 5 seconds.
 - name: Ask how far the member is, {{ __neo4j_member }}
   ansible.builtin.command:
-    argv: [docker, compose, --project-name, neo4j, exec, -T, applier, python3, -m, app.applier, --lag]
+    argv: "{{ __neo4j_ask_applier + ['--lag'] }}"
   register: __neo4j_look
   delegate_to: "{{ __neo4j_member }}"
   changed_when: false

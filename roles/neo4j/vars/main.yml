@@ -21,3 +21,9 @@ __neo4j_gate_outbox:
 # Pairs of a host and what staging said of its member. A host that did not answer, or was not staged in this run, is left out.
 __neo4j_staged: "{{ groups['neo4j'] | zip(groups['neo4j'] | map('extract', hostvars, 'neo4j_release') | map('default', {}))
   | selectattr('1.state', 'defined') }}"
+
+# The applier's containers are found by label: there is a second one while an older release of Neo4j runs its own.
+__neo4j_find_appliers: docker ps --quiet --filter=label=com.docker.compose.service=applier --filter=label=com.docker.compose.oneoff=False
+  --filter=label=novacorrente.tier
+# Runs the applier's command line, whose arguments follow, in one of them.
+__neo4j_ask_applier: [sh, -c, 'exec docker exec "$({{ __neo4j_find_appliers }} | head -n 1)" python3 -m app.applier "$@"', applier]

@@ -54,9 +54,7 @@ __platform_other_login: "{{ {'a': '_b', 'b': ''}[platform_logins] }}"
 __platform_ended_logins: "{{ ['api', 'pipeline', 'applier'] | product([__platform_other_login]) | map('join')
   if platform_other_logins == 'removed' and rollout.plan.changes | default(1) == 0 and rollout.plan.tiers | length > 1 else [] }}"
 # Whether Neo4j is a copy of the example API's outbox in MongoDB. Otherwise applications write to it directly.
-__platform_outbox: "{{ groups['neo4j'] | default([]) | map('extract', hostvars, 'neo4j_applier') | map('default', __platform_outbox_default)
-  | map('bool') is any }}"
-__platform_outbox_default: "{{ [groups['api'] | default([]), groups['mongodb'] | default([]), 'api' not in platform_apps | default({})] is all }}"
+__platform_outbox: "{{ 'applier' in __platform_catalog }}"
 platform_alert_smtp_host: ""
 platform_alert_smtp_port: 587
 platform_alert_smtp_security: starttls

@@ -26,10 +26,10 @@ def test_a_healthy_platform_is_well_and_told(tmp_path):
     assert (run.code, report["ok"]) == (0, True), report["text"]
     assert run.changed() == {}
     members = {(member["tier"], member["host"]) for member in report["members"]}
-    assert members == {(tier, host) for tier in report["tiers"] for host in support.group(tier)}
-    assert {"edge", "api", "worker", "scheduler", "minio", "redis", "mongodb", "neo4j"} == set(report["tiers"])
+    assert members == {(tier, host) for tier in report["tiers"] for host in support.group("neo4j" if tier == "applier" else tier)}
+    assert {"edge", "api", "worker", "scheduler", "minio", "redis", "mongodb", "applier", "neo4j"} == set(report["tiers"])
     assert all(member["release"] for member in report["members"])
-    assert all(member["certificate_days"] > 0 for member in report["members"] if member["tier"] not in ("worker", "scheduler"))
+    assert all(member["certificate_days"] > 0 for member in report["members"] if member["tier"] not in ("worker", "scheduler", "applier"))
     assert all(bool(member["last_backup"]) == (member["tier"] in BACKED_UP) for member in report["members"])
     # Every member's version, and the role of those that have one.
     assert all(member["version"] for member in report["members"])

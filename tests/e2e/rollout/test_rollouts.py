@@ -46,6 +46,15 @@ def test_every_tier_is_rolled_and_no_request_fails():
 
 
 @pytest.mark.long
+def test_an_applier_that_cannot_apply_is_rolled_back_and_neo4j_keeps_running():
+    before = rollouts.running()
+    run = rollouts.converge("bad-applier", tier="neo4j", neo4j_outbox_username="nobody", rollout_gate_deadline=45)
+    assert run.code != 0 and ("NEO_NOT_APPLIED" in run.text or "NEO_LAG" in run.text), run.text[-4000:]
+    assert [tier for tier, _host in rollouts.restarted_since(before)] == ["applier"]
+    assert rollouts.releases() == rollouts.releases(before)
+
+
+@pytest.mark.long
 def test_new_passwords_are_noticed_by_nobody_and_the_old_ones_end():
     names = [f"{system}_{user}_password" for system in ("mongodb", "neo4j") for user in ("api", "applier")]
     passwords = {name: secrets.token_hex(16) for name in [*names, "minio_api_secret_key", "minio_pipeline_secret_key"]}
@@ -53,7 +62,7 @@ def test_new_passwords_are_noticed_by_nobody_and_the_old_ones_end():
     with load.Load(load.token(), pause=0.3) as traffic:
         run = rollouts.converge("new-passwords", platform_logins="b", **passwords)
         assert run.code == 0, run.text[-4000:]
-        assert {tier for tier, _host in rollouts.restarted_since(before)} == {"neo4j", "api", "worker"}
+        assert {tier for tier, _host in rollouts.restarted_since(before)} == {"applier", "api", "worker"}
         # What the inventory says is there still, and from now on the other one.
         run = rollouts.converge("old-passwords")
         assert run.code == 0, run.text[-4000:]

@@ -57,9 +57,9 @@ def test_all_certificates_are_renewed_and_no_request_fails():
     assert traffic.failures == [], traffic.failures[:5]
     assert set(new) == set(old) and not set(new.values()) & set(old.values())
     assert {member: shown(*member) for member in new} == {member: {serial} for member, serial in new.items()}
-    # Sentinel and Neo4j Community read their certificates at their start only, and an applier goes with its member.
+    # Sentinel and Neo4j Community read their certificates at their start only.
     restarted = {name.partition("/")[2] for name, when in support.started_at().items() if when != before[name]}
-    assert restarted == {"redis-sentinel-1", "neo4j-neo4j-1", "neo4j-applier-1"}
+    assert restarted == {"redis-sentinel-1", "neo4j-neo4j-1"}
 
 
 @pytest.mark.long

@@ -100,7 +100,8 @@ def test_a_dump_is_fetched_by_whoever_logs_in(tmp_path: pathlib.Path, monkeypatc
     monkeypatch.setenv("USER", "known-to-the-controller-only")
     docker = """#!/bin/sh
 case "$*" in
-*--lag*) echo '{"lag": 0}' ;;
+ps*) echo one; echo two ;;
+"exec one python3 -m app.applier --lag") echo '{"lag": 0}' ;;
 *" dump "*) for word; do case "$word" in *:/dump) echo graph > "${word%:/dump}/neo4j.dump" ;; esac; done ;;
 esac
 """
@@ -166,3 +167,31 @@ def test_an_application_gets_a_user_that_may_write(edition: str, roles: list[str
 def test_only_an_accepted_single_member_may_go(members: int, risks: list[str], remain: t.Any) -> None:
     groups = {"neo4j": inventory()[0]["neo4j"][:members]}
     assert argument("neo4j", "gate.yml", "min_available", groups=groups, platform_accept_risks=risks, omit="default") == remain
+
+
+def test_a_new_image_of_the_api_changes_the_applier_and_not_neo4j() -> None:
+    def release(role: str, image: str) -> str:
+        return render(role, "compose.yml", platform_images={"neo4j": "neo4j@sha256:1", "api": image})
+
+    assert release("neo4j", "api@sha256:1") == release("neo4j", "api@sha256:2")
+    assert yaml.safe_load(release("applier", "api@sha256:2"))["services"]["applier"]["image"] == "api@sha256:2"
+
+
+@pytest.mark.parametrize(
+    ("states", "running", "remain"),
+    [
+        ((), 2, "default"),
+        (("current", "changed"), 2, "default"),
+        (("current", "drifted"), 2, 0),
+        (("current", "new"), 1, 0),
+        (("new", "new"), 0, 0),
+    ],
+    ids=["Neo4j is not in the rollout", "both run", "one is repaired", "one is added", "a first run"],
+)
+def test_appliers_wait_for_no_member_that_the_rollout_starts_later(states: tuple[str, ...], running: int, remain: t.Any) -> None:
+    known = changed()
+    for host, state in zip(known["groups"]["neo4j"], states, strict=False):
+        known["hostvars"][host]["neo4j_release"] = {"state": state}
+    (task,) = yaml.safe_load((REPOSITORY / "roles/applier/tasks/migrate.yml").read_text(encoding="utf-8"))
+    assert evaluate("applier", task["vars"]["__applier_running"], **known) == known["groups"]["neo4j"][:running]
+    assert argument("applier", "gate.yml", "min_available", omit="default", **known) == remain

@@ -50,3 +50,27 @@ def test_a_role_that_is_no_tier_is_refused(tmp_path, name, files, said):
     with pytest.raises(load.CatalogError, match=said) as raised:
         load.extra_sources({name: str(tmp_path / "role")})
     assert raised.value.variable == f"platform_extra_tiers.{name}"
+
+
+EXAMPLE = {"api": ["a"], "mongodb": ["m"], "neo4j": ["n1", "n2"]}
+
+
+@pytest.mark.parametrize(
+    ("groups", "values", "hosts"),
+    [
+        (EXAMPLE, {}, ["n1", "n2"]),
+        (EXAMPLE, {"n1": False}, ["n2"]),
+        (EXAMPLE, {"n1": False, "n2": False}, None),
+        ({**EXAMPLE, "api": []}, {}, None),
+        ({**EXAMPLE, "mongodb": []}, {}, None),
+        ({**EXAMPLE, "api": []}, {"n2": True}, ["n2"]),
+        ({**EXAMPLE, "neo4j": []}, {"n1": True}, None),
+    ],
+)
+def test_a_variable_and_other_tiers_decide_where_a_tier_runs(groups, values, hosts):
+    found = catalog.build(load.own_sources(), groups, lambda host, variable: {"neo4j_applier": values}[variable].get(host))
+    assert found.get("applier", {}).get("hosts") == hosts
+
+
+def test_a_tier_that_replaces_the_example_has_no_applier():
+    assert "applier" not in catalog.build([*load.own_sources(), catalog.Source("api", "other", "/other", {})], EXAMPLE)
