@@ -1,12 +1,4 @@
 ---
-- name: Stage the release
-  novacorrente.platform.release:
-    state: staged
-    tier: neo4j
-    root: "{{ platform_root }}"
-    owner: "{{ neo4j_uid }}"
-    directories:
-      - path: "{{ neo4j_root }}/data"
-      - path: "{{ neo4j_root }}/logs"
-    images: "{{ [neo4j_image] }}"
-  register: neo4j_release
+# The role applier depends on this one and skips its tasks. A skipped task would still register its result, so this file registers nothing.
+- name: Stage the member
+  ansible.builtin.include_tasks: stage.yml

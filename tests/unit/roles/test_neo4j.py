@@ -149,7 +149,7 @@ def test_the_outbox_is_the_default_of_the_example_only(without: tuple[str, ...],
 def test_direct_mode_needs_nothing_of_the_example() -> None:
     known = changed("api", "mongodb", platform_images={"neo4j": "neo4j@sha256:1"})
     assert list(yaml.safe_load(render("neo4j", "compose.yml", **known))["services"]) == ["neo4j"]
-    assert argument("neo4j", "main.yml", "images", **known) == ["neo4j@sha256:1"]
+    assert argument("neo4j", "stage.yml", "images", **known) == ["neo4j@sha256:1"]
     assert argument("neo4j", "settle.yml", "users", **known) == []
 
 
@@ -195,3 +195,16 @@ def test_appliers_wait_for_no_member_that_the_rollout_starts_later(states: tuple
     (task,) = yaml.safe_load((REPOSITORY / "roles/applier/tasks/migrate.yml").read_text(encoding="utf-8"))
     assert evaluate("applier", task["vars"]["__applier_running"], **known) == known["groups"]["neo4j"][:running]
     assert argument("applier", "gate.yml", "min_available", omit="default", **known) == remain
+
+
+def test_the_applier_leaves_what_neo4j_has_staged(tmp_path: pathlib.Path) -> None:
+    role = {"name": "novacorrente.platform.applier", "tasks_from": "migrate.yml", "rolespec_validate": False}
+    tasks = [
+        {"ansible.builtin.set_fact": {"neo4j_release": {"state": "changed"}}},
+        {"ansible.builtin.include_role": role, "vars": {"migrate_phase": "plan"}},
+        {"ansible.builtin.assert": {"that": "neo4j_release == {'state': 'changed'}"}},
+    ]
+    hosts = {"all": {"vars": HERE, "children": {"neo4j": {"hosts": {"data5": {}}}}}}
+    write_files(tmp_path, {"hosts.json": hosts, "play.json": [{"hosts": "neo4j", "gather_facts": False, "tasks": tasks}]})
+    code, shown = run_playbook(tmp_path, tmp_path / "play.json")
+    assert code == 0, shown

@@ -1,0 +1,12 @@
+---
+- name: Stage the release
+  novacorrente.platform.release:
+    state: staged
+    tier: neo4j
+    root: "{{ platform_root }}"
+    owner: "{{ neo4j_uid }}"
+    directories:
+      - path: "{{ neo4j_root }}/data"
+      - path: "{{ neo4j_root }}/logs"
+    images: "{{ [neo4j_image] }}"
+  register: neo4j_release
