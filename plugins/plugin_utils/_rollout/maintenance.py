@@ -26,7 +26,8 @@ def reasons_of(facts: Values) -> list[str]:
 
 def restart_facts(run: Run, host: str) -> dict[str, Values]:
     """The reports of a host's members as if a restart of what runs had been staged. What else the inventory asks for is left to site.yml."""
-    reasons, found = reasons_of(run.facts[host]), {}
+    reasons = reasons_of(run.facts[host])
+    found: dict[str, Values] = {}
     for tier, entry in on_host(run.catalog, host).items():
         told = run.staged(tier, host)
         restarts = {"state": CHANGED, "release": told.get("current"), "reasons": reasons, "starts_first": False}

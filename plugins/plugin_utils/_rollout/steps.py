@@ -35,7 +35,7 @@ def hook(entry: Values, name: str, shown: str = "", **more: t.Any) -> list[Step]
 
 def backups(state: str, entries: t.Iterable[Values], **more: t.Any) -> list[Step]:
     """The step that holds or resumes the backups of those tiers that have any."""
-    tiers = [entry["name"] for entry in entries if (entry.get("backup") or {}).get("driver")]
+    tiers = [entry["name"] for entry in entries if entry["backup"]["driver"]]
     return [{"do": "backups", "tier": "", "step": "", "state": state, "of": tiers, **more}] if tiers else []
 
 

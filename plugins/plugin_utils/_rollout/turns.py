@@ -87,7 +87,7 @@ def is_other_release(staged: Values) -> bool:
 
 
 def last_good(staged: Values) -> str:
-    return str(next(iter(staged.get("proven") or ()), {}).get("release", ""))
+    return str(staged["proven"][0]["release"]) if staged.get("proven") else ""
 
 
 def change_turns(run: Run, tier: str) -> list[Turn]:

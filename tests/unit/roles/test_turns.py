@@ -43,8 +43,8 @@ def role(name, descriptor=None, staged=None, **hooks):
 def with_stand_ins(text):
     text = re.sub(r"novacorrente\.platform\.(release|rollout_lock):( *\{|\n( +))", r"called:\2host: '{{ inventory_hostname }}'SEPARATOR\3", text)
     text = re.sub(r"SEPARATOR( *)", lambda found: f"\n{found[1]}" if found[1] else ", ", text)
-    text = text.replace("name: novacorrente.platform.rollout", "name: rollout").replace("name: novacorrente.platform.host", "name: ../../roles/host")
-    return text.replace("group/novacorrente.platform.gates", "gate").replace("../../roles/host", "host")
+    text = text.replace("name: novacorrente.platform.rollout", "name: rollout").replace("name: novacorrente.platform.host", "name: host")
+    return text.replace("group/novacorrente.platform.gates", "gate")
 
 
 def platform(home, tiers, roles, plays):
@@ -101,9 +101,11 @@ def lost_hosts(home):
 
 
 def broken_engine(home):
-    roles = role("web", drain=[call("drain", slot="{{ rollout_old_slot is defined }}")], undrain=[{"ansible.builtin.fail": {"msg": "no engine"}}])
-    roles |= role("jobs", {"order": 90, "update": {"drain_first": True}}, drain=[call("drain")], undrain=[call("undrain")])
-    roles["roles/host/tasks/maintain.yml"] = [{"ansible.builtin.fail": {"msg": "no engine"}}]
+    """The first host is rebooted, and the second one fails."""
+    stuck = {"ansible.builtin.fail": {"msg": "no engine"}, "when": "inventory_hostname == 'two'"}
+    roles = role("web", drain=[call("drain", slot="{{ rollout_old_slot is defined }}")], undrain=[stuck])
+    roles |= role("jobs", {"order": 90, "update": {"drain_first": True}, "gate": {"start_time": True}}, drain=[call("drain")], undrain=[call("undrain")])
+    roles["roles/host/tasks/maintain.yml"] = [stuck, {"ansible.builtin.set_fact": {"host_maintained": {"time": 23}, "host_reboot": {"rebooted": True}}}]
     hosts = {name: {"host_due": {"due": {"engine": ["a restart is due"]}}} for name in ("one", "two")}
     platform(home, {"web": hosts, "jobs": hosts}, roles, imports("prepare", "walk", "close", rollout_walks="hosts"))
 
@@ -192,9 +194,11 @@ def test_a_lost_host_is_noticed_and_nothing_is_rolled_back(runs, tier, story, fi
     assert set(findings) <= set(run.findings)
 
 
-def test_a_host_whose_engine_does_not_come_back_stops_the_maintenance(runs):
+def test_hosts_are_maintained_one_by_one_and_a_failure_leaves_nothing_drained(runs):
     run = runs["broken_engine"]
-    steps = ["jobs drain", "web gate before", "jobs gate before", "web drain", "jobs diagnose", "web diagnose", "jobs undrain"]
-    assert run.story() == [f"one {step}" for step in steps], run.shown
-    assert run.findings == ["one: no engine", "web on one may still be drained: no engine"]
-    assert [each["slot"] for each in run.calls if "slot" in each and not each["_ansible_check_mode"]] == [False]
+    before = ["jobs drain", "web gate before", "jobs gate before", "web drain"]
+    ends = {"one": ["jobs undrain", "web gate after", "jobs gate after"], "two": ["jobs diagnose", "web diagnose", "jobs undrain"]}
+    assert run.story() == [f"{host} {step}" for host, end in ends.items() for step in before + end], run.shown
+    assert {each["tier"]: each.get("not_before") for each in run.calls if each.get("phase") == "after"} == {"web": None, "jobs": 23}
+    assert run.findings == ["two: no engine", "web on two may still be drained: no engine"]
+    assert [each["slot"] for each in run.calls if "slot" in each and not each["_ansible_check_mode"]] == [False, False]
