@@ -241,8 +241,7 @@ argument_specs:
       platform_restart:
         type: str
         default: ""
-        choices: ["", minio, redis, mongodb, neo4j, edge, api, worker, scheduler]
-        description: A tier whose members are restarted, one after the other, even where nothing about them changed. For the command line.
+        description: A tier or application whose members are restarted, one after the other, even where nothing about them changed. For the command line.
       platform_scrape_seconds:
         type: int
         default: 5
