@@ -70,7 +70,10 @@ def interface(root):
 def test_every_released_name_still_exists(release):
     released = set(release.read_text().splitlines())
     assert {line.split()[0] for line in released} == {"playbook", "role", "variable", "module", "filter", "lookup", "callback", "finding"}
-    assert sorted(released - interface(HERE.parents[2])) == []
+    present = interface(HERE.parents[2])
+    # A variable that lists no choices any more takes each of the old ones.
+    unlimited = present - {name.partition("=")[0] for name in present if "=" in name}
+    assert sorted(name for name in released - present if name.partition("=")[0] not in unlimited) == []
 
 
 if __name__ == "__main__":
