@@ -127,7 +127,8 @@ RUNNING = """#!/bin/bash
 # Each member has a container that is named as what it runs, and answers by its schema.
 cd "$(dirname "$0")/.."
 case "$*" in
-  ps*tier=neo4j*) echo applier ;;
+  ps*tier=neo4j*) ;;
+  ps*tier=applier*) echo applier ;;
   ps*tier=api*) cat api-runs ;;
   "exec applier"*release) cat applier 2>/dev/null || { echo "python3: No module named app.migrations" >&2; exit 1; } ;;
   "exec api"*release) echo '{"schema": 2}' ;;
@@ -153,7 +154,7 @@ def test_contracting_asks_all_members_what_they_run(tmp_path: pathlib.Path) -> N
     assert (code != 0, "verified by a restore" in output, contracted.exists()) == (True, True, False), output
     confirmed = ("-e", "contract_confirm=novacorrente", "-e", "without_backup=tested")
     code, output = contract(*confirmed)
-    assert (code, contracted.read_text()) == (0, "2 2 1\n"), output  # the applier has no migrations: schema 1, which the app then refuses
+    assert (code, contracted.read_text()) == (0, "2 1 2 1 2 1\n"), output  # each host finds both; the applier has no migrations: schema 1
     contracted.unlink()
     (tmp_path / "api-runs").write_text("")
     code, output = contract(*confirmed)
