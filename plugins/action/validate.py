@@ -186,8 +186,8 @@ class ActionModule(ActionBase):
         check_risks(findings, hosts, tiers_of({**self._known, **catalog}))
 
         shown = {view.name: self._summary(view, tiers) for view in views}
-        values = {str(text) for view in views for name in view.values if name in secrets or SECRET_NAME.search(name) for text in texts(view.values[name])}
-        return findings, shown, values
+        hidden = {str(text) for view in views for name in view.values if name in secrets or SECRET_NAME.search(name) for text in texts(view.values[name])}
+        return findings, shown, hidden
 
     def _app_view(self, variables: dict[str, t.Any]) -> Inventory:
         variables = {**self._role_files("platform")[0], **variables}

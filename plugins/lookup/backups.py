@@ -83,7 +83,7 @@ class LookupModule(LookupBase):
         def holds(name: str) -> bool:
             if name not in known:
                 raise AnsibleError(f"The lookup backups needs the variable {name}. Import the role novacorrente.platform.platform first.")
-            return bool(boolean(self._templar.template(known[name])))
+            return bool(boolean(t.cast(t.Any, self._templar).template(known[name])))
 
         def variable(host: str, name: str) -> t.Any:
             return known["hostvars"][host].get(name) if name else None

@@ -74,7 +74,8 @@ def environment_of(member: Member) -> tuple[dict[str, str], dict[str, str]]:
     templates = services.templates_of(member.app, member.providers)
     own = {"domain": member.domain, "host": member.host}
     values = {name: services.fill(template, member.uses.get(name.partition(".")[0], own)) for name, template in templates.items()}
-    plain, secret = {}, dict(member.app["secrets"])
+    plain: dict[str, str] = {}
+    secret = dict(member.app["secrets"])
     for name, value in member.app["env"].items():
         (secret if services.is_secret(value, templates) else plain)[name] = services.expand(value, values)
     return plain, secret

@@ -10,7 +10,7 @@
         rolespec_validate: false
   rescue:
     # playbooks/internal/close.yml ends the run with it, once the lock is released.
-    - name: Keep what went wrong for the end
+    - name: Keep what went wrong for the end  # noqa var-naming[no-role-prefix]
       ansible.builtin.set_fact:
         rollout_problems: "{{ rollout_problems | default([])
           + [tier ~ ' on ' ~ inventory_hostname ~ ' was not updated for the restored data: ' ~ __rollout_cause] }}"
