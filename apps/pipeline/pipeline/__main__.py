@@ -38,7 +38,7 @@ def main(argv: t.Sequence[str] | None = None) -> int:
         from . import health
 
         return health.main()
-    from . import logs
+    from . import log_setup
     from .errors import ConfigError, PipelineError
     from .settings import Settings
 
@@ -46,7 +46,7 @@ def main(argv: t.Sequence[str] | None = None) -> int:
         settings = Settings.load(
             store=arguments.command not in ("scheduler", "enqueue", "check"), redis=arguments.command in ("worker", "scheduler", "enqueue")
         )
-        logs.configure(settings.log_level)
+        log_setup.configure(settings.log_level)
         return _dispatch(arguments, settings)
     except ConfigError as exc:
         for finding in exc.findings:

@@ -8,7 +8,8 @@ import os
 import typing as t
 import zoneinfo
 
-from .environment import Reader
+from common.environment import Reader
+
 from .errors import ConfigError
 
 _SIZE = r"[1-9][0-9]*(\.[0-9]+)?(KB|MB|GB|KiB|MiB|GiB)"

@@ -26,7 +26,7 @@ import urllib.error
 import urllib.request
 import uuid
 
-from . import engine, logs, metrics, quality
+from . import engine, log_setup, metrics, quality
 from .config import Config, Gold, Table, digest
 from .errors import PipelineError, QualityError, RunFailed, SourceError, StoreError, TooSlow, ValidationError
 from .events import Recorder
@@ -267,7 +267,7 @@ def run(context: Context, names: t.Sequence[str] | None = None, steps: t.Sequenc
     tables = sorted(context.config.select(names), key=lambda table: table.name in unfinished)
     report: dict[str, t.Any] = {"run_id": context.run_id, "tables": {}}
     failures: list[PipelineError] = []
-    with logs.bound_run(context.run_id):
+    with log_setup.bound_run(context.run_id):
         context.recorder.start([table.name for table in tables])
         for table in tables:
             outcome: dict[str, t.Any] = {}
