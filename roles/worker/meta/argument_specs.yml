@@ -56,6 +56,10 @@ argument_specs:
         type: int
         default: 512
         description: MiB of memory-backed scratch space; part of O(worker_memory_mib).
+      worker_max_source_mib:
+        type: int
+        default: '{{ worker_scratch_mib | int // 3 }}'
+        description: Largest source file in MiB, counted after unpacking. A run needs three times the file's size in O(worker_scratch_mib).
       worker_query_memory_mib:
         type: int
         default: 384
