@@ -92,6 +92,22 @@ def test_a_late_odd_cell_is_refused_with_its_line(tmp_path: pathlib.Path, early:
     assert f"line 3007, column 'v': '{late}'" in refusal(tmp_path / "rows.csv", text)
 
 
+@pytest.mark.parametrize(
+    ("kind", "early", "late"),
+    [
+        ("INTEGER", "1", "2.5"),
+        ("INTEGER", "1", "3000000000"),
+        ("DECIMAL(9,2)", "0.5", "0.125"),
+        ("DATE", "2024-02-01", "2024-02-30"),
+        ("DATE", "2024-02-01", "24-02-01"),
+    ],
+)
+def test_a_long_plain_file_is_checked_to_its_last_cell(tmp_path: pathlib.Path, kind: str, early: str, late: str) -> None:
+    text = "note,v\n" + f'"a, ""b""",{early}\n' * 3000 + "c,\n"
+    assert {(note, value is None) for note, value in rows_of(tmp_path / "rows.csv", text, types={"v": kind})} == {('a, "b"', False), ("c", True)}
+    assert f"line 3003, column 'v': '{late}'" in refusal(tmp_path / "rows.csv", f"{text}d,{late}\n", types={"v": kind})
+
+
 def test_a_column_without_a_name_stays_if_a_late_row_fills_it(tmp_path: pathlib.Path) -> None:
     text = "id;v;\n" + "1;2;\n" * 3000
     assert list(read(tmp_path / "rows.csv", text).types) == ["id", "v"]

@@ -71,19 +71,26 @@ class Cells:
         number = row + self._offsets[bisect.bisect_right(self._starts, row) - 1]
         return f"row {number}" if self.format == "xlsx" else f"line {number}"
 
-    def relation(self) -> str:
-        options = {
-            "columns": {column.cell: "VARCHAR" for column in self.columns},
-            "auto_detect": False,
-            "header": False,
-            "skip": 1,
-            "delim": self.delimiter,
-            "quote": '"',
-            "escape": '"',
-            "new_line": "\\n",
-            "nullstr": self.nullstr or [""],
-            "allow_quoted_nulls": self.format != "json",
-            "max_line_size": self.longest + 2,
-            "buffer_size": self.longest * 2,
-        }
+    def relation(self, types: t.Mapping[Column, str] | None = None) -> str:
+        """The cells as text, except in the columns that have one of `types`."""
+        columns = {column.cell: (types or {}).get(column, "VARCHAR") for column in self.columns}
+        return self._read(columns=columns, delim=self.delimiter, quote='"', escape='"', nullstr=self.nullstr or [""], allow_quoted_nulls=self.format != "json")
+
+    def lines(self) -> str:
+        """The file's lines, in the column `line`."""
+        return self._read(columns={"line": "VARCHAR"}, delim="\x02", quote="", escape="", force_not_null=["line"])
+
+    def line_pattern(self, patterns: t.Mapping[Column, str]) -> str:
+        """A pattern for a line that is one whole row, in which these columns have NULL or a cell of their pattern."""
+        nulls = "".join(f"|{_escaped(null)}" for null in self.nullstr if not self._special.search(null))
+        delimiter = _escaped(self.delimiter)
+        text = f'(?:[^"{delimiter}]*|(?:"[^"]*")+)'
+        return delimiter.join(f'(?:{patterns[c]}{nulls}|"(?:{patterns[c]}{nulls})")' if c in patterns else text for c in self.columns)
+
+    def _read(self, **options: t.Any) -> str:
+        options |= {"auto_detect": False, "header": False, "skip": 1, "new_line": "\\n", "max_line_size": self.longest + 2, "buffer_size": self.longest * 2}
         return f"read_csv({literal(self.path)}, {', '.join(f'{name} = {literal(value)}' for name, value in options.items())})"
+
+
+def _escaped(text: str) -> str:
+    return "".join(f"\\x{{{ord(sign):x}}}" for sign in text)

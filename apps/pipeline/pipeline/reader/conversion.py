@@ -48,7 +48,8 @@ def convert(connection: duckdb.DuckDBPyConnection, cells: Cells, options: Option
         engine.run(connection, f"CREATE TEMP TABLE first_rows AS FROM {whole.relation} LIMIT {SAMPLE_ROWS}", "the source file")
         with contextlib.suppress(ReadError, _Misfit):
             _decide(Survey(connection, cells, "first_rows", options), plan)
-            _store(whole, plan)
+            if not _store_plain(whole, plan):
+                _store(whole, plan)
             done = True
         connection.execute("DROP TABLE first_rows")
     if not done:
@@ -99,6 +100,23 @@ def _has_value(census: Census) -> str:
     """A condition for a cell that is neither empty nor one of the column's signs for a missing value."""
     known = ["", *(cell for group in census.groups for cell in (group.least, group.greatest))]
     return f"{forms.trimmed(census.column.cell)} NOT IN ({', '.join(map(literal, known))})"
+
+
+def _store_plain(survey: Survey, plan: _Plan) -> bool:
+    """Let DuckDB's reader convert the columns in which all cells are plain. One pattern for a whole line costs far less than one for each cell."""
+    cells = survey.cells
+    plain = {column: reading.plain for column, reading in plan.readings.items() if reading.plain}
+    if not plain or cells.format != "csv":
+        return False
+    fits = forms.matches("line", cells.line_pattern({column: form.pattern for column, form in plain.items()}))
+    typed = Survey(survey.connection, cells, cells.relation({column: form.kind for column, form in plain.items()}), survey.options)
+    try:
+        if survey.query(f"SELECT 1 FROM {cells.lines()} WHERE NOT {fits} LIMIT 1"):
+            return False
+        _store(typed, dataclasses.replace(plan, readings=plan.readings | {column: Reading(column.cell) for column in plain}))
+    except TransformError:  # such as 2024-02-31: the conversion of each cell finds it and names it
+        return False
+    return True
 
 
 def _store(survey: Survey, plan: _Plan) -> None:

@@ -9,7 +9,7 @@ from ..engine import literal
 from . import forms
 from .census import DATES, Census
 from .forms import first_of, matches
-from .reading import AS_TEXT, Habits, Reading
+from .reading import AS_TEXT, Habits, Plain, Reading
 
 ZONED = "TIMESTAMP WITH TIME ZONE"
 TYPES = ("DATE", "TIMESTAMP", "TIMESTAMP_S", "TIMESTAMP_MS", "TIMESTAMP_NS", ZONED)
@@ -65,7 +65,8 @@ def read(census: Census, kind: str | None, habits: Habits) -> Reading:
     if order and local and target == "DATE":
         shortcut.append((matches(cell, "[0-9]{2}/[0-9]{2}/[0-9]{4}"), f"try_strptime({cell}, '{'%d/%m/%Y' if order == 'dmy' else '%m/%d/%Y'}')::DATE"))
     misfit = f"is not a {target}, has an unclear century, or has a time or zone that this type would drop; {advice}"
-    return Reading(first_of(*shortcut, ("true", value)), misfit, _NOTES[order] if order and local else "")
+    plain = Plain(target, usual[target]) if target in usual and all(re.fullmatch(usual[target], group.least) for group in census.groups) else None
+    return Reading(first_of(*shortcut, ("true", value)), misfit, _NOTES[order] if order and local else "", plain)
 
 
 def _inferred(census: Census) -> str:

@@ -11,7 +11,7 @@ from . import forms
 from .cells import NATIVE
 from .census import Census, Group
 from .forms import EXPONENT, SPACES, WHOLE, first_of, grouped, matches
-from .reading import AS_TEXT, Habits, Reading
+from .reading import AS_TEXT, Habits, Plain, Reading
 
 KINDS = ("whole", "long", "native", "power", "not_finite", "dot", "dot3", "dots", "comma", "comma3", "commas", "spaces")
 _NAMES = {".": "dot", ",": "comma"}
@@ -142,13 +142,25 @@ def read(census: Census, kind: str | None, habits: Habits) -> Reading:
     style = _Style(point, bool(given), currency, bool(kind), census.survey.cells.format)
     target = kind or ("DOUBLE" if fractions else "BIGINT")
     cell = census.column.cell
-    value = first_of(*_shortcuts(cell, target, style), ("true", _exact(_plain(forms.trimmed(cell), target, style), target, style)))
+    value = first_of(*_shortcuts(cell, target, style), ("true", _exact(_normal(forms.trimmed(cell), target, style), target, style)))
     if kind:
         misfit = f"is not a {target}, or would be rounded; fix the cell, or set locale, nullstr, or another type in types"
     else:
         misfit = f"does not fit {target} like the other cells of the column; fix the cell, or set locale, nullstr, or DECIMAL or VARCHAR in types"
     notes = ["decimal comma" if point == "," else "decimal point" if point else "", f"currency {currency}" if currency else ""]
-    return Reading(value, misfit, ", ".join(filter(None, notes)))
+    return Reading(value, misfit, ", ".join(filter(None, notes)), _plain_form(census, target, point))
+
+
+def _plain_form(census: Census, kind: str, point: str | None) -> Plain | None:
+    """The form of the column's cells, if DuckDB reads all that were counted without help."""
+    scale = _scale(kind)
+    fractions = ("dot", "dot3") if point == "." and scale != 0 else ()
+    if kind == "FLOAT" or any(group.kind not in ("whole", *fractions) or group.frame not in ("", "-") for group in census.groups):
+        return None
+    # A DOUBLE holds 15 digits.
+    places = 0 if not fractions else scale or min(14, max((group.scale for group in census.groups), default=0) + 2)
+    whole = WHOLE if scale is not None else f"(?:0|[1-9][0-9]{{0,{14 - places}}})"
+    return Plain(kind, f"-?{whole}" + (rf"(?:\.[0-9]{{1,{places}}})?" if places else ""))
 
 
 def _shortcuts(cell: str, kind: str, style: _Style) -> list[tuple[str, str]]:
@@ -167,7 +179,7 @@ def _shortcuts(cell: str, kind: str, style: _Style) -> list[tuple[str, str]]:
     return branches
 
 
-def _plain(cell: str, kind: str, style: _Style) -> str:
+def _normal(cell: str, kind: str, style: _Style) -> str:
     """SQL for the number as DuckDB writes one, or NULL."""
     whole = "[0-9]+" if style.declared else WHOLE
     body, mantissa = f"{whole}|{grouped(SPACES)}", whole
@@ -196,7 +208,7 @@ def _digits(number: str) -> str:
     return f"trim(regexp_replace({number}, '[eE].*|[^0-9]', '', 'g'), '0')"
 
 
-def _exact(plain: str, kind: str, style: _Style) -> str:
+def _exact(normal: str, kind: str, style: _Style) -> str:
     """SQL for the value if the type holds every digit of it."""
     value, digits = f"try_cast(n AS {kind})", _digits("n")
     held = f"{_digits(f'{value}::VARCHAR')} = {digits}"
@@ -206,4 +218,4 @@ def _exact(plain: str, kind: str, style: _Style) -> str:
         if style.declared:
             held += f" OR (regexp_matches(n, '[.eE]') AND isfinite({value}))"
     # The lambda names the text, which is then computed once.
-    return f"list_transform([{plain}], lambda n: CASE WHEN {held} THEN {value} END)[1]"
+    return f"list_transform([{normal}], lambda n: CASE WHEN {held} THEN {value} END)[1]"

@@ -4,11 +4,19 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
 from .forms import trimmed
 
 UNREADABLE = "unreadable cell"
 AS_TEXT = "set the column's type to VARCHAR in types"
+
+
+class Plain(t.NamedTuple):
+    """Cells of this pattern get the right value of this type from DuckDB's own CSV reader."""
+
+    kind: str
+    pattern: str
 
 
 @dataclasses.dataclass(frozen=True)
@@ -19,6 +27,7 @@ class Reading:
     misfit: str = ""
     # What was detected, for the report
     note: str = ""
+    plain: Plain | None = None
 
     def misfits(self, cell: str) -> str:
         return f"({self.value}) IS NULL AND {trimmed(cell)} <> ''"

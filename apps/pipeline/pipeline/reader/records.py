@@ -207,7 +207,9 @@ def regular_shape(data: bytes, delimiter: str) -> tuple[int, int] | None:
     if not width or skeleton != skeleton[:width] * (len(skeleton) // width):
         return None
     blank = b' \t"\xc2\xa0' + sign
-    content = data.translate(None, blank)
-    if content.startswith(b"\n") or b"\n\n" in content:
-        return None
+    # Most files have no line that even starts like a blank one, which is quicker to see.
+    if data[0] in blank + b"\n" or re.search(b"\n[\n" + blank + b"]", data):
+        content = data.translate(None, blank)
+        if content.startswith(b"\n") or b"\n\n" in content:
+            return None
     return len(skeleton) // width, width
