@@ -67,10 +67,9 @@ def convert(connection: duckdb.DuckDBPyConnection, cells: Cells, options: Option
 
 def _check_declared(cells: Cells, options: Options) -> None:
     found = {options.declared(column.name) for column in cells.columns}
-    for name in options.types:
-        if name not in found:
-            known = ", ".join(quoted(column.name) for column in cells.columns[:50])
-            raise ReadError(f"option types: the file has no column {quoted(name)}; accepted: {known}. If these are wrong, set delimiter, skip or header")
+    if missing := ", ".join(quoted(name) for name in options.types if name not in found):
+        known = ", ".join(quoted(column.name) for column in cells.columns[:50])
+        raise ReadError(f"option types: the file has no column {missing}; accepted: {known}. If these are wrong, set delimiter, skip or header")
 
 
 def _decide(survey: Survey, plan: _Plan) -> None:
