@@ -58,8 +58,7 @@ argument_specs:
         description: MiB of memory-backed scratch space; part of O(worker_memory_mib).
       worker_max_source_mib:
         type: int
-        default: '{{ worker_scratch_mib | int // 3 }}'
-        description: Largest source file in MiB, counted after unpacking. A run needs three times the file's size in O(worker_scratch_mib).
+        description: Largest source file in MiB, counted after unpacking. By default a third of O(worker_scratch_mib), as a run needs three times the file's size there.
       worker_query_memory_mib:
         type: int
         default: 384
