@@ -16,7 +16,7 @@ argument_specs:
         description: Image reference with digest of nginx 1.25 or newer, with curl. The example's frontend is such an image with its files.
       edge_serves_files:
         type: bool
-        description: Whether paths without a route get the files in C(/usr/share/nginx/html) instead of 404. By default unless the image is C(platform_images.nginx).
+        description: Whether paths without a route get the files of the image instead of 404. True unless the image is C(platform_images.nginx).
       edge_haproxy_image:
         type: str
         default: '{{ platform_images.haproxy }}'
