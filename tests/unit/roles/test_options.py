@@ -86,10 +86,9 @@ def test_seconds_that_were_left_blank_are_the_default(file: str, name: str, opti
 
 
 def test_a_restore_of_all_collections_has_the_graph_built_anew() -> None:
-    plays = yaml.safe_load((REPOSITORY / "playbooks/restore.yml").read_text(encoding="utf-8"))
-    (text,) = (play["vars"]["restore_of_outbox"] for play in plays if "restore_of_outbox" in play.get("vars", {}))
+    text = yaml.safe_load((REPOSITORY / "playbooks/vars/backup.yml").read_text(encoding="utf-8"))["restore_plan"]
     given = {"": True, "platform.insights,platform.outbox": True, "platform.users": False}
-    assert {only: evaluate("host", text, restore_tier="mongodb", restore_only=only) for only in given} == given
+    assert {only: "neo4j" in evaluate("host", text, restore_tiers=["mongodb"], restore_only=only)["after"] for only in given} == given
 
 
 @pytest.mark.parametrize(("target", "asked"), [("app2", ["app2"]), ("", ["app1", "app2"])])

@@ -58,9 +58,9 @@ def test_what_is_asked_and_judged_follows_from_the_hosts(changed: dict[str, list
     groups = {**inventory()[0], **changed}
     if not changed.get("mongodb", True):
         del groups["mongodb"]
-    rates, budget, systems = (evaluate("probe", f"{{{{ __probe_{name} }}}}", groups=groups) for name in ("rates", "budget", "systems"))
+    rates, budget, systems = (evaluate("probe", f"{{{{ __probe_{name} }}}}", groups=groups) for name in ("plan.rates", "plan.budget", "systems"))
     assert set(measures.TITLES) - set(rates) == missing
-    assert set(rates) - set(budget) == unjudged
+    assert {kind for kind in rates if not budget.get(kind)} == unjudged
     assert systems["api"]["insights"] is ("mongodb" in groups)
     assert systems["api"]["runs"] is (len(groups["redis"]) > 1)
 
