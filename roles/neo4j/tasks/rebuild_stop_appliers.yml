@@ -10,8 +10,8 @@
   ansible.builtin.assert:
     that: __neo4j_appliers.stdout_lines | default([]) | length > 0
     fail_msg: >-
-      The graph was not changed. {{ 'The host cannot be reached' if __neo4j_appliers is unreachable else 'The host has no applier: run site.yml' }}.
-      Rebuild the graph afterwards.
+      {{ 'The host cannot be reached' if __neo4j_appliers is unreachable else 'The host has no applier: run site.yml' }}.
+      The graph was not changed. Rebuild it afterwards.
     quiet: true
 
 - name: Stop the appliers

@@ -77,7 +77,8 @@ def test_a_restore_comes_to_its_end_where_a_host_of_the_graph_is_lost(tmp_path: 
     variables = {**HERE, **secrets, "platform_root": str(tmp_path), "neo4j_edition": edition, "neo4j_applier": True}
     groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", *SYSTEMS)}
     inventory = {"all": {"vars": variables, "children": {**groups, "neo4j": {"hosts": {"data1": NOWHERE, **({"data2": {}} if cluster else {})}}}}}
-    write_files(tmp_path, {"hosts.json": inventory, **{f"bin/{name}": "#!/bin/sh\ncat > /dev/null\n" for name in ("platform-backup", "systemctl", "docker")}})
+    write_files(tmp_path, {"hosts.json": inventory, **{f"bin/{name}": "#!/bin/sh\ncat > /dev/null\n" for name in ("platform-backup", "systemctl")}})
+    write_files(tmp_path, {"bin/docker": '#!/bin/sh\ncat > /dev/null\n[ "$1" != ps ] || echo applier-applier-1\n'})
     code, shown = run_playbook(tmp_path, "playbooks/restore.yml", "-e", "restore_tier=mongodb restore_to=newest restore_confirm=novacorrente")
     assert (code != 0, (tmp_path / "journal/lock.json").exists()) == (True, False), shown
     assert "neo4j on data1 was not updated for the restored data: The host cannot be reached" in shown
