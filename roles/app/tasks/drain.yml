@@ -5,7 +5,7 @@
     state: drained
     servers: "{{ [__app_server] | product(__app_drained) | map('join') }}"
     instead: "{{ [__app_server] | product(['a', 'b'] | difference(__app_drained)) | map('join') }}"
-    timeout: "{{ __app.drain_seconds }}"
+    timeout: "{{ __app_settings.drain_seconds }}"
     why: a rollout of {{ inventory_hostname }}
     root: "{{ platform_root }}"
   delegate_to: "{{ item }}"

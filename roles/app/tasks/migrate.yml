@@ -5,7 +5,7 @@
     tier: "{{ tier }}"
     root: "{{ platform_root }}"
     release: "{{ platform_release.release }}"
-    timeout: "{{ __app.before_deploy_seconds }}"
+    timeout: "{{ __app_settings.before_deploy_seconds }}"
   register: __app_command
   ignore_unreachable: true
   when: migrate_phase == 'expand' and not rollout.back_to | default('')

@@ -1,5 +1,5 @@
 ---
-__app: "{{ lookup('novacorrente.platform.app', tier) }}"
+__app_settings: "{{ lookup('novacorrente.platform.app', tier) }}"
 __app_release: "{{ lookup('novacorrente.platform.app', tier, part='release') }}"
 __app_files: "{{ __app_release.files }}"
 __app_tier: "{{ __platform_catalog[tier] }}"
@@ -22,4 +22,4 @@ __app_hints:
 __app_job_files: >-
   {{ {'etc/systemd/system/platform-job-' ~ tier ~ '.service': lookup('ansible.builtin.template', 'units/job.service.j2'),
       'etc/systemd/system/platform-job-' ~ tier ~ '.timer': lookup('ansible.builtin.template', 'units/job.timer.j2'),
-      'etc/platform-jobs/' ~ tier ~ '.json': {'schedule': __app.due, 'time_zone': platform_time_zone, 'root': platform_root} | to_nice_json} }}
+      'etc/platform-jobs/' ~ tier ~ '.json': {'schedule': __app_settings.due, 'time_zone': platform_time_zone, 'root': platform_root} | to_nice_json} }}
