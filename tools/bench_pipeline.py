@@ -48,6 +48,7 @@ def generate(path: pathlib.Path, columns: str, rows: int) -> pathlib.Path:
 
     book = openpyxl.Workbook(write_only=True)
     sheet, table = book.create_sheet(), duckdb.sql(f"SELECT {columns} FROM range({rows}) t(i)")
+    assert table is not None
     for row in (table.columns, *table.fetchall()):
         sheet.append(row)
     book.save(path)
