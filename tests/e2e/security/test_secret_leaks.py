@@ -29,6 +29,7 @@ CHANGES: dict[str, dict[str, str | int]] = {
     "redis": {"redis_cache_maxmemory": f"{150 + NUMBER}mb"},
     "mongodb": {"mongodb_slow_ms": 100 + NUMBER},
     "neo4j": {"neo4j_tx_log_size": f"{16 + NUMBER}m"},
+    "applier": {"neo4j_applier_memory_mib": 192 + NUMBER},
     "api": {"api_token_ttl": 3600 + NUMBER},
     "worker": {"worker_stop_grace_seconds": 300 + NUMBER},
     "scheduler": {"scheduler_misfire_seconds": 21600 + NUMBER},
