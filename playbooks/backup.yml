@@ -2,6 +2,9 @@
 # Back up now, beside what the timers do. Never takes a service down.
 #   ansible-playbook playbooks/backup.yml -i inventories/prod
 #   ansible-playbook playbooks/backup.yml -i inventories/prod -e backup_tier=mongodb
+- name: Check the inventory
+  import_playbook: internal/inventory.yml
+
 - name: Back up
   hosts: backup[0]
   gather_facts: false

@@ -52,7 +52,7 @@
 
 # They would expire while nobody looks.
 - name: Report the certificates that have to wait
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   vars: *renewal
   tasks:

@@ -2,6 +2,9 @@
 # Takes away what only older releases of the API need (apps/api/app/migrations, phase contract). There is no way back to those releases, so no rollout does it:
 #   ansible-playbook playbooks/contract.yml -i inventories/prod -e contract_confirm=<platform_name>
 # Refused, before anything is changed, while a member runs a release that still needs it, and without a verified backup (roles/rollout/tasks/backed_up.yml).
+- name: Check the inventory
+  import_playbook: internal/inventory.yml
+
 - name: Check what is asked for
   hosts: api:neo4j
   gather_facts: false

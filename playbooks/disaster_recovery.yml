@@ -7,6 +7,9 @@
 # Can be repeated: what is back by then is left as it is. No backup of a system is made until its data are back, as one of an empty system would be the newest.
 # Where that is given up, remove recovery.json in backup_directory. -e restore_tier=mongodb brings back that system only, -e restore_to=2026-12-17T14:30:00Z
 # an older state.
+- name: Check the inventory
+  import_playbook: internal/inventory.yml
+
 - name: Look who has a repository
   hosts: backup
   gather_facts: false
@@ -62,7 +65,7 @@
       failed_when: false
 
 - name: Look where data are
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
   roles: [novacorrente.platform.platform]
@@ -94,7 +97,7 @@
         mode: "0600"
       vars:
         recovery_back: "{{ recovery_before.content | default('e30=') | b64decode | from_json }}"
-        recovery_running: "{{ dict(groups['all'] | zip(groups['all'] | map('extract', hostvars, 'recovery_tiers') | map('default', []))) }}"
+        recovery_running: "{{ dict(lookup('novacorrente.platform.hosts', 'names') | zip(lookup('novacorrente.platform.hosts', 'names') | map('extract', hostvars, 'recovery_tiers') | map('default', []))) }}"
 
 - name: Build the platform, empty
   import_playbook: site.yml
@@ -102,15 +105,15 @@
     backup_paused: true
 
 - name: Make sure that the platform is there
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:
     - name: Make sure that no host has failed
       ansible.builtin.assert:
-        that: groups['all'] | difference(ansible_play_hosts) | length == 0
+        that: lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) | length == 0
         fail_msg: >-
-          Building the platform failed, see above ({{ groups['all'] | difference(ansible_play_hosts) | join(', ') }}). Nothing was restored. Run this again.
+          Building the platform failed, see above ({{ lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) | join(', ') }}). Nothing was restored. Run this again.
         quiet: true
       run_once: true
 
@@ -137,7 +140,7 @@
     restore_recovers: true
 
 - name: Make sure that the data are back
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

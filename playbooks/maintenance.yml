@@ -12,7 +12,7 @@
   vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one"}
 
 - name: See what the hosts wait for
-  hosts: "{{ maintenance_hosts | default('all', true) }}"
+  hosts: "{{ maintenance_hosts | default(lookup('novacorrente.platform.hosts', 'managed'), true) }}"
   gather_facts: false
   become: true
   vars: &maintenance
@@ -44,7 +44,7 @@
   vars: {rollout_wants: restarts}
 
 - name: Put the hosts in order
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   tasks:
     # What speaks against the plan is reported at the end, and nothing is changed.

@@ -5,6 +5,9 @@
 # - all members run the series `mongodb_version`, and the cluster's gate passes;
 # - `mongodb_finalize_burn_in` seconds (7 days) went by since the last rollout of MongoDB, by the members' journals;
 # - a backup was verified by a restore (roles/rollout/tasks/backed_up.yml).
+- name: Check the inventory
+  import_playbook: internal/inventory.yml
+
 - name: Check what is asked for
   hosts: mongodb
   gather_facts: false

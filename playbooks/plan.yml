@@ -5,7 +5,7 @@
   import_playbook: internal/options.yml
 
 - name: Ask the hosts which applications they have
-  hosts: "{{ 'nobody' if tier | default('') else 'all' }}"
+  hosts: "{{ 'nobody' if tier | default('') else lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   ignore_unreachable: true
   tasks:

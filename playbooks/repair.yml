@@ -3,7 +3,7 @@
 #   ansible-playbook playbooks/repair.yml                               what is left, and the lock if its holder is dead
 #   ansible-playbook playbooks/repair.yml -e repair_lock=<run>          the lock of a holder who seems to live; his run stops at its next step
 - name: Repair what a dead rollout left open
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
   vars_files: [keeper.yml]

@@ -8,6 +8,9 @@
 # `restore_tier` may name several: mongodb,minio,redis, and neo4j where applications write to it directly. Neo4j does not answer while its graph is replaced.
 # An interrupted restore can be repeated, and takes the same backup as before, for a day.
 # -e restore_safety_copy=false does not back up what is replaced.
+- name: Check the inventory
+  import_playbook: internal/inventory.yml
+
 - name: Check what is asked for
   hosts: backup[0]
   gather_facts: false
@@ -85,7 +88,7 @@
 
 # A graph that follows from the restored data is rebuilt, and migrations that they lack run again.
 - name: Update the tiers that depend on the restored data
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
   # The play would end the run with its last host, before the lock is released.

@@ -4,6 +4,9 @@
 #   ansible-playbook playbooks/restore_beside.yml -i inventories/prod -e restore_tier=mongodb [-e restore_to=2026-12-17T14:30:00Z] [-e restore_hours=8]
 #   ansible-playbook playbooks/restore_beside.yml -i inventories/prod -e restore_end=true   # removes them now
 # `restore_tier` may name several: mongodb,minio,redis, and neo4j where it has a backup of its own. What an earlier run has left there is removed first.
+- name: Check the inventory
+  import_playbook: internal/inventory.yml
+
 - name: Restore beside the platform
   hosts: backup[0]
   gather_facts: false

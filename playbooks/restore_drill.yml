@@ -3,6 +3,9 @@
 # example API on them where the platform has it, and checks that damage would be noticed. Touches nothing of the platform. A timer does the same each month.
 #   ansible-playbook playbooks/restore_drill.yml -i inventories/prod [-e restore_to=2026-12-17T14:30:00Z]
 # Writes down on the controller which backups are verified: a change that cannot be rolled back asks for that (roles/rollout/tasks/backed_up.yml).
+- name: Check the inventory
+  import_playbook: internal/inventory.yml
+
 - name: Rehearse a restore
   hosts: backup[0]
   gather_facts: false

@@ -1,5 +1,8 @@
 ---
 # Queue a pipeline run now, through the API as any client would, and wait for its end. Tables by -e run_tables='["weather"]'.
+- name: Check the inventory
+  import_playbook: internal/inventory.yml
+
 - name: Run the pipeline
   hosts: api
   gather_facts: false

@@ -14,7 +14,7 @@
 #   ansible-playbook playbooks/secrets.yml -i inventories/prod -e secrets_singly=true
 # The play stands on the inventory's hosts only to know its directory; it runs on the controller.
 - name: Make the secrets of an inventory
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'all') }}"
   gather_facts: false
   run_once: true  # noqa run-once -- no host is asked
   any_errors_fatal: true

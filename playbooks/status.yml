@@ -7,7 +7,7 @@
   vars: {options_whole: true, options_no_tier: "the status is about all tiers, and gate.yml checks one"}
 
 - name: Look at the members
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
   ignore_unreachable: true
@@ -23,7 +23,7 @@
 
 # Each cluster is asked from one member that answers, and the clusters at the same time.
 - name: Ask the gate of each cluster
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
   ignore_unreachable: true
@@ -34,7 +34,7 @@
       wait: false
       required: false
   vars: &views
-    status_members: "{{ dict(groups['all'] | zip(groups['all'] | map('extract', hostvars, ['platform_members', 'tiers']) | map('default', none))) }}"
+    status_members: "{{ dict(lookup('novacorrente.platform.hosts', 'names') | zip(lookup('novacorrente.platform.hosts', 'names') | map('extract', hostvars, ['platform_members', 'tiers']) | map('default', none))) }}"
     status_observers: "{{ status_members | novacorrente.platform.observers }}"
   tasks:
     - name: Ask the gate of the cluster

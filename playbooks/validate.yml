@@ -4,7 +4,7 @@
 #   ansible-playbook playbooks/validate.yml -i inventories/prod -e validate_online=false     without them
 # All hosts and not the groups, so that an inventory without one of them is reported and not skipped.
 - name: Validate the inventory and the hosts
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'all') }}"
   gather_facts: false
   any_errors_fatal: true
   tags: [always]

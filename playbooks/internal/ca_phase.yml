@@ -3,16 +3,16 @@
 # A step of playbooks/ca_rotation.yml: takes the replacement of the private CA on where it is in phase `tls_completed_phase`, if that is complete on all
 # members.
 - name: Take the rotation of the CA a phase on
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
   tasks:
     - name: Make sure that no host is missing
       ansible.builtin.assert:
-        that: groups['all'] | difference(ansible_play_hosts) | length == 0
+        that: lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) | length == 0
         fail_msg: >-
-          {{ groups['all'] | difference(ansible_play_hosts) | join(', ') }}: not part of this run, or failed in it. A phase must be complete on all hosts
+          {{ lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) | join(', ') }}: not part of this run, or failed in it. A phase must be complete on all hosts
           before the next begins. Bring them back, or take them out of the inventory, and run this again.
         quiet: true
       run_once: true

@@ -26,7 +26,7 @@
       vars: {tier: "{{ rollout_do.tier }}"}
 
 - name: Plan the rollout
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   run_once: true  # noqa run-once -- no host is asked
@@ -57,7 +57,7 @@
       loop_control: {loop_var: rollout_planned, label: "{{ rollout_planned.title }}"}
 
 - name: Begin the rollout
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   vars_files: [../../roles/rollout/vars/main.yml]
   tasks:

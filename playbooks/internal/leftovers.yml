@@ -1,6 +1,18 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Says what remove_apps.yml will remove, and keeps it in each host's fact `app_left`. Without leftovers the play has no hosts.
+# A host whose last application was removed is in no tier any more.
+- name: Ask the hosts in no tier which applications they have
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'others') }}"
+  gather_facts: false
+  become: false
+  ignore_unreachable: true
+  tasks:
+    - name: Read the host's own facts
+      ansible.builtin.setup:
+        gather_subset: ["!all", "!min", local]
+      failed_when: false
+
 - name: Announce the removal of applications
   hosts: "{{ leftovers | join(',') or 'nobody' }}"
   gather_facts: false

@@ -5,7 +5,7 @@
   import_playbook: options.yml
 
 - name: Open the rollout
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   # Not `any_errors_fatal`, for which a host that cannot be reached is an error also where that is ignored. Tasks that run once end the run for all.
   tags: [always]

@@ -3,7 +3,7 @@
 # An option that is empty was not given (so AWX sends a question that was left blank), but for `options_clear`.
 # In: options_needed, names of those that must be given; options_whole, where no host may be missing; options_no_tier, why `tier` must not be given.
 - name: Check the options
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   tags: [always]
@@ -23,7 +23,7 @@
     options_names: "{{ options_accepted | list + options_hosts + options_clear + ['rollout_forced_because'] }}"
     options_defined: "{{ options_names | intersect(query('ansible.builtin.varnames', '.')) }}"
     options_given: "{{ dict(options_defined | zip(query('ansible.builtin.vars', *options_defined))) }}"
-    options_missing: "{{ groups['all'] | difference(ansible_play_hosts_all) | sort if options_whole | default(false) else [] }}"
+    options_missing: "{{ lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts_all) | sort if options_whole | default(false) else [] }}"
     options_refused: "{{ options_given | novacorrente.platform.option_problems(options_accepted, options_hosts, options_clear, groups,
       options_needed | default([]), options_missing)
       + (['tier is ' ~ tier ~ '; ' ~ options_no_tier ~ '.'] if options_no_tier is defined and tier is defined else []) }}"

@@ -1,7 +1,7 @@
 ---
 # Stages the releases of the tier `rollout_only`, or of all tiers, and plans the rollout. Nothing that runs is touched.
 - name: Check that this run still holds the lock
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   vars_files: [../vars/keeper.yml]
   tasks:
@@ -24,7 +24,7 @@
 
 - name: Prepare the members
   # All hosts: a play that loses each of its hosts ends the run before close.yml.
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
   strategy: ansible.builtin.free

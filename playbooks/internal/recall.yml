@@ -1,7 +1,7 @@
 ---
 # Plans a rollout of releases that the members have already. `rollout_wants` is rollback or restarts.
 - name: Read the releases of the members
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
   strategy: ansible.builtin.free
@@ -12,7 +12,7 @@
       loop_control: {loop_var: rollout_tier}
 
 - name: Choose the releases
-  hosts: all
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   tasks:
     - name: Choose the release of each member

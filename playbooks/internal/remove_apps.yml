@@ -2,14 +2,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Removes what leftovers.yml has announced, once the rollout has succeeded: the edge has dropped the routes by then, and no rollback brings them back.
 - name: Remove applications
-  # All hosts: each firewall may have a rule for them.
-  hosts: "{{ 'all' if remove_left and lookup('novacorrente.platform.rollout', 'succeeded') else 'nobody' }}"
+  # All managed hosts, as each firewall may have a rule for them, and those that had nothing but these applications.
+  hosts: "{{ (remove_managed + remove_hosts) | join(',') if remove_left and lookup('novacorrente.platform.rollout', 'succeeded') else 'nobody' }}"
   gather_facts: false
   become: true
   vars_files: [../../roles/rollout/vars/main.yml]
   vars:
     # There are no hosts yet while a playbook is read.
     remove_left: "{{ groups['all'] | map('extract', hostvars | default({}), 'app_left') | select('defined') | list }}"
+    remove_hosts: "{{ groups['all'] | zip(groups['all'] | map('extract', hostvars, 'app_left') | map('default', none)) | selectattr(1) | map('first') }}"
+    remove_managed: "{{ lookup('novacorrente.platform.hosts', 'names') }}"
     remove_catalog: "{{ lookup('novacorrente.platform.catalog') }}"
     remove_gone: "{{ remove_left | map(attribute='members') | flatten | unique | reject('in', remove_catalog) | list }}"
   tasks:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import datetime
 import functools
+import itertools
 import os
 import typing as t
 
@@ -14,9 +15,11 @@ from ansible.errors import AnsibleActionFail
 from ansible.parsing.vault import EncryptedString
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry, on_host, rolled, unplaced
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry, managed_hosts, on_host, rolled, unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import CatalogError, Inventory, extra_sources, own_sources, survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import with_agents
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.options import role_options
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import unparsed_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.addresses import check_addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.apps import check_apps, check_same_apps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca
@@ -42,15 +45,19 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import count_levels, report, summary
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.resources import check_ports, memory_of, ports_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import accept_risks, check_risks, risks_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secret_templates import check_secret_templates, origin, reached, templates_in
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import SECRET_NAME, check_secrets, missing_secret
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.sources import check_host_names, check_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import tiers_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import number, plain, texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.variables import (
     Problem,
+    check_format,
     check_problems,
     check_role_variables,
     check_unknown,
+    has_nested_secret,
     problem_from_error,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import scrub, show
@@ -137,6 +144,7 @@ class ActionModule(ActionBase):
         findings = Findings()
         groups = {name: list(members) for name, members in task_vars["groups"].items()}
         raw = {name: dict(task_vars["hostvars"].raw_get(name)) for name in groups["all"]}
+        check_sources(findings, unparsed_sources(task_vars))
         check_same_tiers(findings, {name: values.get("platform_extra_tiers") for name, values in raw.items()})
         given = self._templar.template(task_vars.get("platform_extra_tiers"))
         extra = check_extra_tiers(findings, {} if given is None else plain(given))
@@ -157,20 +165,26 @@ class ActionModule(ActionBase):
         check_groups(findings, groups, catalog, self._known, asked or extra)
         self._roles = all_roles({**self._known, **catalog})
         self._required = required_variables(catalog, self._roles)
+        managed = managed_hosts(catalog, groups)
+        check_host_names(findings, groups["all"], set(managed))
+        vaulted, plain_files = self._inventory_names(raw.values())
+        secrets = vaulted | all_secrets(self._roles)
+        shared = {name: task_vars["hostvars"][name] for name in groups["all"]}
+        for name in managed:
+            raw[name]["hostvars"] = shared
+            self._check_secret_templates(findings, name, raw[name], secrets)
         if inventory.applications():
             view = functools.cache(lambda host: self._app_view({**raw[host], "hostvars": task_vars["hostvars"]}))
-            check_apps(findings, inventory.applications(), catalog, misfits, view, groups["all"][0], online)
+            check_apps(findings, inventory.applications(), catalog, misfits, view, managed[0], online)
         catalog = {name: entry for name, entry in catalog.items() if not asked or name in asked}
-        tiers = tiers_of(with_agents(catalog, groups["all"]))
+        tiers = tiers_of(with_agents(catalog, managed))
         # What earlier tasks of the run registered or set is not the inventory's; nothing public tells the two apart.
         manager = getattr(task_vars["hostvars"], "_variable_manager", None)
         volatile = getattr(manager, "_nonpersistent_fact_cache", None) or {}
         self._registered = {str(host): set(names) for host, names in volatile.items()}
-        views = self._views(catalog, raw, task_vars)
+        views = self._views(catalog, raw, [] if asked or not catalog else managed)
         hosts = {view.name: view.values for view in views}
 
-        vaulted, plain_files = self._inventory_names(views)
-        secrets = vaulted | all_secrets(self._roles)
         self._check_variables(findings, views, secrets)
         self._check_secrets(findings, views, hosts, plain_files)
         check_access_keys(findings, hosts)
@@ -193,14 +207,30 @@ class ActionModule(ActionBase):
         variables = {**self._role_files("platform")[0], **variables}
         return Inventory(variables, self._templar.copy_with_new_env(available_variables=variables))
 
-    def _views(self, catalog: Catalog, variables: dict[str, dict[str, t.Any]], task_vars: dict[str, t.Any]) -> list[HostView]:
-        hostvars = task_vars["hostvars"]
-        shared = {name: hostvars[name] for name in hostvars}
+    def _check_secret_templates(self, findings: Findings, host: str, raw: dict[str, t.Any], secrets: set[str]) -> None:
+        """Only what the platform uses counts: a vault may hold other things."""
+        options = {name: spec for role in self._roles.values() for name, spec in role.options.items()}
+        used = reached([*options, *CONNECTION], raw)
+        own = [name for name in used if name in secrets or SECRET_NAME.search(name) or has_nested_secret(options.get(name, {}))]
+        # What a secret refers to is one too, unless it is an ordinary option. check_apps checks the keys of applications.
+        hidden = {name for name in reached(own, raw) if name in own or name not in options} - {"platform_apps"}
+
+        def resolves(text: str) -> bool:
+            variables = {name: value for role in self._roles for name, value in self._role_files(role)[0].items()}
+            try:
+                self._templar.copy_with_new_env(available_variables={**variables, **raw}).template(text)
+            except Exception as error:  # filters and lookups raise anything
+                # Another variable may be the cause, which has a finding of its own.
+                return any(not name.isalnum() and (name.startswith("vault_") or name not in text) for name in problem_from_error(str(error)).undefined)
+            return True
+
+        check_secret_templates(findings, host, raw, hidden, options, resolves)
+
+    def _views(self, catalog: Catalog, variables: dict[str, dict[str, t.Any]], managed: list[str]) -> list[HostView]:
         trees = {role: self._role_files(role) for role in self._roles}
         views = []
-        for name in dict.fromkeys(host for entry in catalog.values() for host in entry["hosts"]):
+        for name in dict.fromkeys([*(host for entry in catalog.values() for host in entry["hosts"]), *managed]):
             raw = variables[name]
-            raw["hostvars"] = shared
             if not raw.get("ansible_facts"):
                 # Its absence gives an error that names it, instead of one about an attribute.
                 raw.pop("ansible_facts", None)
@@ -258,9 +288,9 @@ class ActionModule(ActionBase):
                     except Exception as error:
                         view.problems[name] = problem_from_error(str(error), LATER)
 
-    def _inventory_names(self, views: list[HostView]) -> tuple[set[str], dict[str, str]]:
+    def _inventory_names(self, hosts: t.Iterable[dict[str, t.Any]]) -> tuple[set[str], dict[str, str]]:
         """Names in vaulted files of the inventory, and names with the plain file each stands in."""
-        directories = {str(view.raw["inventory_dir"]) for view in views if view.raw.get("inventory_dir")}
+        directories = {str(raw["inventory_dir"]) for raw in hosts if raw.get("inventory_dir")}
         vaulted: set[str] = set()
         plain_files: dict[str, str] = {}
         for path in inventory_files(sorted(directories)):
@@ -280,10 +310,14 @@ class ActionModule(ActionBase):
         known = {name for role in self._roles.values() for name in role.options}
         known |= {row["name"] for entry in self._known.values() for row in entry["validation"]["variables"]}
         known |= {name for role in self._roles for name in self._role_files(role)[0]}
+        hidden_options = secrets | {name for role in self._roles.values() for name, spec in role.options.items() if has_nested_secret(spec)}
         prefixes = [role.name for role in self._roles.values() if role.options and role.name != APPLICATION_ROLE]
         for view in views:
             missing: set[str] = set()
             for role in view.roles:
+                for name, option in role_options(self._roles[role].path).items():
+                    if name in view.values:
+                        view.values[name] = check_format(findings, view.name, option, view.values[name], name in secrets)
                 options = {name: {**spec, "required": name in self._required} for name, spec in self._options(view, role).items()}
                 missing |= check_role_variables(findings, view.name, self._roles[role].name, options, view.values, view.problems, secrets)
             for name in self._wanted_secrets(view, secrets):
@@ -294,7 +328,7 @@ class ActionModule(ActionBase):
             images = view.values.get("platform_images")
             run = {name for entry in (*self._known.values(), *view.tiers.values()) for choice in entry["images"] for name in choice.split("|")}
             missing |= {name for name in run if isinstance(images, dict) and not images.get(name)}
-            check_problems(findings, view.name, view.problems, missing)
+            check_problems(findings, view.name, view.problems, missing, hidden_options)
 
             def shown(name: str, view: HostView = view) -> str:
                 value = view.raw[name]
@@ -328,22 +362,25 @@ class ActionModule(ActionBase):
         strict = required_variables(self._known, self._roles) & all_secrets(self._roles)
 
         def own(host: str, name: str) -> bool:
-            value = raw[host].get(name)
-            return value is not None and (isinstance(value, EncryptedString) or not self._templar.is_template(value))
+            """Whether the inventory gives the secret, by any name, and does not derive it from another one of the platform."""
+            return raw[host].get(name) is not None and not (reached([name], raw[host]) - {name}) & strict
 
         check_secrets(findings, hosts, strict, own)
-        for name in sorted(strict & set(plain_files)):
-            concerned = [view.name for view in views if own(view.name, name)]
-            if concerned:
-                findings.add(
-                    "SECRET_PLAIN",
-                    f"The secret {name} lies as plain text in {plain_files[name]}.",
-                    concerned,
-                    variable=name,
-                    value=show(str(raw[concerned[0]][name]), True),
-                    accepted="a value in a file that Ansible Vault encrypts",
-                    mend="Encrypt the file (ansible-vault encrypt), or move the secret to group_vars/all/vault.yml, and change the secret.",
-                )
+        holders: dict[str, list[str]] = {}
+        for name, host in itertools.product(sorted(strict), raw):
+            holder = origin(name, raw[host])
+            if own(host, name) and holder in plain_files and holder in raw[host] and not any(templates_in(raw[host][holder])):
+                holders.setdefault(holder, []).append(host)
+        for name, concerned in holders.items():
+            findings.add(
+                "SECRET_PLAIN",
+                f"The secret {name} is stored as plain text in {plain_files[name]}.",
+                concerned,
+                variable=name,
+                value=show(str(raw[concerned[0]][name]), True),
+                accepted="a value in a file that Ansible Vault encrypts",
+                mend="Encrypt the file (ansible-vault encrypt), or move the secret to group_vars/all/vault.yml, and change the secret.",
+            )
 
     def _check_images(self, findings: Findings, hosts: dict[str, t.Any], tiers: Tiers, online: bool) -> None:
         images = check_images(findings, hosts, tiers)

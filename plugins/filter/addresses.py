@@ -9,6 +9,8 @@ import typing as t
 
 from ansible.errors import AnsibleFilterError
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.resolver import ipv4
+
 DOCUMENTATION = r"""
 name: addresses
 short_description: Addresses of inventory hosts
@@ -17,7 +19,7 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - Turns a list of inventory host names into the list of their addresses, in the same order.
-  - The address of a host is its inventory variable C(platform_address), else C(ansible_host), else its name.
+  - The address of a host is its inventory variable C(platform_address), else C(ansible_host), else its name. A DNS name is resolved on the controller.
   - Needed because the defaults of a role are not visible in another host's C(hostvars).
 positional: hostvars
 options:
@@ -56,12 +58,8 @@ def addresses(hosts: t.Any, hostvars: t.Any) -> list[str]:
             variables = hostvars[host]
         except KeyError:
             raise AnsibleFilterError(f"addresses: {host!r} is not a host of this inventory") from None
-        for name in ("platform_address", "ansible_host"):
-            if name in variables:
-                result.append(str(variables[name]))
-                break
-        else:
-            result.append(str(host))
+        name = next((name for name in ("platform_address", "ansible_host") if name in variables), "")
+        result.append(ipv4(str(variables[name] if name else host)))
     return result
 
 

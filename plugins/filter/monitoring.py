@@ -48,10 +48,11 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.filter.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import monitoring as described
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 
 
 def monitoring(catalog: t.Any, *, groups: t.Any, hostvars: t.Any, variables: t.Any = None) -> dict[str, t.Any]:
-    hosts = list(groups["all"])
+    hosts = managed_hosts(catalog, groups)
     return described.monitoring(catalog, hosts, dict(zip(hosts, addresses(hosts, hostvars), strict=True)).__getitem__, variables or {})
 
 

@@ -46,8 +46,9 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import CURRENT, NEW
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, on_host
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, managed_hosts, on_host
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import left_out
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import maintenance, members, outcome, plan, rollback, steps, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import CERTIFICATE, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, selected
@@ -100,7 +101,12 @@ class Inputs:
     @functools.cached_property
     def reported(self) -> members.Reported:
         renewals = {tier: [CERTIFICATE if entry["update"]["renewal"] == "restart" else "reload"] for tier, entry in self.tiers.items()}
-        return members.collected(self.tiers if self.run.facts else {}, self.run.facts, renewals if self.flag("rollout_renews") else {})
+        found = members.collected(self.tiers if self.run.facts else {}, self.run.facts, renewals if self.flag("rollout_renews") else {})
+        return members.within_limit(found, self.left_out)
+
+    @functools.cached_property
+    def left_out(self) -> set[str]:
+        return set(left_out(self.variables.raw))
 
     @property
     def turn(self) -> Values:
@@ -138,8 +144,9 @@ class Questions(Inputs):
         for tier, reported in self.reported.items():
             observer = members.observer_of(reported)
             found += steps.hook(self.tiers[tier], "gate", host=observer, version=(reported[observer] or {}).get("version") or "") if observer else []
-            if any(told and told["state"] not in (NEW, CURRENT) for told in reported.values()):
-                found += [each for host, told in reported.items() if told for each in steps.hook(self.tiers[tier], "leader", host=host)]
+            asked = {host: told for host, told in reported.items() if told and host not in self.left_out}
+            if any(told["state"] not in (NEW, CURRENT) for told in asked.values()):
+                found += [each for host in asked for each in steps.hook(self.tiers[tier], "leader", host=host)]
         return found
 
     def ask_plan(self) -> dict[str, t.Any]:
@@ -157,7 +164,8 @@ class Questions(Inputs):
         return {"backward": turns.backward, "rehearsals": turns.rehearsals, "hosts": maintenance.host_turns}[of](self.run) if self.run.facts else []
 
     def ask_hosts(self, of: str) -> str:
-        return ",".join(turns.hosts_of(self.ask_turns(of), self.run.facts)) or "nobody"
+        managed = [host for host in managed_hosts(self.catalog, self.variables.raw.get("groups") or {}) if host not in self.left_out]
+        return ",".join(turns.hosts_of(self.ask_turns(of), managed)) or "nobody"
 
     def ask_due(self) -> bool:
         return turns.is_due(self.run, self.variables["rollout_planned"])

@@ -16,6 +16,7 @@ from ansible.module_utils.common.text.converters import to_bytes, to_text
 from ansible.template import trust_as_template
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, encode_payload, is_secret
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.options import typed_variables
 
 if t.TYPE_CHECKING:
     from ansible.plugins.action import ActionBase
@@ -32,6 +33,12 @@ def role_path(action: ActionBase) -> str:
     if role is None:
         raise AnsibleActionFail(f"{action._task.action} renders the templates of a role and can only be used inside one.")
     return str(to_text(role._role_path))
+
+
+def role_variables(action: ActionBase, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    """The task's variables, with the options of its role and of that role's dependencies in their types."""
+    paths = [str(role._role_path) for role in action._task._role.get_all_dependencies()]
+    return typed_variables(task_vars, dict.fromkeys([*paths, role_path(action)]), action._templar)
 
 
 def list_tree(base: str) -> list[str]:
@@ -59,7 +66,7 @@ def render_tree(action: ActionBase, base: str, task_vars: dict[str, t.Any], mode
         if source.endswith(SUFFIX):
             if templar is None:
                 search = [base, os.path.dirname(base), *task_vars.get("ansible_search_path", [])]
-                templar = action._templar.copy_with_new_env(searchpath=search, available_variables=task_vars)
+                templar = action._templar.copy_with_new_env(searchpath=search, available_variables=role_variables(action, task_vars))
             path = source[: -len(SUFFIX)]
             content = _render(action, templar, full)
             if not content.strip():

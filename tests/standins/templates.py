@@ -12,6 +12,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 from ansible.vars.manager import VariableManager
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.options import typed_variables
+
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 SECRETS = {
     "redis_admin_password": "admin-password",
@@ -32,23 +34,31 @@ SHARED = {"applier": ["neo4j"]}
 LOADER = DataLoader()
 
 
+Inventory = tuple[dict[str, list[str]], dict[str, dict[str, t.Any]]]
+
+
 @functools.cache
-def inventory() -> tuple[dict[str, list[str]], dict[str, dict[str, t.Any]]]:
+def inventory(source: pathlib.Path = REPOSITORY / "inventories" / "prod") -> Inventory:
     """Groups, and the variables of each host."""
-    manager = InventoryManager(loader=LOADER, sources=[str(REPOSITORY / "inventories" / "prod")])
+    manager = InventoryManager(loader=LOADER, sources=[str(source)])
     variables = VariableManager(loader=LOADER, inventory=manager)
     return manager.get_groups_dict(), {str(host): variables.get_vars(host=host) for host in manager.get_hosts()}
 
 
-def evaluate(role: str, text: str, **changes: t.Any) -> t.Any:
-    """What a text of the role means on its first member, or the first host where the role is no tier's; `changes` are variables of all hosts."""
-    groups, hostvars = inventory()
+def evaluate(role: str, text: str, of: Inventory | None = None, typed: bool = True, **changes: t.Any) -> t.Any:
+    """What a text of the role means on its first member, or the first host where the role is no tier's; `changes` are variables of all hosts.
+
+    Templates get their options `typed`, and tasks get them as they were given.
+    """
+    groups, hostvars = of or inventory()
     values: dict[str, t.Any] = {}
-    for name in ("platform", *SHARED.get(role, ()), role):
+    roles = [REPOSITORY / "roles" / name for name in ("platform", *SHARED.get(role, ()), role)]
+    for folder in roles:
         for part in ("defaults", "vars"):
-            file = REPOSITORY / "roles" / name / part / "main.yml"
+            file = folder / part / "main.yml"
             values.update((LOADER.load_from_file(str(file), trusted_as_template=True) or {}) if file.exists() else {})
     values.update({**hostvars[groups.get(role, groups["all"])[0]], **SECRETS, **changes, "tier": role, "hostvars": changes.get("hostvars", hostvars)})
+    values = typed_variables(values, map(str, roles), Templar(loader=LOADER)) if typed else values
     return Templar(loader=LOADER, variables=values).template(trust_as_template(text), overrides={"trim_blocks": True})
 
 
@@ -61,4 +71,4 @@ def argument(role: str, tasks: str, name: str, **changes: t.Any) -> t.Any:
     """What the first task of a file of the role hands to its module by this name."""
     (task, *_others) = LOADER.load_from_file(str(REPOSITORY / "roles" / role / "tasks" / tasks), trusted_as_template=True)
     (given,) = (value[name] for value in task.values() if isinstance(value, dict) and name in value)
-    return evaluate(role, given, **{**task.get("vars", {}), **changes})
+    return evaluate(role, given, typed=False, **{**task.get("vars", {}), **changes})

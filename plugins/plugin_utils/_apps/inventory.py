@@ -12,12 +12,13 @@ import os
 import typing as t
 
 import yaml
-from ansible import constants as C
 from ansible.errors import AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.filter.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, cron, image, services, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import LOADER, Inventory, catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.resolver import ipv4
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import registry_logins
 
 REGISTRY_VARIABLES = ("platform_registry", "platform_registry_username", "platform_registry_password", "docker_registry_logins", "platform_pki_dir")
@@ -29,8 +30,7 @@ def access_of(values: t.Mapping[str, t.Any]) -> image.Access:
 
 
 def resolve(reference: str, access: image.Access) -> image.ImageConfig:
-    """Ansible makes its temporary directory once a run, and removes it at the end."""
-    return image.resolve(reference, access, C.config.get_config_value("DEFAULT_LOCAL_TMP"))
+    return image.resolve(reference, access, run_directory())
 
 
 class Applications:
@@ -86,7 +86,7 @@ class Applications:
             app,
             config,
             value("inventory_hostname", ""),
-            value("platform_address", ""),
+            ipv4(str(value("platform_address", ""))),
             value("platform_domain", ""),
             self.providers,
             {service: self.fields(name, service, given) for service, given in app["uses"].items()},

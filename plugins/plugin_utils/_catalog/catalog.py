@@ -18,6 +18,8 @@ Catalog = dict[str, Entry]
 Groups = t.Mapping[str, t.Sequence[str]]
 # The value of a boolean variable (second argument) on a host (first argument). None where it is not set.
 Flags = t.Callable[[str, str], bool | None]
+# Groups whose hosts are managed also without a tier.
+MANAGED_GROUPS = ("ops", "platform")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -87,6 +89,13 @@ def rolled(catalog: t.Mapping[str, Entry]) -> Catalog:
 
 def on_host(catalog: t.Mapping[str, Entry], host: str) -> Catalog:
     return {name: entry for name, entry in catalog.items() if host in entry["hosts"]}
+
+
+def managed_hosts(catalog: t.Mapping[str, Entry], groups: Groups) -> list[str]:
+    """The hosts that are set up and admitted by firewalls, in the order of the inventory. A bastion or localhost in no tier is not among them."""
+    used = {host for entry in catalog.values() for host in entry["hosts"]}
+    wanted = used.union(*(groups.get(name, ()) for name in MANAGED_GROUPS))
+    return [str(host) for host in groups.get("all", ()) if host in wanted or not used]
 
 
 def described(catalog: t.Mapping[str, Entry]) -> Catalog:

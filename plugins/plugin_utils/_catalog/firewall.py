@@ -12,8 +12,9 @@ import dataclasses
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry, Groups, on_host
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry, Groups, managed_hosts, on_host
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import port_number, with_agents
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.formats import FORMATS
 
 Rule = dict[str, t.Any]
 # Words in `from` that stand for no hosts of the inventory.
@@ -40,8 +41,17 @@ class Network:
 
     def sources(self, words: t.Sequence[str], hosts_of: t.Callable[[str], t.Sequence[str]]) -> list[str]:
         found = {network for network in self.operations if ":" not in network} if "operations" in words else set()
-        hosts = {host for word in words if word not in NO_HOSTS for host in (self.groups["all"] if word == "platform" else hosts_of(word))}
+        hosts = {
+            host for word in words if word not in NO_HOSTS for host in (managed_hosts(self.catalog, self.groups) if word == "platform" else hosts_of(word))
+        }
         return sorted(found | {self.address(host) for host in hosts})
+
+
+def check_source(source: str, what: str) -> str:
+    """nftables would resolve a name when it loads the rules. At boot there is no DNS yet, and the host would have no firewall."""
+    if not FORMATS["network4"].accepts(source):
+        raise ValueError(f"{what} is {source!r}. Accepted is an IPv4 address or network, or a host whose DNS name has one address.")
+    return source
 
 
 def rule_of(tier: str, given: t.Mapping[str, t.Any], sources: list[str]) -> Rule:
@@ -74,15 +84,20 @@ def tier_rules(network: Network, entry: Entry, host: str, variables: t.Mapping[s
 
 def host_rules(network: Network, host: str, variables: t.Mapping[str, t.Any], extra: t.Iterable[t.Mapping[str, t.Any]] = ()) -> list[Rule]:
     """The rules of a host's tiers, then those of host_firewall_extra_rules. Each has a name that suits a set of nftables."""
-    rules = [rule for entry in with_agents(network.catalog, network.groups["all"]).values() for rule in tier_rules(network, entry, host, variables)]
+    tiers = with_agents(network.catalog, managed_hosts(network.catalog, network.groups))
+    rules = [rule for entry in tiers.values() for rule in tier_rules(network, entry, host, variables)]
     for given in extra:
         if host in network.group_hosts(given["tier"]):
             sources = sorted({*network.sources(given.get("from") or (), network.group_hosts), *(given.get("networks") or ())})
             rules.append({**rule_of(given["tier"], given, sources), "ports": list(given["ports"])})
     opening = [rule for rule in rules if rule["any"] or rule["containers"] or rule["sources"]]
+    for rule in opening:
+        for source in rule["sources"]:
+            check_source(source, f"A source of the firewall rule for {rule['name']}")
     return [{**rule, "name": f"{rule['name']}_{number}"} for number, rule in enumerate(opening, 1)]
 
 
 def vrrp_peers(network: Network, host: str) -> list[str]:
     """Addresses of the hosts that share the virtual address, if this host is one of them."""
-    return [network.address(peer) for entry in on_host(network.catalog, host).values() if entry["kind"] == "edge" for peer in entry["hosts"]]
+    peers = [peer for entry in on_host(network.catalog, host).values() if entry["kind"] == "edge" for peer in entry["hosts"]]
+    return [check_source(network.address(peer), f"The address of {peer}") for peer in peers]

@@ -23,6 +23,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Source, build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import problems
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import MAX_APPLICATIONS
 
 COLLECTION = "novacorrente.platform"
 ROLES = os.path.normpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "..", "roles"))
@@ -120,6 +121,8 @@ class Inventory:
         given = self.outer(self.variables.get("platform_apps")) or {}
         if not isinstance(given, t.Mapping):
             raise CatalogError("platform_apps", f"a {type(given).__name__}", "that is no dictionary", "a dictionary of applications by name")
+        if len(given) > MAX_APPLICATIONS:
+            raise CatalogError("platform_apps", f"{len(given)} applications", "that is too many", f"a dictionary of at most {MAX_APPLICATIONS}")
         return {str(name): entry for name, entry in given.items()}
 
     def application(self, name: str, keys: t.Container[str]) -> t.Any:

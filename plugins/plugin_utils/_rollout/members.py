@@ -21,6 +21,8 @@ Reported = t.Mapping[str, t.Mapping[str, Values | None]]
 
 # The state of a member that did not answer while it was staged.
 SILENT = "silent"
+# The state of a member that --limit excludes.
+OUTSIDE = "outside"
 # Roles that a cluster gives up its writes for when their holder goes.
 LEADING = ("primary", "master", "leader")
 # What differs between two releases where only a certificate was renewed.
@@ -99,6 +101,11 @@ def collected(catalog: t.Mapping[str, Values], hostvars: Values, acts_on: Values
     return found
 
 
+def within_limit(reported: Reported, left_out: t.Container[str]) -> Reported:
+    """Members outside --limit were not staged. They stay as they are, and the gates still count them."""
+    return {tier: {host: {"state": OUTSIDE} if host in left_out else told for host, told in hosts.items()} for tier, hosts in reported.items()}
+
+
 def kind_of(told: Values) -> str:
     """The member's state; ``certificate`` where another release differs by nothing else."""
     differs = [str(reason) for reason in told.get("reasons") or () if not str(reason).startswith("release ")]
@@ -168,5 +175,5 @@ def host_of(reason: Values) -> str:
 
 def observer_of(members: t.Mapping[str, Values | None]) -> str:
     """The member from which the tier's gate is asked before the plan. Empty where no running member has to stop."""
-    states = {host: told["state"] for host, told in members.items() if told}
+    states = {host: told["state"] for host, told in members.items() if told and told["state"] != OUTSIDE}
     return next(host for host, state in states.items() if state != NEW) if {CHANGED, DRIFTED} & set(states.values()) else ""

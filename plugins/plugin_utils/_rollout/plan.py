@@ -15,7 +15,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import POLICIES, STRICT, WAIT
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Member, Reported, Tier, Values, tier_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, Member, Reported, Tier, Values, tier_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.refusals import refusals, shortage
 
 # What a member leads that is the last of its cluster to go.
@@ -37,7 +37,7 @@ def plan(
         raise ValueError(f"policy is {policy!r}; accepted is {', '.join(POLICIES)}.")
     tiers = [tier_of(name, catalog.get(name) or complete({}), hosts, gates.get(name), leaders.get(name) or ()) for name, hosts in members.items()]
     fixing = {tier.name for tier in tiers if tier.fixed}
-    against = {tier.name: list(refusals(tier, fixing, policy)) for tier in tiers}
+    against = {tier.name: [*refusals(tier, fixing, policy), *split_by_limit(tier)] for tier in tiers}
     refused = [sentence for sentences in against.values() for sentence in sentences]
     left: list[str] = []
     if apart:
@@ -46,6 +46,11 @@ def plan(
     planned = {tier.name: planned_tier(tier, zones) for tier in tiers}
     changes = sum(len(tier["new"]) + len(tier["roll"]) for tier in planned.values())
     return {"changes": changes, "refused": refused, "left": left, "tiers": planned, "text": text_of(tiers, planned, refused, left, changes, dry)}
+
+
+def split_by_limit(tier: Tier) -> list[str]:
+    outside = ", ".join(member.host for member in tier.members if member.state == OUTSIDE)
+    return [f"{tier.name}: all members must restart together, and --limit leaves out {outside}. Add them to the limit."] if outside and tier.together else []
 
 
 # Who goes when
@@ -127,8 +132,12 @@ def text_of(tiers: t.Sequence[Tier], planned: t.Mapping[str, Values], refused: t
         lines += ["Refused, these tiers are left as they are:", *(f"    {sentence}" for sentence in left)]
     if refused:
         lines += ["Refused, nothing is changed:", *(f"    {sentence}" for sentence in refused)]
-    elif not changes:
-        lines.append(f"Nothing to change: {sum(len(tier.members) for tier in tiers)} members run what they should.")
+    states = [member.state for tier in tiers for member in tier.members]
+    outside = states.count(OUTSIDE)
+    if not refused and not changes:
+        lines.append(f"Nothing to change: {len(states) - outside} members run what they should.")
+    if outside:
+        lines.append(f"Outside --limit, and left as they are: {outside} members.")
     return "\n".join(lines)
 
 

@@ -13,7 +13,7 @@ import functools
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, rolled
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import SILENT, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, SILENT, Values
 
 # How a turn ended. BACK: on an older release again. FAILED: and not back either. LOST: a host cannot be reached. UNCLEAR: a gate cannot tell, or the
 # member could not go yet. The last two say nothing against the release, so they stop the rollout and roll nothing back.
@@ -61,7 +61,11 @@ class Run:
         return t.cast(Values, self.facts[host].get(f"{self.catalog[tier]['prefix']}_release") or {})
 
     def answering(self, tier: str) -> list[str]:
-        return [host for host, member in self.plan["tiers"][tier]["members"].items() if member["state"] != SILENT]
+        return [host for host, member in self.plan["tiers"][tier]["members"].items() if member["state"] not in (SILENT, OUTSIDE)]
+
+    def is_limited(self, tier: str) -> bool:
+        """Whether --limit leaves members of the tier as they are."""
+        return any(member["state"] == OUTSIDE for member in self.plan["tiers"][tier]["members"].values())
 
     def ends(self, tier: str = "") -> set[str]:
         """The outcomes that count for a tier, or all of them."""

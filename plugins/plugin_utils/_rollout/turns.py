@@ -122,7 +122,8 @@ def cluster_turns(run: Run, tier: str, configures: bool) -> list[Turn]:
     about = {"subject": tier + WHOLE, "peers": entry["hosts"], "proves": changed}
     if not changed:
         return [turn(CLUSTER, tier, answering[:1], steps, **about)] if steps else []
-    migrates = hook(entry, "migrate", migrate="migrate", vital=True)
+    # Members outside --limit may still run the old release.
+    migrates = [] if run.is_limited(tier) else hook(entry, "migrate", migrate="migrate", vital=True)
     final = turn(CLUSTER, tier, answering[:1], [LOCK, *steps, *hook(entry, "gate", phase=FINAL)], **about)
     return [final, turn(MIGRATION, tier, answering[:1], migrates, **about)] if migrates else [final]
 

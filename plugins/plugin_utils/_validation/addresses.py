@@ -9,6 +9,7 @@ Private to this collection.
 from __future__ import annotations
 
 import collections
+import functools
 import ipaddress
 import typing as t
 
@@ -39,7 +40,7 @@ def check_addresses(findings: Findings, hosts: Hosts, edges: t.Container[str]) -
                 host,
                 variable="platform_address",
                 value=show(values["platform_address"]),
-                accepted="an IPv4 address of the host that the other hosts reach",
+                accepted="an IPv4 address of the host that the other hosts reach, or a DNS name with exactly one such address",
                 mend=f"Set ansible_host of {host} to its IP address, or platform_address where the controller reaches it under another one.",
             )
         else:
@@ -96,6 +97,8 @@ def _near(one: t.Any, other: t.Any) -> bool:
 
 
 def _check_networks(findings: Findings, hosts: Hosts, owners: t.Mapping[t.Any, list[str]]) -> None:
+    # Most hosts have the same pool.
+    within = functools.cache(lambda pool: [f"{address} ({listing(names)})" for address, names in owners.items() if address in pool])
     for host, values in hosts.items():
         operations = values.get("platform_operations_networks")
         networks = []
@@ -118,7 +121,7 @@ def _check_networks(findings: Findings, hosts: Hosts, owners: t.Mapping[t.Any, l
         pool = _network(findings, host, "platform_container_networks", text)
         if pool is None:
             continue
-        used = [f"{address} ({listing(names)})" for address, names in owners.items() if address.version == pool.version and address in pool]
+        used = list(within(pool))
         vip = as_address(values.get("platform_vip"))
         if vip is not None and vip.version == pool.version and vip in pool:
             used.append(f"{vip} (platform_vip)")

@@ -49,6 +49,8 @@ def code_of(code: str) -> Code | None:
 
 # Stable names: inventories refer to them, docs/validation.md lists them in this order, and so does a report.
 CODES: dict[str, Code] = {
+    "INVENTORY_UNPARSED": Code(ERROR, True, "An inventory source is missing or cannot be parsed, while another one has hosts."),
+    "HOST_NAME_INVALID": Code(ERROR, False, "A host's name has characters that certificates and configuration files cannot hold."),
     "VARIABLE_MISSING": Code(ERROR, False, "A required variable is not defined."),
     "VARIABLE_TYPE": Code(ERROR, False, "A value does not have the type that the role accepts."),
     "VARIABLE_VALUE": Code(ERROR, False, "A value is not among those that the role accepts."),
@@ -58,7 +60,7 @@ CODES: dict[str, Code] = {
     "RISK_UNKNOWN": Code(ERROR, False, "platform_accept_risks names something that is not an acceptable code."),
     "TIER_INVALID": Code(ERROR, False, "platform_extra_tiers names a role that does not exist, or whose descriptor is not valid."),
     "GROUP_MISSING": Code(ERROR, False, "A group that the platform needs does not exist or is empty."),
-    "ADDRESS_INVALID": Code(ERROR, False, "A host's address or the virtual address is not an IPv4 address."),
+    "ADDRESS_INVALID": Code(ERROR, False, "A host's address or the virtual address is not an IPv4 address, or a DNS name with one."),
     "ADDRESS_DUPLICATE": Code(ERROR, False, "Two hosts have the same address."),
     "VIP_IS_HOST_ADDRESS": Code(ERROR, False, "The virtual address is also the address of a host."),
     "VIP_OTHER_NETWORK": Code(WARNING, False, "The virtual address does not seem to be in the network of the edge hosts."),
@@ -107,6 +109,7 @@ CODES: dict[str, Code] = {
     "BACKUP_NO_ESCROW": Code(WARNING, False, "Nothing is in escrow, so that the password of the backups may be lost together with the platform."),
     "BACKUP_NO_AGE": Code(ERROR, False, "The controller has no `age`, so that nothing can be put into escrow."),
     "SECRET_MISSING": Code(ERROR, False, "A required secret is not defined."),
+    "SECRET_TEMPLATE": Code(ERROR, False, "A secret has characters that Ansible reads as a template."),
     "SECRET_WEAK": Code(ERROR, False, "A secret is short, common or has too little variety."),
     "SECRET_FORMAT": Code(ERROR, False, "A secret has characters in it, or more of them, than its system takes."),
     "SECRET_REUSED": Code(ERROR, False, "Two secrets have the same value."),

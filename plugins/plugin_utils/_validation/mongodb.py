@@ -12,6 +12,7 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secret_templates import PLACEHOLDER
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import SECRET_MINIMUMS, weakness
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values, mebibytes, number
@@ -138,7 +139,7 @@ def _check_mongodb_keys(findings: Findings, members: t.Sequence[str], hosts: Hos
     variants: dict[tuple[str, ...], list[str]] = {}
     for host in members:
         value = hosts.get(host, {}).get("mongodb_keyfile")
-        if value in (None, ""):
+        if value in (None, "", PLACEHOLDER):
             continue
         keys = tuple(str(key) for key in value) if isinstance(value, (list, tuple)) else (str(value),)
         variants.setdefault(keys, []).append(host)

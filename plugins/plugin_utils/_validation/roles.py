@@ -9,6 +9,7 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
+import functools
 import os
 import re
 import typing as t
@@ -21,9 +22,18 @@ except ImportError:
     from yaml import SafeLoader as Loader  # type: ignore[assignment]
 
 
+class RoleLoader(Loader):
+    """Takes Ansible's tags, such as !unsafe, for text."""
+
+
+RoleLoader.add_multi_constructor("!", lambda loader, tag, node: node.value)
+
+
+@functools.cache
 def read_yaml(path: str) -> t.Any:
+    """Read once, so callers must not change the result."""
     with open(path, encoding="utf-8") as stream:
-        return yaml.load(stream, Loader=Loader)  # noqa: S506 -- a safe loader
+        return yaml.load(stream, Loader=RoleLoader)  # noqa: S506 -- a safe loader
 
 
 @dataclasses.dataclass(frozen=True)
@@ -37,18 +47,23 @@ class Role:
     words: frozenset[str]
 
 
+def _meta(path: str, file: str) -> dict[str, t.Any]:
+    full = os.path.join(path, "meta", file)
+    return (read_yaml(full) or {}) if os.path.isfile(full) else {}
+
+
+def options_of(path: str) -> dict[str, dict[str, t.Any]]:
+    """The options of all entry points of a role together."""
+    entries = (_meta(path, "argument_specs.yml") or _meta(path, "main.yml")).get("argument_specs") or {}
+    return {name: spec for entry in entries.values() for name, spec in (entry.get("options") or {}).items()}
+
+
 def load_role(path: str, collection: str = "novacorrente.platform") -> Role:
-    """A role with the options of all its entry points together."""
-    specs, meta = (os.path.join(path, "meta", file) for file in ("argument_specs.yml", "main.yml"))
-    said = (read_yaml(meta) or {}) if os.path.isfile(meta) else {}
-    options: dict[str, dict[str, t.Any]] = {}
-    for entry in (((read_yaml(specs) or {}) if os.path.isfile(specs) else said).get("argument_specs") or {}).values():
-        options.update(entry.get("options") or {})
     dependencies = []
-    for item in said.get("dependencies") or []:
+    for item in _meta(path, "main.yml").get("dependencies") or []:
         role = item if isinstance(item, str) else str(item.get("role") or item.get("name"))
         dependencies.append(role.removeprefix(f"{collection}."))
-    return Role(os.path.basename(path), path, options, tuple(dependencies), _words(path))
+    return Role(os.path.basename(path), path, options_of(path), tuple(dependencies), _words(path))
 
 
 def load_roles(directory: str, collection: str = "novacorrente.platform") -> dict[str, Role]:

@@ -14,6 +14,7 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secret_templates import PLACEHOLDER
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, quantity, show
 
@@ -81,7 +82,10 @@ def misfit(name: str, value: str) -> str | None:
     for pattern, characters in SECRET_FORBIDDEN:
         found = [character for character in characters if pattern.match(name) and character in value]
         if found:
-            return f"has the character {found[0]} in it"
+            return "has a double quote or a backslash in it"
+    # MinIO removes them when it reads its file of settings.
+    if name == "minio_root_password" and value[0] == value[-1] and value[0] in "'\"":
+        return "begins and ends with a quote"
     return None
 
 
@@ -126,7 +130,7 @@ def check_secrets(findings: Findings, hosts: Hosts, secrets: t.Iterable[str], ow
     for name in sorted(set(secrets)):
         for host, values in hosts.items():
             value = values.get(name)
-            if not isinstance(value, str) or not value or "-----BEGIN" in value or not own(host, name):
+            if not isinstance(value, str) or value in ("", PLACEHOLDER) or "-----BEGIN" in value or not own(host, name):
                 continue
             fields = {
                 "variable": name,

@@ -8,8 +8,9 @@ Private to this collection.
 
 from __future__ import annotations
 
-import re
 import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.sizes import MIB, in_bytes
 
 Values = t.Mapping[str, t.Any]
 Hosts = t.Mapping[str, Values]
@@ -46,13 +47,6 @@ def number(value: t.Any, default: float) -> float:
         return default
 
 
-SIZE = re.compile(r"^\s*(\d+(?:\.\d+)?)\s*([kmgt]?)i?b?\s*$", re.IGNORECASE)
-
-
 def mebibytes(value: t.Any) -> float | None:
-    """A memory limit as Docker Compose writes it (512m, 1g, plain bytes) in MiB."""
-    match = SIZE.match(str(value)) if isinstance(value, (str, int, float)) and not isinstance(value, bool) else None
-    if not match:
-        return None
-    factor = {"": 1 / 1048576, "k": 1 / 1024, "m": 1, "g": 1024, "t": 1048576}[match.group(2).lower()]
-    return float(match.group(1)) * factor
+    size = in_bytes(value)
+    return None if size is None else size / MIB

@@ -16,6 +16,7 @@ import typing as t
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.options import Option
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import closest, listing, show, type_name
@@ -122,6 +123,18 @@ def check_value(findings: Findings, host: str, name: str, value: t.Any, spec: t.
     return value if result.error_messages else result.validated_parameters[name]
 
 
+def check_format(findings: Findings, host: str, option: Option, value: t.Any, secret: bool) -> t.Any:
+    """One variable against its format. Returns the value as the role's templates get it."""
+    name, hidden = option.path, secret or has_nested_secret(option.spec)
+    refused = list(option.refused(value))
+    if secret and option.kind == "str" and isinstance(value, (bool, int, float)):
+        refused.append((value, "a text: put the value in quotes, or YAML reads it as a number or a boolean"))
+    for part, accepted in refused:
+        message = f"{name} does not have the accepted form." if hidden else f"{name} {'is' if part is value else 'has'} {show(part)}."
+        findings.add("VARIABLE_VALUE", message, host, variable=name, value=show(part, hidden), accepted=accepted, mend=f"Change {name} where it is set.")
+    return option.converted(value)
+
+
 def check_role_variables(
     findings: Findings,
     host: str,
@@ -155,8 +168,8 @@ def check_role_variables(
     return missing
 
 
-def check_problems(findings: Findings, host: str, problems: t.Mapping[str, Problem], missing: t.Container[str]) -> None:
-    """Variables that could not be resolved, apart from those that follow from one that is reported as missing."""
+def check_problems(findings: Findings, host: str, problems: t.Mapping[str, Problem], missing: t.Container[str], secrets: t.Container[str] = ()) -> None:
+    """Variables that could not be resolved, apart from those that follow from one that is reported as missing. An error may quote a secret."""
     asked = {item for problem in problems.values() if problem.direct for item in problem.undefined}
     for name, problem in sorted(problems.items()):
         if problem.later or any(item in missing for item in problem.undefined):
@@ -168,7 +181,7 @@ def check_problems(findings: Findings, host: str, problems: t.Mapping[str, Probl
             message = f"{name} refers to {wanted}, which is not defined."
             mend = f"Define {wanted} for this host, or change {name}."
         else:
-            message = f"{name} cannot be resolved: {problem.text}"
+            message = f"{name} cannot be resolved" + ("." if name in secrets else f": {problem.text}")
             mend = f"Correct the template of {name}."
         findings.add("VARIABLE_TEMPLATE", message, host, variable=name, value="<cannot be resolved>", accepted="a value that can be resolved", mend=mend)
 

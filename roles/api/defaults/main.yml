@@ -24,12 +24,12 @@ api_bucket_gold: gold
 api_sentinels: "{{ groups['redis'] | default([]) | novacorrente.platform.addresses(hostvars) | map('regex_replace', '$', ':26379') | list }}"
 api_redis_username: api
 api_mongodb_members: "{{ groups['mongodb'] | default([]) | novacorrente.platform.addresses(hostvars) | map('regex_replace', '$', ':27017') | list }}"
-api_mongodb_replica_set: platform
-api_mongodb_database: platform
+api_mongodb_replica_set: "{{ __platform_mongodb_set_name }}"
+api_mongodb_database: "{{ __platform_mongodb_database }}"
 api_mongodb_username: "api{{ __platform_login }}"
 api_mongodb_password: "{{ mongodb_api_password | default('') }}"
 api_neo4j_members: "{{ groups['neo4j'] | novacorrente.platform.addresses(hostvars) | map('regex_replace', '$', ':7687') | list if __platform_outbox else [] }}"
-api_neo4j_edition: community
+api_neo4j_edition: "{{ __platform_neo4j_edition }}"
 api_neo4j_username: "api{{ __platform_login }}"
 api_neo4j_password: "{{ neo4j_api_password | default('') }}"
 api_neo4j_max_lag: 100

@@ -120,11 +120,11 @@ argument_specs:
         description: Members of MongoDB as C(host:port). Without any the API has no documents and no relations.
       api_mongodb_replica_set:
         type: str
-        default: platform
+        default: mongodb_set_name of MongoDB's members
         description: Name of the replica set.
       api_mongodb_database:
         type: str
-        default: platform
+        default: mongodb_database of MongoDB's members
         description: Database of the documents and of the graph's outbox.
       api_mongodb_username:
         type: str
@@ -141,9 +141,11 @@ argument_specs:
         description: Members of Neo4j as C(host:port). By default all where the outbox is in use, and otherwise none. Without any the API has no relations.
       api_neo4j_edition:
         type: str
-        default: community
+        default: "{{ __platform_neo4j_edition }}"
         choices: [community, enterprise]
-        description: V(enterprise) is a cluster that routes by itself, members of V(community) are independent and kept equal by the outbox.
+        description: >-
+          V(enterprise) is a cluster that routes by itself, members of V(community) are independent and kept equal by the outbox. By default it is
+          neo4j_edition of Neo4j's members.
       api_neo4j_username:
         type: str
         default: "api{{ __platform_login }}"

@@ -6,7 +6,7 @@
       novacorrente.platform.app_gate:
         tier: "{{ tier }}"
         root: "{{ platform_root }}"
-        member: "{{ {'name': inventory_hostname, 'address': platform_address} if __app_tier.ports else omit }}"
+        member: "{{ {'name': inventory_hostname, 'address': __platform_ip} if __app_tier.ports else omit }}"
         peers: "{{ dict(__app_others | zip(__app_others | novacorrente.platform.addresses(hostvars))) }}"
         slots: "{{ __app_tier['update'].slots }}"
         hints: "{{ __app_hints }}"

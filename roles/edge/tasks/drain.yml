@@ -18,7 +18,7 @@
         state: expected
         virtual_address: "{{ platform_vip }}"
         address: "{{ [item] | novacorrente.platform.addresses(hostvars) | first }}"
-        holder: "{{ platform_address }}"
+        holder: "{{ __platform_ip }}"
         timeout: "{{ __edge_keepalive_seconds + edge_stop_grace_seconds | int * 2 + 30 }}"
       delegate_to: "{{ item }}"
       loop: "{{ __edge_others }}"

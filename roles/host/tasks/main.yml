@@ -69,7 +69,7 @@
     name: "{{ __host_packages }}"
     state: present
     install_recommends: false
-    cache_valid_time: "{{ host_apt_cache_hours * 3600 }}"
+    cache_valid_time: "{{ host_apt_cache_hours | int * 3600 }}"
     lock_timeout: 120
   register: __host_installed
   when: __host_packages | difference(__host_local.packages | default([])) | length > 0

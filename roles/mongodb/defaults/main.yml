@@ -8,7 +8,7 @@ mongodb_root: "{{ platform_root }}/mongodb"
 mongodb_memory_limit: 1024m
 mongodb_cpu_limit: 2.0
 # Half of what is left of the limit after 1 GiB, as the server itself would take of a machine's memory.
-mongodb_cache_gb: "{{ [0.25, ((mongodb_memory_limit | ansible.builtin.human_to_bytes) / 1073741824 - 1) / 2] | max | round(2) }}"
+mongodb_cache_gb: "{{ [0.25, ((mongodb_memory_limit | novacorrente.platform.size_in_bytes(0)) / 1073741824 - 1) / 2] | max | round(2) }}"
 mongodb_max_connections: 2048
 mongodb_open_files: 64000
 mongodb_oplog_mb: 2048
@@ -24,7 +24,7 @@ mongodb_set_name: platform
 mongodb_votes: 1
 mongodb_hidden: false
 mongodb_delay: 0
-mongodb_priority: "{{ 0 if mongodb_hidden | bool or mongodb_delay or not mongodb_votes else 1 }}"
+mongodb_priority: "{{ 0 if mongodb_hidden | bool or mongodb_delay | int or not mongodb_votes | int else 1 }}"
 mongodb_replication_settings: {}
 mongodb_members: "{{ __mongodb_members }}"
 mongodb_sync_timeout: 14400

@@ -11,5 +11,5 @@
     reload:
       - service: mongodb
         # On the host: the image has no client of which all images can be sure.
-        host_command: [/usr/bin/python3, config/rotate-certificates.py, "{{ platform_address }}"]
+        host_command: [/usr/bin/python3, config/rotate-certificates.py, "{{ __platform_ip }}"]
   register: mongodb_release

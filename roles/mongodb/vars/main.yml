@@ -1,13 +1,13 @@
 ---
 # All members of the set, as the facts of their hosts make them. What a host does not say is as in defaults/main.yml.
 __mongodb_members: >-
-  {%- set found = [] -%}
+  {%- set found = namespace(members=[]) -%}
   {%- for name in groups['mongodb'] -%}
   {%- set host = hostvars[name] -%}
   {%- set votes = host.mongodb_votes | default(1) | int -%}
   {%- set hidden = host.mongodb_hidden | default(false) | bool -%}
   {%- set delay = host.mongodb_delay | default(0) | int -%}
-  {%- set _ = found.append({
+  {%- set found.members = found.members + [{
     'host': ([name] | novacorrente.platform.addresses(hostvars) | first) ~ ':27017',
     'priority': host.mongodb_priority | default(0 if hidden or delay or not votes else 1) | float,
     'votes': votes,
@@ -15,9 +15,9 @@ __mongodb_members: >-
     'delay': delay,
     'oplog_mb': host.mongodb_oplog_mb | default(2048) | int,
     'tags': {'zone': host.platform_zone} if host.platform_zone | default('') else {},
-  }) -%}
+  }] -%}
   {%- endfor -%}
-  {{ found }}
+  {{ found.members }}
 
 __mongodb_example_roles:
   - name: applier

@@ -8,8 +8,8 @@ neo4j_root: "{{ platform_root }}/neo4j"
 neo4j_members: "{{ groups['neo4j'] | novacorrente.platform.addresses(hostvars) }}"
 neo4j_memory_mib: 1024
 # A quarter and 192 MiB are the JVM's own: code, threads, buffers of connections. The rest is shared by the heap and the pages of the store.
-neo4j_heap_mib: "{{ ((neo4j_memory_mib * 3 // 4 - 192) // 2, 128) | max }}"
-neo4j_page_cache_mib: "{{ (neo4j_memory_mib * 3 // 4 - 192 - neo4j_heap_mib, 16) | max }}"
+neo4j_heap_mib: "{{ ((neo4j_memory_mib | int * 3 // 4 - 192) // 2, 128) | max }}"
+neo4j_page_cache_mib: "{{ (neo4j_memory_mib | int * 3 // 4 - 192 - neo4j_heap_mib | int, 16) | max }}"
 neo4j_cpus: 2.0
 neo4j_open_files: 40000
 neo4j_tx_log_size: 16m
@@ -32,7 +32,7 @@ neo4j_applier_image: "{{ platform_images.api | default('') }}"
 neo4j_applier_memory_mib: 192
 neo4j_applier_cpus: 0.5
 neo4j_outbox_members: "{{ groups['mongodb'] | default([]) | novacorrente.platform.addresses(hostvars) | map('regex_replace', '$', ':27017') | list }}"
-neo4j_outbox_replica_set: platform
-neo4j_outbox_database: platform
+neo4j_outbox_replica_set: "{{ __platform_mongodb_set_name }}"
+neo4j_outbox_database: "{{ __platform_mongodb_database }}"
 neo4j_outbox_username: "applier{{ __platform_login }}"
 neo4j_outbox_password: "{{ mongodb_applier_password | default('') }}"

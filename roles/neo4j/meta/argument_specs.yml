@@ -174,11 +174,11 @@ argument_specs:
         description: Members of the replica set that holds the outbox, as C(host:port).
       neo4j_outbox_replica_set:
         type: str
-        default: platform
+        default: mongodb_set_name of MongoDB's members
         description: Name of that replica set.
       neo4j_outbox_database:
         type: str
-        default: platform
+        default: mongodb_database of MongoDB's members
         description: Database of the outbox, the same as the API's.
       neo4j_outbox_username:
         type: str

@@ -21,7 +21,7 @@
           - bash
           - -c
           - >-
-            NEO4J_PASSWORD=$(cat) cypher-shell --address=neo4j+ssc://{{ platform_address }}:7687 --username=neo4j --database=system
+            NEO4J_PASSWORD=$(cat) cypher-shell --address=neo4j+ssc://{{ __platform_ip }}:7687 --username=neo4j --database=system
             'CREATE OR REPLACE DATABASE neo4j WAIT'
         stdin: "{{ neo4j_password }}"
       changed_when: true

@@ -2,13 +2,15 @@
 # Shared by every role. Each variable is documented in meta/argument_specs.yml.
 platform_name: novacorrente
 platform_root: /srv/platform
-platform_address: "{{ ansible_host | default(inventory_hostname) }}"
+platform_address: "{{ ansible_host | default(inventory_hostname) | novacorrente.platform.ipv4 }}"
+# For tasks. Templates get platform_address itself resolved.
+__platform_ip: "{{ platform_address | novacorrente.platform.ipv4 }}"
+__platform_hosts: "{{ lookup('novacorrente.platform.hosts', 'names') }}"
 platform_domain: platform.example.org
 platform_time_zone: Etc/UTC
 platform_operations_networks: []
 platform_container_networks: 198.19.0.0/17
-platform_registry: "{{ (hostvars[groups['registry'] | first].platform_address | default(hostvars[groups['registry'] | first].ansible_host)) ~ ':5000'
-  if groups['registry'] | default([]) else '' }}"
+platform_registry: "{{ groups['registry'][:1] | novacorrente.platform.addresses(hostvars) | first ~ ':5000' if groups['registry'] | default([]) else '' }}"
 platform_registry_username: platform
 platform_images: {}
 platform_pki_dir: "{{ inventory_dir }}/pki"
@@ -55,6 +57,10 @@ __platform_ended_logins: "{{ ['api', 'pipeline', 'applier'] | product([__platfor
   if platform_other_logins == 'removed' and rollout.plan.changes | default(1) == 0 and rollout.plan.tiers | length > 1 else [] }}"
 # Whether Neo4j is a copy of the example API's outbox in MongoDB. Otherwise applications write to it directly.
 __platform_outbox: "{{ 'applier' in __platform_catalog }}"
+# Settings of the data tiers that their clients need, as the first member has them.
+__platform_mongodb_set_name: "{{ (groups['mongodb'] | default([]))[:1] | map('extract', hostvars, 'mongodb_set_name') | first | default('platform') }}"
+__platform_mongodb_database: "{{ (groups['mongodb'] | default([]))[:1] | map('extract', hostvars, 'mongodb_database') | first | default('platform') }}"
+__platform_neo4j_edition: "{{ (groups['neo4j'] | default([]))[:1] | map('extract', hostvars, 'neo4j_edition') | first | default('community') }}"
 platform_alert_smtp_host: ""
 platform_alert_smtp_port: 587
 platform_alert_smtp_security: starttls

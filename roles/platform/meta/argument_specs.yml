@@ -23,7 +23,8 @@ argument_specs:
         type: str
         default: "{{ ansible_host | default(inventory_hostname) }}"
         description:
-          - IP address of this host, under which the other hosts reach it. It must be set on one of the host's interfaces.
+          - IPv4 address of this host, under which the other hosts reach it. It must be set on one of the host's interfaces.
+          - A DNS name is resolved once a run, on the controller, and must have exactly one IPv4 address.
           - Needed where C(ansible_host) is not such an address, for example behind a jump host.
       platform_zone:
         type: str

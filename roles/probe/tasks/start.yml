@@ -29,7 +29,7 @@
         __probe_config: >-
           {{ __probe_systems | combine({'directory': __probe_directory, 'rates': __probe_plan.rates, 'http': __probe_plan.http,
              'url': 'https://' ~ platform_domain, 'address': platform_vip | default(''),
-             'ca': platform_ca_certificate, 'patience': probe_patience, 'max_seconds': probe_max_seconds}) }}
+             'ca': platform_ca_certificate, 'patience': probe_patience | int, 'max_seconds': probe_max_seconds | int}) }}
 
     - name: End with an error where it did not start
       ansible.builtin.fail:

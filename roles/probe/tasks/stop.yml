@@ -50,7 +50,7 @@
           since: "{{ rollout.started }}"
           budget: "{{ __probe_plan.budget }}"
           rates: "{{ __probe_plan.rates }}"
-          members: "{{ dict(groups['all'] | novacorrente.platform.addresses(hostvars) | zip(groups['all'])) }}"
+          members: "{{ dict(__platform_hosts | novacorrente.platform.addresses(hostvars) | zip(__platform_hosts)) }}"
 
     - name: Hand over the report
       ansible.builtin.set_fact:

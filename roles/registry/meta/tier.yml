@@ -9,4 +9,5 @@ ports:
 certificate: {usages: [serverAuth]}
 units: [docker-registry.service]
 validation:
+  rule: registry
   variables: [{name: platform_registry_password}]

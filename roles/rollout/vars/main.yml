@@ -21,7 +21,7 @@ __rollout_question:
   healthy_deadline: "{{ rollout_gate_deadline }}"
 __rollout_timing:
   # After a reload nothing has started that could fall over later.
-  gate after: {min_healthy_time: "{{ 0 if rollout_do.reloads | default(false) else rollout_gate_healthy_time }}"}
+  gate after: {min_healthy_time: "{{ 0 if rollout_do.reloads | default(false) else rollout_gate_healthy_time | float }}"}
   canary:
     min_healthy_time: "{{ platform_canary_seconds }}"
     healthy_deadline: "{{ [platform_canary_patience | int, platform_canary_seconds | int + 1] | max }}"

@@ -9,9 +9,9 @@
       If it is lost, see "A lost CA" in the README of role tls.
     quiet: true
   vars:
-    __tls_answers: "{{ groups['all'] | map('extract', hostvars) | map(attribute='__tls_members', default={}) }}"
-    __tls_empty: "{{ groups['all'] | zip(__tls_answers) | selectattr('1.rc', 'defined') | rejectattr('1.rc') | rejectattr('1.stdout') | map('first') }}"
-    __tls_trusting: "{{ groups['all'] | reject('in', __tls_empty) }}"
+    __tls_answers: "{{ __platform_hosts | map('extract', hostvars) | map(attribute='__tls_members', default={}) }}"
+    __tls_empty: "{{ __platform_hosts | zip(__tls_answers) | selectattr('1.rc', 'defined') | rejectattr('1.rc') | rejectattr('1.stdout') | map('first') }}"
+    __tls_trusting: "{{ __platform_hosts | reject('in', __tls_empty) }}"
 
 # AWX removes a job's inventory after the job, and its container with all that is not on a volume.
 - name: Refuse a CA that would be lost with the job

@@ -2,7 +2,7 @@
 # Takes the replacement of the private CA a phase on where it is in phase `tls_completed_phase`. Called by playbooks/internal/ca_phase.yml.
 - name: Make sure that nobody shows a certificate of the CA that is to be forgotten
   novacorrente.platform.tls_issuer:
-    address: "{{ platform_address }}"
+    address: "{{ __platform_ip }}"
     ports: "{{ __tls_ports }}"
     ca_certificate: "{{ __tls_other_ca }}"
   when: tls_completed_phase == 'leaves' and __tls_other_ca | length > 0

@@ -9,7 +9,7 @@ __tls_described: >-
 # Leaf certificates of this host: what each must state, and the file that holds it with its encrypted key.
 __tls_host: >-
   {{ __platform_catalog | novacorrente.platform.host_certificates(table=__tls_described | combine(tls_tiers, tls_extra_tiers), groups=groups,
-     host=inventory_hostname, address=platform_address, domain=platform_domain, directory=platform_pki_dir ~ '/hosts/' ~ inventory_hostname) }}
+     host=inventory_hostname, address=__platform_ip, domain=platform_domain, directory=platform_pki_dir ~ '/hosts/' ~ inventory_hostname) }}
 __tls_certificates: "{{ __tls_host.certificates }}"
 __tls_route_hosts: "{{ __platform_catalog.values() | map(attribute='routes') | flatten | map(attribute='host') | select | sort }}"
 __tls_acme_file: "{{ __tls_acme_dir }}/platform.pem"
@@ -25,7 +25,7 @@ __tls_acme_reason: >-
   {{ '' if not tls_acme_directory
      else 'there is none yet' if not __tls_acme_present
      else 'its names differ from tls_acme_names' if __tls_acme_present.subject_alt_name | sort != ['DNS:'] | product(tls_acme_names) | map('join') | sort
-     else 'it has ' ~ __tls_acme_days ~ ' days left' if __tls_acme_days | int < tls_acme_renew_days
+     else 'it has ' ~ __tls_acme_days ~ ' days left' if __tls_acme_days | int < tls_acme_renew_days | int
      else '' }}
 
 # For rotate.yml. While a CA is replaced, the second certificate is that of the one that does not issue.

@@ -9,47 +9,14 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import typing as t
 
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from plays import write_files
+from plays import REPOSITORY, write_files
 
-REPOSITORY = pathlib.Path(__file__).resolve().parents[4]
-PLAYBOOKS = pathlib.Path(sys.executable).with_name("ansible-playbook")
-
-
-class Inventory:
-    """A copy of an example with a vault of its own, and a key for the escrow."""
-
-    def __init__(self, directory: pathlib.Path, example: str = "prod") -> None:
-        self.path = directory / example
-        shutil.copytree(REPOSITORY / "inventories" / example, self.path, ignore=shutil.ignore_patterns("pki", "vault.yml"))
-        (self.path / "group_vars/all/escrow.yml").write_text("backup_escrow_recipient: age1example\n", encoding="utf-8")
-        self.password = directory / "password"
-        self.password.write_text("a password of thirty characters\n", encoding="utf-8")
-
-    def copy(self, directory: pathlib.Path, example: str = "prod") -> Inventory:
-        other = Inventory(directory, example)
-        shutil.copy(self.path / "group_vars/all/vault.yml", other.path / "group_vars/all/vault.yml")
-        return other
-
-    def run(self, playbook: str, *arguments: str) -> subprocess.CompletedProcess[str]:
-        environment = {**os.environ, "PLATFORM_VAULT_PASSWORD_FILE": str(self.password), "ANSIBLE_NOCOLOR": "1", "ANSIBLE_CALLBACK_RESULT_FORMAT": "json"}
-        command = [str(PLAYBOOKS), f"playbooks/{playbook}.yml", "-i", str(self.path), *arguments]
-        return subprocess.run(command, cwd=REPOSITORY, env=environment, capture_output=True, text=True, timeout=120, check=False)
-
-    def validate(self, *arguments: str, **variables: t.Any) -> tuple[int, str]:
-        done = self.run("validate", "-e", json.dumps({"validate_online": False, **variables}), *arguments)
-        return done.returncode, done.stdout + done.stderr
-
-    def change(self, name: str, edit: t.Callable[[t.Any], None]) -> None:
-        path = self.path / name
-        content = yaml.safe_load(path.read_text(encoding="utf-8"))
-        edit(content)
-        path.write_text(yaml.safe_dump(content), encoding="utf-8")
+from inventories import PLAYBOOKS, Inventory, found
 
 
 @pytest.fixture(scope="module")
@@ -58,10 +25,6 @@ def complete(tmp_path_factory: pytest.TempPathFactory) -> Inventory:
     done = inventory.run("secrets")
     assert done.returncode == 0, done.stdout + done.stderr
     return inventory
-
-
-def found(output: str) -> set[str]:
-    return set(re.findall(r"^(?:ERROR|WARNING) ([A-Z_]+)", output, re.MULTILINE))
 
 
 def test_the_production_example_has_no_findings(complete: Inventory) -> None:
@@ -182,7 +145,7 @@ def test_an_unreachable_host_is_a_finding_and_does_not_hide_the_others(mistaken:
 
 
 def test_a_list_of_keys_is_a_secret_like_any_other(mistaken: str) -> None:
-    assert "The secret mongodb_keyfile lies as plain text" in mistaken
+    assert "The secret mongodb_keyfile is stored as plain text" in mistaken
     assert KEY not in mistaken
 
 

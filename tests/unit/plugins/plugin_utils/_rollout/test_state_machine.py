@@ -380,3 +380,31 @@ def test_a_run_is_about_tiers_with_releases(name, tiers):
 @pytest.mark.parametrize(("states", "observer"), [(["new", "reload", "changed"], "b"), (["new", "reload"], ""), ([None, "drifted"], "b")])
 def test_a_running_member_asks_the_gate_before_the_plan(states, observer):
     assert members.observer_of({host: state and {"state": state} for host, state in zip("abc", states, strict=False)}) == observer
+
+
+def limited(tier, hosts, left_out):
+    """The run of one tier under --limit. Hosts outside it have staged nothing."""
+    catalog = build([*own_sources(), SHOP], {"app" if tier == SHOP.name else tier: list(hosts)})
+    known = {host: {} if host in left_out else {f"{catalog[tier]['prefix']}_release": staged} for host, staged in hosts.items()}
+    reported = members.within_limit(members.collected(catalog, known), left_out)
+    planned = plan(catalog, reported, {tier: {"verdict": "pass", "margin": 1}}, {}, {})
+    return Run(catalog, {host: {**facts, "rollout": {"plan": planned}} for host, facts in known.items()}), reported[tier]
+
+
+@pytest.mark.parametrize("tier", ["mongodb", "redis", "edge", SHOP.name])
+def test_a_limit_rolls_the_named_hosts_and_asks_the_gate_from_one_of_them(tier):
+    run, reported = limited(tier, dict.fromkeys("abc", CHANGED), {"a", "c"})
+    assert (run.plan["refused"], members.observer_of(reported)) == ([], "b")
+    assert {host for each in turns.forward(run) for host in each["hosts"]} == {"b"}
+    assert "gate final" in told(turns.forward(run))[-1] and "left as they are: 2 members" in run.plan["text"]
+    assert "migrate migrate" not in " ".join(told(turns.forward(run))), "the others still run the old release"
+
+
+def test_a_limit_leaves_a_tier_without_a_named_host_alone():
+    run, _reported = limited("minio", dict.fromkeys("abcd", CHANGED), set("abcd"))
+    assert (run.plan["refused"], turns.forward(run), run.succeeded()) == ([], [], True)
+
+
+def test_a_limit_cannot_split_members_that_restart_together():
+    run, _reported = limited("minio", dict.fromkeys("abcd", CHANGED), {"d"})
+    assert run.plan["refused"] == ["minio: all members must restart together, and --limit leaves out d. Add them to the limit."]

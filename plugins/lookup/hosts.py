@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lookup: the hosts that the platform manages."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: hosts
+short_description: The hosts that the platform manages
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - These are the hosts of all tiers and applications, and those of the groups C(ops) and C(platform). Where no host has a tier, all hosts are.
+  - Other hosts of the inventory, such as a bastion or localhost, are not set up, and no firewall admits them.
+  - Fails where the inventory has no hosts, so that a playbook does not end with status 0 after doing nothing.
+options:
+  _terms:
+    description:
+      - V(names) gives the managed hosts as a list. The others give a pattern for a play.
+      - V(managed) matches the managed hosts, V(others) the rest, and V(all) every host. V(none) matches no host, and only checks the inventory.
+    type: list
+    elements: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Run on the platform's hosts
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  tasks: []
+"""
+
+RETURN = r"""
+_list:
+  description: A pattern, or the list of names.
+  type: list
+  elements: raw
+"""
+
+import typing as t
+
+from ansible.errors import AnsibleLookupError
+from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import check_size, with_hostvars
+
+TERMS = ("names", "managed", "others", "all", "none")
+
+
+class LookupModule(LookupBase):
+    """See DOCUMENTATION."""
+
+    def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[t.Any]:
+        if len(terms) != 1 or terms[0] not in TERMS:
+            raise AnsibleLookupError(f"hosts: the terms are {terms!r}; accepted is one of {', '.join(TERMS)}.")
+        variables = variables or {}
+        if "groups" not in variables:
+            # A playbook is being read.
+            return [[] if terms[0] == "names" else "all"]
+        check_size(variables)
+        if terms[0] in ("all", "none"):
+            return ["all" if terms[0] == "all" else "nobody"]
+        everybody = list(variables["groups"]["all"])
+        managed = managed_hosts(catalog_of(with_hostvars(variables, self._loader), self._templar) if everybody else {}, variables["groups"])
+        others = sorted(set(everybody).difference(managed))
+        return [{"names": managed, "managed": ",!".join(["all", *others]), "others": ",".join(others) or "nobody"}[terms[0]]]

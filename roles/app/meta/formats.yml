@@ -1,0 +1,3 @@
+---
+# Formats of this role's options, see docs/validation.md. Other texts must fit on a line, and other numbers must not be negative.
+app_proxy_image: word

@@ -1,0 +1,13 @@
+---
+# Formats of this role's options, see docs/validation.md. Other texts must fit on a line, and other numbers must not be negative.
+platform_root: path
+platform_address: address
+platform_registry: registry
+platform_registry_username: name
+platform_prometheus_username: name
+platform_ca_certificate: text
+platform_leaf_certificate: text
+platform_leaf_key: text
+platform_alert_smtp_host: word
+platform_alert_smtp_port: port
+platform_job_timeout: [1, 604800]

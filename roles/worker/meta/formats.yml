@@ -1,0 +1,5 @@
+---
+# Formats of this role's options, see docs/validation.md. Other texts must fit on a line, and other numbers must not be negative.
+worker_image: word
+worker_memory_mib: [6, 16777216]
+worker_sentinels: word

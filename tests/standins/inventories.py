@@ -1,0 +1,53 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copies of the example inventories, and what validation says about them."""
+
+from __future__ import annotations
+
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import typing as t
+
+import yaml
+from plays import REPOSITORY
+
+PLAYBOOKS = pathlib.Path(sys.executable).with_name("ansible-playbook")
+
+
+class Inventory:
+    """A copy of an example with a vault of its own, and a key for the escrow."""
+
+    def __init__(self, directory: pathlib.Path, example: str = "prod") -> None:
+        self.path = directory / example
+        shutil.copytree(REPOSITORY / "inventories" / example, self.path, ignore=shutil.ignore_patterns("pki", "vault.yml"))
+        (self.path / "group_vars/all/escrow.yml").write_text("backup_escrow_recipient: age1example\n", encoding="utf-8")
+        self.password = directory / "password"
+        self.password.write_text("a password of thirty characters\n", encoding="utf-8")
+
+    def copy(self, directory: pathlib.Path, example: str = "prod") -> Inventory:
+        other = Inventory(directory, example)
+        shutil.copy(self.path / "group_vars/all/vault.yml", other.path / "group_vars/all/vault.yml")
+        return other
+
+    def run(self, playbook: str, *arguments: str) -> subprocess.CompletedProcess[str]:
+        environment = {**os.environ, "PLATFORM_VAULT_PASSWORD_FILE": str(self.password), "ANSIBLE_NOCOLOR": "1", "ANSIBLE_CALLBACK_RESULT_FORMAT": "json"}
+        command = [str(PLAYBOOKS), f"playbooks/{playbook}.yml", "-i", str(self.path), *arguments]
+        return subprocess.run(command, cwd=REPOSITORY, env=environment, capture_output=True, text=True, timeout=120, check=False)
+
+    def validate(self, *arguments: str, **variables: t.Any) -> tuple[int, str]:
+        done = self.run("validate", "-e", json.dumps({"validate_online": False, **variables}), *arguments)
+        return done.returncode, done.stdout + done.stderr
+
+    def change(self, name: str, edit: t.Callable[[t.Any], None]) -> None:
+        path = self.path / name
+        content = yaml.safe_load(path.read_text(encoding="utf-8"))
+        edit(content)
+        path.write_text(yaml.safe_dump(content), encoding="utf-8")
+
+
+def found(output: str) -> set[str]:
+    return set(re.findall(r"^(?:ERROR|WARNING) ([A-Z_]+)", output, re.MULTILINE))
