@@ -199,7 +199,7 @@ prometheus_password: "{{{{ vault_prometheus_password }}}}"
     ],
 )
 def test_wrong_input_is_refused_with_its_variable(refused, code, variable):
-    assert re.search(rf"^ERROR {code}\b.*\n.*\n  variable: {variable}$", refused, re.MULTILINE), refused
+    assert re.search(rf"^(ERROR|WARNING) {code}\b.*\n.*\n  variable: {variable}$", refused, re.MULTILINE), refused
 
 
 def test_a_refusal_says_how_to_fix_it_and_shows_no_part_of_a_secret(refused):

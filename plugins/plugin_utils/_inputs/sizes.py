@@ -52,7 +52,7 @@ class Spelling:
 
     @property
     def accepted(self) -> str:
-        return f"a size of {self.minimum // 1024}k or more with its unit, such as 512m, 512MB, 512Mi or 1.5G (a bare number is bytes)"
+        return f"a size of {self.spell(f'{self.minimum} b')} or more with its unit, such as 512m, 512MB, 512Mi or 1.5G (a bare number is bytes)"
 
 
 LOWER = {"g": "g", "m": "m", "k": "k", "": ""}

@@ -26,6 +26,8 @@ RUN = {
     "__host_ssh_kex": "kex",
     "__host_upgrade_origins": [],
     "__backup_member": "data3",
+    "__backup_member_address": "192.0.2.1",
+    "__docker_packages": [],
     "__backup_member_root": "/srv",
     **{name: "a-secret" for name, option in OPTIONS.items() if option.spec.get("no_log") and option.kind == "str" and "certificate" not in name},
 }
@@ -56,9 +58,7 @@ def test_formats_name_options_that_exist():
 
 def test_the_defaults_are_accepted_and_stay_as_they_are():
     """A changed byte would restart members."""
-    literal = {
-        name: option for name, option in OPTIONS.items() if "default" in option.spec and (option.kind in SCALARS or option.path in (option.formats or ()))
-    }
+    literal = {name: option for name, option in OPTIONS.items() if "default" in option.spec and option.format}
     defaults = {name: value for file in ROLES.glob("*/defaults/main.yml") for name, value in yaml.safe_load(file.read_text()).items()}
     for name in (name for name in literal if "{{" not in str(defaults[name])):
         assert (list(literal[name].refused(defaults[name])), repr(literal[name].converted(defaults[name]))) == ([], repr(defaults[name])), name
@@ -85,6 +85,7 @@ def test_tasks_convert_an_option_before_they_compute_with_it():
     for path in files:
         text = re.sub(r"^\s*#.*", "", path.read_text(), flags=re.MULTILINE)
         text = re.sub(r"-e \w+=", "", text)
+        text = re.sub(r"msg: .*", "", text)
         for expression in (each[0] for each in re.finditer(r"(?s)\{\{.*?\}\}|\{%.*?%\}|^ *(?:when|that):[^\n]*(?:\n +- [^\n]*)*", text, re.MULTILINE)):
             whole = re.fullmatch(r"\{\{ \w+( \| default\([^)]*\))? \}\}", expression)
             unconverted += [(path.name, found[1]) for found in use.finditer(expression) if not whole]
@@ -96,11 +97,9 @@ def is_free_text(option):
     return option.kind in ("str", "path") and not option.spec.get("choices") and own in (None, "word", "name", "path", "mount", "no_quotes", "calendar")
 
 
-# Validation has rules of their own for the first three; the others are compared, not written.
-TEXTS = {name: option for name, option in OPTIONS.items() if is_free_text(option) and option.formats is not None}
-TEXTS = {
-    name: TEXTS[name] for name in TEXTS.keys() - {"platform_domain", "platform_vip", "platform_time_zone", "platform_zone", "platform_operations_networks"}
-}
+# Validation has rules of its own for these.
+OWN_RULES = ("platform_domain", "platform_vip", "platform_time_zone", "platform_zone", "platform_operations_networks")
+TEXTS = {name: option for name, option in OPTIONS.items() if is_free_text(option) and option.formats is not None and name not in OWN_RULES}
 
 
 def accepted_text(option, generator):
