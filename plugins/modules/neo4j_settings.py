@@ -227,7 +227,7 @@ POLL = 1.0
 RATE_LIMIT = "Neo.ClientError.Security.AuthenticationRateLimit"
 # The password is right, and must be changed before anything else is done.
 EXPIRED = "Neo.ClientError.Security.CredentialsExpired"
-COMPONENTS = "CALL dbms.components() YIELD edition RETURN edition"
+COMPONENTS = "CALL dbms.components() YIELD name, edition WHERE name = 'Neo4j Kernel' RETURN edition"
 CONSTRAINTS = "SHOW CONSTRAINTS YIELD name, type, entityType, labelsOrTypes, properties"
 INDEXES = "SHOW INDEXES YIELD name, type, entityType, labelsOrTypes, properties, owningConstraint"
 

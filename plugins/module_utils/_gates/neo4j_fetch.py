@@ -44,9 +44,9 @@ except ImportError:
 
 Rows = t.List[t.Dict[str, t.Any]]  # noqa: UP006 - evaluated on Python 3.8
 
-# The time of start is the JVM's own; both columns come with any edition.
+# The time of start is the JVM's own; both columns come with any edition. From 2025.05 Cypher is a second component.
 WHO_AND_WHERE = """
-CALL dbms.components() YIELD versions, edition
+CALL dbms.components() YIELD name, versions, edition WHERE name = 'Neo4j Kernel'
 CALL dbms.queryJmx('java.lang:type=Runtime') YIELD attributes
 OPTIONAL MATCH (o:Outbox {id: 'position'})
 RETURN versions[0] AS version, edition, attributes.StartTime.value AS started, o.number AS position, o.diverged AS diverged

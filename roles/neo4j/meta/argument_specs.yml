@@ -67,7 +67,9 @@ argument_specs:
       neo4j_settings:
         type: dict
         default: {}
-        description: Further settings of C(neo4j.conf), by their names. They come last. Settings of a cluster are refused with O(neo4j_edition=community).
+        description: >-
+          Further settings of C(neo4j.conf), by their names. Each replaces the role's setting of that name; C(server.jvm.additional) is added.
+          Settings of a cluster are refused with O(neo4j_edition=community).
       neo4j_jvm_options:
         type: list
         elements: str
