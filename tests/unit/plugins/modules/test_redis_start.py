@@ -45,8 +45,6 @@ class Hosts:
             for path in (REPOSITORY / "roles/redis/templates/release" / tree).iterdir():
                 name = path.name.removesuffix(".j2")
                 text = render("redis", f"{tree}/{name}", **changes) if path.suffix == ".j2" else path.read_text(encoding="utf-8")
-                # What Redis 7.0 of Debian 12 does not know, and that of the image does.
-                text = text.replace(" -t 2 ", " ").replace(" +client|setinfo", "")
                 files[f"{place}/{name}"] = re.sub(r"(?<![\w/])/(etc/platform|run/secrets|live|data)\b", rf"{base}/\1", text)
         for name, text in files.items():
             (base / name).parent.mkdir(parents=True, exist_ok=True)

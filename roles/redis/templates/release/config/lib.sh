@@ -9,9 +9,10 @@ port_of() {
 }
 
 # cli USER HOST PORT words... : the password travels in the environment of redis-cli only, not in its arguments.
+# redis-cli has no timeout of its own before 7.4.
 cli() {
   user=$1 host=$2 port=$3
   shift 3
-  REDISCLI_AUTH=$(cat "/run/secrets/${user}_password") timeout 3 redis-cli -e -t 2 --tls --cacert /live/tls/ca.crt \
+  REDISCLI_AUTH=$(cat "/run/secrets/${user}_password") timeout 3 redis-cli -e --tls --cacert /live/tls/ca.crt \
     --user "$user" --no-auth-warning -h "$host" -p "$port" "$@"
 }

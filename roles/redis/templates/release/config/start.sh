@@ -118,6 +118,16 @@ master_of() {
   done
 }
 
+# acl_of_this_version: Redis 7.0 does not start with rules that name CLIENT SETINFO, which came with 7.2. It gets a copy without it.
+acl_of_this_version() {
+  case $(redis-server --version) in
+    *" v=7.0."*)
+      sed 's/ +client|setinfo//g' "/run/secrets/$instance.acl" >"/data/$instance.acl"
+      echo "aclfile /data/$instance.acl"
+      ;;
+  esac
+}
+
 start_server() {
   master=$(master_of "$instance")
   {
@@ -125,6 +135,7 @@ start_server() {
     echo "include /etc/platform/data.conf"
     echo "include /etc/platform/$instance.conf"
     echo "include /run/secrets/replication.conf"
+    acl_of_this_version
     if [ "$master" != "$SELF" ]; then echo "replicaof $master $(port_of "$instance")"; fi
   } >"$file.new"
   mv "$file.new" "$file"
@@ -140,6 +151,7 @@ start_sentinel() {
   password=$(cat /run/secrets/sentinel_password)
   {
     cat /etc/platform/common.conf /etc/platform/sentinel.conf
+    acl_of_this_version
     echo "sentinel sentinel-user sentinel"
     echo "sentinel sentinel-pass \"$password\""
     state_of '^sentinel (myid|current-epoch) '
