@@ -27,8 +27,9 @@ LABEL_PROJECT = "com.docker.compose.project"
 LABEL_SERVICE = "com.docker.compose.service"
 LABEL_ONEOFF = "com.docker.compose.oneoff"
 
-# Where the official images of MongoDB and Neo4j tell their server's version. The label org.opencontainers.image.version is that of the Ubuntu below it.
-SERVER_VERSION = re.compile(r"(?:MONGO_VERSION=|NEO4J_TARBALL=neo4j-[a-z]+-)(\d+(?:\.\d+)+)")
+# Where the official images of MongoDB, Neo4j and Redis tell their server's version. The label org.opencontainers.image.version is that of the Ubuntu
+# below it. Images of Redis 8 from before May 2026 have the address of the source only.
+SERVER_VERSION = re.compile(r"(?:MONGO_VERSION=|NEO4J_TARBALL=neo4j-[a-z]+-|REDIS_VERSION=|REDIS_DOWNLOAD_URL=\S*/(?:redis-)?)(\d+(?:\.\d+)+)")
 
 # What differs between two releases (_changes.describe) where others are the certificates or authorities that a server reads at its start.
 RENEWED = re.compile(r"compose\.yml: \S*labels\.novacorrente\.(ca|certificate) \S+ -> \S+")

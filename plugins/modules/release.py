@@ -274,6 +274,12 @@ unfinished:
   description: Whether a run that was killed, or could not judge the member, has left a switch that did not come to its end.
   returned: when O(state=staged)
   type: bool
+current_version:
+  description: Like RV(version), for the release that the member runs. Empty for a new member.
+  returned: for O(state=staged)
+  type: str
+  sample: 7.0.34
+  version_added: 0.3.0
 version:
   description:
     - Version of the server in O(images), as the official images of MongoDB and Neo4j tell it. Empty for others, and in check mode for an image that is
@@ -448,6 +454,7 @@ class Release:
             "serving": serving(self.wanted(release, self.params["services"]), seen),
             "unfinished": seen.switched_from is not None,
             "version": version_in(images, there),
+            "current_version": self.version_of(current, there),
             "pulled": missing,
             "diff": diff,
             **self.facts(self.params["slots"]),
@@ -598,6 +605,11 @@ class Release:
         names = ("images", "services", "reload", "validate", "owner", "slots")
         hints = {"hints": self.params["hints"]} if self.params.get("hints") else {}
         return t.cast(Record, {**{name: self.params[name] for name in names}, **hints})
+
+    def version_of(self, release: str | None, known: t.Mapping[str, list[str]]) -> str:
+        """The version of a release's server. The engine is asked only about images that are not ``known``."""
+        images = self.releases.recorded(release).get("images", []) if release else []
+        return version_in(images, known if all(image in known for image in images) else self.engine.images_there(images))
 
     def versions(self) -> list[dict[str, str]]:
         """The proven releases, each with the version of its server."""

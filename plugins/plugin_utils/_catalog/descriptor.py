@@ -60,6 +60,11 @@ MEMBERS: Spec = {
     "why": text("Why fewer are not enough.", "one of them may be lost or under maintenance at any time"),
 }
 
+VERSIONS: Spec = {
+    "oldest": required("str", "Oldest supported version, such as `7.0`."),
+    "newest": required("str", "Newest supported version. Parts that are left out may have any value: `8` includes 8.2.1."),
+}
+
 ENABLED: Spec = {
     "variable": required("str", "Boolean variable of the inventory, read for each host of the group."),
     "default_with": names("Where the variable is not set, the tier runs if the inventory has all these tiers and no application replaces one."),
@@ -236,6 +241,7 @@ DESCRIPTOR: Spec = {
     "part_of": text("Tier that includes this one: a rollout or rollback of that tier alone covers this one, too."),
     "members": section("How many members it needs.", MEMBERS),
     "images": names("Keys of platform_images that it runs. `a|b` is a, or b where a is missing."),
+    "versions": optional("Supported versions of its server. The plan refuses an image that tells another one, unless the tier runs it already.", VERSIONS),
     "memory": names("Variables with the memory limits of its containers."),
     "memory_mib": whole("Memory of a member beside those variables."),
     "packages": names("OS packages that its hosts need."),

@@ -8,9 +8,11 @@ Private to this collection.
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import DEADLINES, FAIL, FORCED, NO_WORSE, STRICT, UNKNOWN, WAIT
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, NEW
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import SILENT, Tier, Values, host_of
 
 SELF = "self"
@@ -49,6 +51,36 @@ def refusals(tier: Tier, fixing: t.Collection[str], policy: str) -> t.Iterator[s
             yield f"{title}: {subject}{reason['text']} ({reason['code']}) {advice(reason, tier)}"
         if not grave and policy != FORCED:
             yield from shortage(title, tier, result)
+
+
+def unsupported(name: str, descriptor: Values, hosts: t.Mapping[str, Values | None], policy: str) -> t.Iterator[str]:
+    """Staged servers of a version outside the descriptor's range. A series (such as 6.0) that a member runs, or can roll back to, is accepted."""
+    if not descriptor["versions"] or policy == FORCED:
+        return
+    oldest, newest = descriptor["versions"]["oldest"], descriptor["versions"]["newest"]
+    staged = {host: told for host, told in hosts.items() if told}
+    in_use = {numbers(version)[:2] for told in staged.values() for version in versions_in_use(told)}
+    refused: dict[str, list[str]] = {}
+    for host, told in staged.items():
+        version = numbers(told.get("version"))
+        supported = numbers(oldest) <= version and version[: len(numbers(newest))] <= numbers(newest)
+        if told.get("state") in (NEW, CHANGED) and version and not supported and version[:2] not in in_use:
+            refused.setdefault(str(told["version"]), []).append(host)
+    for text, names in refused.items():
+        yield (
+            f"{name}: the image for {', '.join(names)} has version {text}. Supported are {oldest} to {newest}.x. "
+            f"Use an image of a supported version, or run with -e rollout_policy={FORCED} and rollout_forced_because."
+        )
+
+
+def versions_in_use(told: Values) -> list[t.Any]:
+    """Versions that a member runs, or has run as a last known good release."""
+    running = told.get("current_version") if told.get("state") in (NEW, CHANGED) else told.get("current_version", told.get("version"))
+    return [running, *(each.get("version") for each in told.get("proven") or ())]
+
+
+def numbers(version: t.Any) -> tuple[int, ...]:
+    return tuple(int(part) for part in re.findall(r"\d+", str(version or "")))
 
 
 def is_grave(reason: Values, tier: Tier, policy: str) -> bool:

@@ -4,6 +4,7 @@ title: MongoDB
 order: 30
 members: {minimum: 3, noun: MEMBERS, why: a majority must be left after the loss of one to elect a primary and to acknowledge writes}
 images: [mongodb]
+versions: {oldest: "7.0", newest: "8"}
 memory: [mongodb_memory_limit]
 packages: [python3-pymongo]
 # https://www.mongodb.com/docs/manual/administration/production-notes/ and .../tcmalloc-performance/; huge pages are in the host's tmpfiles.d.

@@ -4,6 +4,7 @@ title: Neo4j
 order: 40
 members: {minimum: 1, noun: NODES}
 images: [neo4j]
+versions: {oldest: "5.26", newest: "2026"}
 memory: [neo4j_memory_mib]
 ports:
   # The controller configures users and constraints, and asks the gate.

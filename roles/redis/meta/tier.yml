@@ -4,6 +4,7 @@ title: Redis
 order: 20
 members: {minimum: 3, noun: NODES, why: Sentinels need a majority after the loss of one to elect a new primary}
 images: [redis]
+versions: {oldest: "7.0", newest: "8"}
 memory: [redis_cache_memory_limit, redis_queue_memory_limit, redis_sentinel_memory_limit]
 packages: [python3-redis]
 sysctl:
