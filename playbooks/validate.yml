@@ -26,7 +26,7 @@
         tiers: "{{ __validate_me.tiers | default(group_names) }}"
         stoppable: "{{ validate_checked.stoppable }}"
         root: "{{ __validate_me.root | default(omit) }}"
-        directories: "{{ [__validate_me.root, '/var/lib/docker'] if __validate_me else [] }}"
+        directories: "{{ [__validate_me.root, docker_daemon_options['data-root'] | default('/var/lib/docker')] if __validate_me else [] }}"
         min_disk_gib: "{{ __validate_me.disk_gib | default(omit) }}"
         min_inodes: "{{ __validate_me.inodes | default(omit) }}"
         min_memory_mib: "{{ __validate_me.memory_mib | default(omit) }}"

@@ -201,13 +201,13 @@ def parse_containers(answer: str) -> list[Container]:
     return found
 
 
-def ask_engine(path: str = "/var/run/docker.sock", timeout: float = 3) -> list[Container] | None:
-    """The running containers, or none where the engine does not answer."""
+def engine_answer(resource: str, path: str = "/var/run/docker.sock", timeout: float = 3) -> str:
+    """The body of the engine's answer, or an empty text where it gives none."""
     try:
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as connection:
             connection.settimeout(timeout)
             connection.connect(path)
-            connection.sendall(b"GET /containers/json HTTP/1.0\r\nHost: docker\r\n\r\n")
+            connection.sendall(f"GET {resource} HTTP/1.0\r\nHost: docker\r\n\r\n".encode())
             data = b""
             while True:
                 chunk = connection.recv(65536)
@@ -215,9 +215,32 @@ def ask_engine(path: str = "/var/run/docker.sock", timeout: float = 3) -> list[C
                     break
                 data += chunk
         head, _separator, body = data.partition(b"\r\n\r\n")
-        return parse_containers(body.decode("utf-8")) if b" 200 " in head.split(b"\r\n", 1)[0] else None
-    except (OSError, ValueError, KeyError, TypeError):
+        return body.decode("utf-8") if b" 200 " in head.split(b"\r\n", 1)[0] else ""
+    except (OSError, ValueError):
+        return ""
+
+
+def ask_engine(path: str = "/var/run/docker.sock", timeout: float = 3) -> list[Container] | None:
+    """The running containers, or none where the engine does not answer."""
+    try:
+        return parse_containers(engine_answer("/containers/json", path, timeout))
+    except (ValueError, KeyError, TypeError):
         return None
+
+
+def engine_directories(info: str, containerd_config: str) -> list[str]:
+    """Where the engine stores its data, from its answer to GET /info. The image store of containerd, the default from Docker 29, is not below data-root."""
+    try:
+        told = json.loads(info)
+        found = [str(told["DockerRootDir"])]
+    except (ValueError, KeyError, TypeError):
+        return []
+    if ["driver-type", "io.containerd.snapshotter.v1"] in (told.get("DriverStatus") or ()):
+        # Tables of plugins have keys of the same name.
+        top = re.split(r"(?m)^\s*\[", containerd_config)[0]
+        root = re.search(r"""(?m)^\s*root\s*=\s*["'](/[^"']*)""", top)
+        found.append(root[1] if root else "/var/lib/containerd")
+    return found
 
 
 # --- Judging -------------------------------------------------------------------------------------------------------------------------
@@ -511,6 +534,24 @@ def judge_processor(architecture: str, flags: t.Container[str], tiers: t.Contain
     ]
 
 
+def judge_kernel_release(release: str, tiers: t.Container[str]) -> list[Finding]:
+    """MongoDB 8 stops at its start on these kernels (SERVER-121912). A warning, since 7.0 runs there and the image is not known yet."""
+    match = re.match(r"(\d+)\.(\d+)(?:\.(\d+))?", release)
+    if "mongodb" not in tiers or not match or not (6, 19, 0) <= tuple(int(part or 0) for part in match.groups()) < (7, 0, 14):
+        return []
+    return [
+        finding(
+            "KERNEL_BREAKS_MONGODB",
+            f"The kernel is {release}. MongoDB 8.0 and newer does not start on it, or crashes.",
+            "kernel",
+            release,
+            "a kernel before 6.19, or 7.0.14 and newer",
+            "Boot an accepted kernel, or use MongoDB 7.0. On 7.0.14 and newer use the latest patch release: 8.0.28 refuses those kernels too.",
+            WARNING,
+        )
+    ]
+
+
 def judge_kernel(features: t.Mapping[str, bool]) -> list[Finding]:
     return [
         finding(
@@ -657,7 +698,8 @@ def look(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
     taken = [listener for listener in listeners if listener.port in numbers]
     holders = find_holders(listener.inode for listener in taken) if taken else {}
     addresses = parse_local_addresses(_read("/proc/net/fib_trie"), _read("/proc/net/if_inet6"))
-    spaces = [space_of(path) for path in wanted.directories]
+    stores = engine_directories(engine_answer("/info"), _read("/etc/containerd/config.toml")) if wanted.directories and os.geteuid() == 0 else []
+    spaces = [space_of(path) for path in dict.fromkeys([*wanted.directories, *stores])]
     kernel = {"overlay": has_overlay(machine.release), "nf_tables": has_nf_tables()}
     init = _read("/proc/1/comm").strip()
     total_mib = memory.get("MemTotal", 0) // 1024
@@ -666,7 +708,7 @@ def look(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
     findings += judge_os(release, wanted.supported)
     findings += judge_machine(machine.machine, sys.version_info[:3], init)
     findings += judge_processor(machine.machine, _read("/proc/cpuinfo").partition("\n\n")[0].split(), wanted.tiers or ())
-    findings += judge_kernel(kernel)
+    findings += judge_kernel(kernel) + judge_kernel_release(machine.release, wanted.tiers or ())
     findings += judge_firewalls(other_firewalls()) + judge_engine(foreign_engine())
     findings += judge_dry_run(installed(["python3-apt"])) if wanted.dry_run else []
     findings += judge_address(wanted.address, addresses)

@@ -77,7 +77,7 @@ options:
     type: path
     default: /srv/platform
   directories:
-    description: Directories whose file systems must have room. They need not exist.
+    description: Directories whose file systems must have room. They need not exist. Unless the list is empty, those that a running Docker uses are added.
     type: list
     elements: path
     default: [/srv/platform, /var/lib/docker]

@@ -128,6 +128,7 @@ CODES: dict[str, Code] = {
     "OS_UNSUPPORTED": Code(ERROR, True, "A host's operating system is not one that the platform is tested on."),
     "ARCHITECTURE_UNSUPPORTED": Code(ERROR, True, "A host's processor architecture is not supported."),
     "PROCESSOR_WITHOUT_AVX": Code(ERROR, True, "A host of MongoDB has a processor that its server does not start on."),
+    "KERNEL_BREAKS_MONGODB": Code(WARNING, False, "A host of MongoDB has a kernel from 6.19 to 7.0.13, on which MongoDB 8.0 and newer does not start."),
     "PYTHON_UNSUPPORTED": Code(ERROR, False, "A host's Python is too old."),
     "SYSTEMD_MISSING": Code(ERROR, False, "A host does not run systemd."),
     "DRY_RUN_WITHOUT_APT": Code(ERROR, False, "A host lacks python3-apt, which a dry run (--check) needs. A real run installs it."),

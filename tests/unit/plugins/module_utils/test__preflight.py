@@ -377,3 +377,38 @@ def test_this_machine_can_be_read() -> None:
     findings, facts = preflight.look(wanted)
     assert "ADDRESS_NOT_ON_HOST" not in codes(findings)
     assert facts["memory_mib"] > 0 and facts["python"].count(".") == 2 and "127.0.0.1" in facts["addresses"]
+
+
+@pytest.mark.parametrize(
+    ("release", "found"),
+    [
+        ("6.12.48+deb13-amd64", False),
+        ("6.2.0", False),
+        ("6.19-rc1", True),
+        ("7.0.0-30-generic", True),
+        ("7.0.13", True),
+        ("7.0.14", False),
+        ("7.1.5-arch1-2", False),
+        ("unknown", False),
+    ],
+)
+def test_kernels_on_which_mongodb_does_not_start(release: str, found: bool) -> None:
+    assert [item["code"] for item in preflight.judge_kernel_release(release, ["mongodb"])] == ["KERNEL_BREAKS_MONGODB"] * found
+    assert preflight.judge_kernel_release(release, ["redis"]) == []
+
+
+SNAPSHOTTER = '{"DockerRootDir": "/mnt/docker", "DriverStatus": [["driver-type", "io.containerd.snapshotter.v1"]]}'
+
+
+@pytest.mark.parametrize(
+    ("info", "config", "directories"),
+    [
+        ("", "", []),
+        ('{"DockerRootDir": "/mnt/docker", "DriverStatus": [["Backing Filesystem", "extfs"]]}', 'root = "/mnt/images"', ["/mnt/docker"]),
+        ('{"DockerRootDir": "/var/lib/docker", "DriverStatus": null}', "", ["/var/lib/docker"]),
+        (SNAPSHOTTER, '#root = "/old"\n[plugins.x]\n  root = "/other"\n', ["/mnt/docker", "/var/lib/containerd"]),
+        (SNAPSHOTTER, "version = 2\nroot = '/mnt/images'\n", ["/mnt/docker", "/mnt/images"]),
+    ],
+)
+def test_the_engine_tells_which_disks_it_fills(info: str, config: str, directories: list[str]) -> None:
+    assert preflight.engine_directories(info, config) == directories
