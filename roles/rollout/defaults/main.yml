@@ -8,3 +8,4 @@ rollout_gate_deadline: 300.0
 rollout_start_deadline: 900
 rollout_probe: true
 rollout_reports: "{{ probe_reports | default(inventory_dir ~ '/reports/' ~ rollout.run) }}"
+rollout_smtp_ca_file: ""

@@ -46,3 +46,7 @@ argument_specs:
         description: Directory on the controller for what tells the cause of a failure. Beside the probe's reports, if the inventory says where these are.
         type: path
         default: "{{ probe_reports | default(inventory_dir ~ '/reports/' ~ rollout.run) }}"
+      rollout_smtp_ca_file:
+        type: str
+        default: ""
+        description: File on the controller with the certificates that the mail server's own is checked with. Empty uses the system's.

@@ -178,7 +178,7 @@ def test_people_are_told_and_who_cannot_be_is_said(play: Play) -> None:
             self.end_headers()
 
     Mail.received.clear()
-    news = included("notify", notify_event="rolled_back", notify_text="app1 was slower than the others.")
+    news = included("notify", notify_event="rolled_back", notify_text="app1 & <!channel> were slower.")
     with served(Hook) as hook, served(Mail) as mail:
         shown = play(
             [news],
@@ -194,16 +194,16 @@ def test_people_are_told_and_who_cannot_be_is_said(play: Play) -> None:
     assert "Nobody was told" not in shown and "secret-word" not in shown
     title = "[test] rollout 20261217T060000-a1b2 rolled back"
     assert posted == {
-        "/secret-word": {"text": f"*{title}*\napp1 was slower than the others."},
-        "/any": {"platform": "test", "run": "20261217T060000-a1b2", "event": "rolled_back", "text": "app1 was slower than the others."},
+        "/secret-word": {"text": f"*{title}*\napp1 &amp; &lt;!channel&gt; were slower."},
+        "/any": {"platform": "test", "run": "20261217T060000-a1b2", "event": "rolled_back", "text": "app1 & <!channel> were slower."},
     }
     (message,) = Mail.received
     assert (message["subject"], message["to"]) == (title, "data@example.org")
-    assert next(part.get_payload(decode=True) for part in message.walk() if not part.is_multipart()).strip() == b"app1 was slower than the others."
+    assert next(part.get_payload(decode=True) for part in message.walk() if not part.is_multipart()).strip() == b"app1 & <!channel> were slower."
 
     nowhere = {"platform_alert_webhook_url": "http://127.0.0.1:9/secret-word", "platform_alert_smtp_host": "127.0.0.1", "platform_alert_smtp_port": 9}
     shown = play([news], **nowhere, platform_alert_email_to=["data@example.org"])
-    assert "Nobody was told by webhook and e-mail that the rollout has rolled back." in shown and "secret-word" not in shown
+    assert "Nobody was told by webhook and e-mail that the rollout has rolled back. No mail was sent through 127.0.0.1" in shown and "secret-word" not in shown
 
 
 def test_nothing_is_run_where_nobody_is_to_be_told_or_asked(play: Play) -> None:

@@ -1,0 +1,172 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+---
+module: alert_mail
+short_description: Send a plain text e-mail through a verified server
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Sends one message. Unlike C(community.general.mail) it verifies the server's certificate and name before it logs in.
+attributes:
+  check_mode:
+    support: none
+    description: The task is skipped.
+  diff_mode:
+    support: none
+    description: There is nothing to show.
+  idempotent:
+    support: none
+    description: Each run sends a message.
+  platform:
+    support: full
+    platforms: posix
+    description: The platforms the module runs on.
+options:
+  host:
+    description: The mail server.
+    type: str
+    required: true
+  port:
+    description: Its port.
+    type: int
+    default: 587
+  security:
+    description: How the connection is secured. With V(starttls) nothing is sent to a server that does not offer it.
+    type: str
+    choices: [starttls, tls, none]
+    default: starttls
+  ca_file:
+    description: Certificates that the server's own is checked with. By default the system's.
+    type: path
+  username:
+    description: User at the server. Without it there is no login.
+    type: str
+  password:
+    description: The user's password.
+    type: str
+  domain:
+    description: Name with which the server is greeted, and the domain of the C(Message-ID).
+    type: str
+    required: true
+  sender:
+    description: Address of the sender.
+    type: str
+    required: true
+  to:
+    description: Addresses of the recipients.
+    type: list
+    elements: str
+    required: true
+  subject:
+    description: The subject.
+    type: str
+    required: true
+  body:
+    description: The text.
+    type: str
+    required: true
+  timeout:
+    description: Seconds that the server has for each answer.
+    type: float
+    default: 10.0
+"""
+
+EXAMPLES = r"""
+- name: Notify the operators
+  novacorrente.platform.alert_mail:
+    host: smtp.example.org
+    domain: data.example.org
+    sender: pipeline@data.example.org
+    to: [operations@example.org]
+    subject: Rollout succeeded
+    body: All members run the new release.
+  delegate_to: localhost
+"""
+
+RETURN = r"""
+refused:
+  description: Recipients that the server refused while it accepted others.
+  returned: success
+  type: list
+  elements: str
+  sample: []
+"""
+
+import contextlib
+import email.message
+import email.utils
+import smtplib
+import ssl
+import typing as t
+
+from ansible.module_utils.basic import AnsibleModule
+
+
+def message_of(params: t.Mapping[str, t.Any]) -> email.message.EmailMessage:
+    message = email.message.EmailMessage()
+    message["From"] = params["sender"]
+    message["To"] = ", ".join(params["to"])
+    message["Subject"] = " ".join(params["subject"].split())
+    message["Date"] = email.utils.formatdate(usegmt=True)
+    message["Message-ID"] = email.utils.make_msgid(domain=params["domain"])
+    message.set_content(params["body"], cte="quoted-printable")
+    return message
+
+
+def send(params: t.Mapping[str, t.Any]) -> list[str]:
+    """Send the message, and return the recipients that were refused."""
+    context = ssl.create_default_context(cafile=params["ca_file"] or None)
+    where = {"host": params["host"], "port": params["port"], "local_hostname": params["domain"], "timeout": params["timeout"]}
+    with contextlib.closing(smtplib.SMTP_SSL(context=context, **where) if params["security"] == "tls" else smtplib.SMTP(**where)) as server:
+        if params["security"] == "starttls":
+            server.starttls(context=context)
+        if params["username"] and params["password"]:
+            server.login(params["username"], params["password"])
+        refused = server.send_message(message_of(params))
+        with contextlib.suppress(OSError):
+            server.quit()
+    return sorted(refused)
+
+
+def reason_of(error: Exception) -> str:
+    """Why nothing was sent. The server's words are left out, as they may repeat the login."""
+    if isinstance(error, ssl.SSLCertVerificationError):
+        return f"its certificate is not trusted ({error.verify_message})"
+    if isinstance(error, smtplib.SMTPResponseException):
+        return f"it answered {error.smtp_code}"
+    return getattr(error, "strerror", None) or type(error).__name__
+
+
+def main() -> t.NoReturn:
+    module = AnsibleModule(
+        argument_spec={
+            "host": {"type": "str", "required": True},
+            "port": {"type": "int", "default": 587},
+            "security": {"type": "str", "choices": ["starttls", "tls", "none"], "default": "starttls"},
+            "ca_file": {"type": "path"},
+            "username": {"type": "str"},
+            "password": {"type": "str", "no_log": True},
+            "domain": {"type": "str", "required": True},
+            "sender": {"type": "str", "required": True},
+            "to": {"type": "list", "elements": "str", "required": True},
+            "subject": {"type": "str", "required": True},
+            "body": {"type": "str", "required": True},
+            "timeout": {"type": "float", "default": 10.0},
+        },
+    )
+    try:
+        refused = send(module.params)
+    except (OSError, ValueError) as error:
+        module.fail_json(msg=f"No mail was sent through {module.params['host']}: {reason_of(error)}.")
+    module.exit_json(changed=False, refused=refused)
+
+
+if __name__ == "__main__":
+    main()
