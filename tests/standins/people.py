@@ -47,11 +47,14 @@ class Mail(socketserver.StreamRequestHandler):
     """Enough of SMTP to be sent a message."""
 
     received: t.ClassVar[list[email.message.Message]] = []
+    greetings: t.ClassVar[list[str]] = []
 
     def handle(self) -> None:
         self.wfile.write(b"220 test\r\n")
         for line in self.rfile:
             word = line.split()[0].upper()
+            if word == b"EHLO":
+                self.greetings.append(line.split()[1].decode())
             if word == b"DATA":
                 self.wfile.write(b"354 go on\r\n")
                 self.received.append(email.message_from_bytes(b"".join(iter(self.rfile.readline, b".\r\n")), policy=email.policy.default))

@@ -10,6 +10,12 @@ __prometheus_tiers: "{{ __platform_catalog | novacorrente.platform.monitoring(gr
 # How alerts are told of. Templates of Alertmanager.
 __prometheus_alert_title: !unsafe '[{{ .CommonLabels.platform }}] {{ .Status }}: {{ .GroupLabels.alertname }}{{ with .GroupLabels.tier }} ({{ . }}){{ end }}'
 __prometheus_alert_text: !unsafe "{{ range .Alerts }}{{ .Labels.severity }}: {{ .Annotations.summary }}\n{{ end }}"
+# The same for Slack, which reads <!channel> and <url|text> as markup.
+__prometheus_chat_escape: ' | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;"'
+__prometheus_chat_title: "{{ __prometheus_alert_title | regex_replace(__prometheus_chat_value, __prometheus_chat_escaped) }}"
+__prometheus_chat_text: "{{ __prometheus_alert_text | regex_replace(__prometheus_chat_value, __prometheus_chat_escaped) }}"
+__prometheus_chat_value: '(?<=[{] )([.][\w.]*)'
+__prometheus_chat_escaped: '\1{{ __prometheus_chat_escape }}'
 # A public certificate of the edge is not of the private CA.
 __prometheus_edge_is_public: "{{ (platform_pki_dir ~ '/acme/platform.pem') is file
   or __prometheus_edges[:1] | map('extract', hostvars, 'edge_certificate') | select('defined') | list | length > 0 }}"

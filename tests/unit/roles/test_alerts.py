@@ -8,6 +8,7 @@ import http.server
 import json
 import pathlib
 import shutil
+import subprocess
 import time
 import typing as t
 import urllib.request
@@ -35,6 +36,7 @@ def test_an_alert_reaches_people_by_webhook_and_mail(tmp_path: pathlib.Path) -> 
         channels = {
             "platform_alert_webhook_url": f"http://127.0.0.1:{hook}/secret-word",
             "platform_alert_smtp_host": "127.0.0.1",
+            "platform_domain": "data.example.org",
             "platform_alert_smtp_port": mail,
             "platform_alert_smtp_security": "none",
             "platform_alert_email_to": ["data@example.org"],
@@ -49,7 +51,7 @@ def test_an_alert_reaches_people_by_webhook_and_mail(tmp_path: pathlib.Path) -> 
         with started([*command, f"--web.listen-address=127.0.0.1:{port}"], address, tmp_path / "log"):
             alert = {
                 "labels": {"alertname": "BackupLate", "tier": "mongodb", "severity": "critical", "platform": "test"},
-                "annotations": {"summary": "A loss of mongodb would now cost more than 40 minutes of data."},
+                "annotations": {"summary": "R&D <!channel> is late."},
                 "startsAt": datetime.datetime.now(datetime.UTC).isoformat(),
             }
             request = urllib.request.Request(f"{address}/api/v2/alerts", json.dumps([alert]).encode(), {"Content-Type": "application/json"})
@@ -59,12 +61,14 @@ def test_an_alert_reaches_people_by_webhook_and_mail(tmp_path: pathlib.Path) -> 
                 time.sleep(0.1)
     log = (tmp_path / "log").read_text(encoding="utf-8")
     assert posted and Mail.received, log
-    title, told = "[test] firing: BackupLate (mongodb)", "critical: A loss of mongodb would now cost more than 40 minutes of data."
+    title, told = "[test] firing: BackupLate (mongodb)", "critical: R&D <!channel> is late."
     (attachment,) = posted[0]["attachments"]
-    assert (posted[0]["path"], attachment["title"], attachment["text"].strip()) == ("/secret-word", title, told)
+    assert (posted[0]["path"], attachment["title"], attachment["text"].strip()) == ("/secret-word", title, "critical: R&amp;D &lt;!channel&gt; is late.")
+    assert attachment["fallback"] == title
     message = Mail.received[0]
     assert (message["subject"], message["to"]) == (title, "data@example.org")
     assert next(part.get_payload(decode=True) for part in message.walk() if not part.is_multipart()).strip().decode() == told
+    assert Mail.greetings[-1] == "data.example.org" and message["Message-ID"]
     assert "secret-word" not in log
 
 
@@ -78,3 +82,15 @@ def test_where_nobody_is_named_alertmanager_tells_nobody(tmp_path: pathlib.Path)
         urllib.request.urlopen(f"{address}/api/v2/receivers", timeout=10) as answer,
     ):
         assert json.load(answer) == [{"name": "people"}]
+
+
+@pytest.mark.skipif(shutil.which("promtool") is None, reason="needs promtool (Debian: prometheus)")
+def test_failed_notifications_are_an_alert(tmp_path: pathlib.Path) -> None:
+    (tmp_path / "rules.yml").write_text(render("prometheus", "etc/prometheus/platform/rules/platform.yml", "files"), encoding="utf-8")
+    counts = {"email": "0+1x5", "slack": "3+0x5"}
+    series = [{"series": f'alertmanager_notifications_failed_total{{member="ops1",integration="{by}"}}', "values": values} for by, values in counts.items()]
+    firing = {"expr": 'count by (integration) (ALERTS{alertname="NotificationsFail",alertstate="firing"})', "eval_time": "5m"}
+    case = {"interval": "1m", "input_series": series, "promql_expr_test": [{**firing, "exp_samples": [{"labels": '{integration="email"}', "value": 1}]}]}
+    (tmp_path / "test.yml").write_text(json.dumps({"rule_files": ["rules.yml"], "tests": [case]}), encoding="utf-8")
+    done = subprocess.run(["promtool", "test", "rules", "test.yml"], cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
