@@ -71,6 +71,8 @@
             account_key_content: "{{ __tls_acme_account.privatekey }}"
             account_key_passphrase: "{{ platform_ca_passphrase }}"
             account_email: "{{ tls_acme_email | default(omit, true) }}"
+            # The default is false from community.crypto 4, and no account would be created.
+            modify_account: true
             terms_agreed: "{{ tls_acme_terms_agreed }}"
             validate_certs: "{{ tls_acme_validate_certs }}"
             select_crypto_backend: cryptography
@@ -112,6 +114,12 @@
             dest: "{{ __tls_acme_file }}"
             mode: "0600"
           diff: false
+
+        - name: Record which server issued the certificate
+          ansible.builtin.copy:
+            content: "{{ tls_acme_directory }}\n"
+            dest: "{{ __tls_acme_server_file }}"
+            mode: "0600"
   always:
     - name: Remove the answers
       ansible.builtin.file:

@@ -14,6 +14,11 @@ __tls_certificates: "{{ __tls_host.certificates }}"
 __tls_route_hosts: "{{ __platform_catalog.values() | map(attribute='routes') | flatten | map(attribute='host') | select | sort }}"
 __tls_acme_file: "{{ __tls_acme_dir }}/platform.pem"
 __tls_acme_account_file: "{{ __tls_acme_dir }}/account.key"
+__tls_acme_server_file: "{{ __tls_acme_dir }}/directory.url"
+# Without a record only Let's Encrypt's staging server is recognized, by the name of its issuers.
+__tls_acme_other_server: >-
+  {{ lookup('ansible.builtin.file', __tls_acme_server_file) != tls_acme_directory if __tls_acme_server_file is file
+     else '(STAGING)' in __tls_acme_present.issuer.commonName | default('') and 'staging' not in tls_acme_directory }}
 __tls_acme_webroot: "{{ platform_root }}/edge/live/acme"
 __tls_acme_answers: >-
   {{ (__tls_acme_order.challenge_data | default({})).values() | selectattr('http-01', 'defined') | map(attribute='http-01') | list }}
@@ -24,6 +29,7 @@ __tls_acme_days: >-
 __tls_acme_reason: >-
   {{ '' if not tls_acme_directory
      else 'there is none yet' if not __tls_acme_present
+     else 'another server than tls_acme_directory issued it' if __tls_acme_other_server
      else 'its names differ from tls_acme_names' if __tls_acme_present.subject_alt_name | sort != ['DNS:'] | product(tls_acme_names) | map('join') | sort
      else 'it has ' ~ __tls_acme_days ~ ' days left' if __tls_acme_days | int < tls_acme_renew_days
      else '' }}
