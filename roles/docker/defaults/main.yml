@@ -8,3 +8,4 @@ docker_shutdown_timeout: 120
 docker_open_files: 1048576
 docker_daemon_options: {}
 docker_registry_logins: {}
+docker_credential_helpers: {}

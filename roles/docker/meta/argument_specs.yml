@@ -46,3 +46,9 @@ argument_specs:
         no_log: true
         default: {}
         description: Logins at further registries, by C(host[:port]), such as C(docker.io); each has C(username) and C(password).
+      docker_credential_helpers:
+        type: dict
+        default: {}
+        description: >-
+          Credential helpers by C(host[:port]), for registries whose tokens expire. For Amazon ECR the value is C(ecr-login), and O(docker_packages) needs
+          C(amazon-ecr-credential-helper). On the hosts a helper replaces the login for the same registry.

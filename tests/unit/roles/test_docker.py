@@ -68,3 +68,11 @@ def test_a_login_at_docker_hub_has_the_name_that_the_client_looks_for() -> None:
     logins = {name: {"username": "team", "password": "secret"} for name in ("docker.io", "registry.example.org")}
     given = {"platform_registry": "", "platform_registry_password": "", "docker_registry_logins": logins}
     assert set(json.loads(render("docker", "root/.docker/config.json", "files", **given))["auths"]) == {"https://index.docker.io/v1/", "registry.example.org"}
+
+
+def test_a_credential_helper_replaces_the_login_of_its_registry() -> None:
+    ecr = "123456789012.dkr.ecr.eu-west-1.amazonaws.com"
+    logins = {name: {"username": "a", "password": "b"} for name in (ecr, "registry.example.org")}
+    given = {"platform_registry": "", "platform_registry_password": "", "docker_registry_logins": logins, "docker_credential_helpers": {ecr: "ecr-login"}}
+    config = json.loads(render("docker", "root/.docker/config.json", "files", **given))
+    assert config == {"auths": {"registry.example.org": {"auth": "YTpi"}}, "credHelpers": {ecr: "ecr-login"}}
