@@ -4,10 +4,12 @@
 from __future__ import annotations
 
 import pathlib
+import re
 import typing as t
 
 import pytest
 from plays import HERE, NOWHERE, run_playbook, write_files
+from templates import render
 
 DOCKER = """#!/bin/bash
 # One has no keepalived at the moment.
@@ -52,3 +54,12 @@ def start(home: pathlib.Path, phase: str, states: dict[str, str], others: dict[s
     write_files(home, {"bin/docker": DOCKER, "hosts.json": {"all": {"children": {"edge": {"hosts": hosts}}}}, "play.json": [play], **staged})
     write_files(home, {"given.json": variables})
     return run_playbook(home, home / "play.json", "-e", f"@{home}/given.json")
+
+
+def test_the_longest_domain_fits_the_hash_tables_of_nginx() -> None:
+    domain = ".".join(["a" * 63] * 3 + ["b" * 61])
+    text = render("edge", "config/nginx/nginx.conf", platform_domain=domain)
+    sizes = dict(re.findall(r"(map|server_names)_hash_bucket_size (\d+);", text[: text.index("    map $")]))
+    # A bucket holds a pointer, the length, the name padded to 8 bytes, and a closing pointer. nginx reads the size before the first map only.
+    assert f"{domain} {domain};" in text
+    assert {name: int(size) >= 8 + (2 + len(domain) + 7) // 8 * 8 + 8 for name, size in sizes.items()} == {"map": True, "server_names": True}
