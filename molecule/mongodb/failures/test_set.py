@@ -76,11 +76,15 @@ class Platform:
         self.written = number
 
     def assert_all_there(self, members: list[str]) -> None:
-        command = {"count": "e2e", "query": {}, "$readPreference": {"mode": "secondaryPreferred"}}
+        """Each member has exactly the acknowledged ids. A count without a query reads metadata, which is stale after a kill."""
+        acknowledged = list(range(1, self.written + 1))
         for host in members:
-            support.wait_for(
-                f"{host} has all {self.written} documents", lambda h=host: replica_set.ask(h, command, database="platform")["n"] == self.written, 60
-            )
+            support.wait_for(f"{host} has the ids 1 to {self.written}", lambda h=host: stored_ids(h) == acknowledged, 60)
+
+
+def stored_ids(host: str) -> list[int]:
+    command = {"distinct": "e2e", "key": "_id", "$readPreference": {"mode": "secondaryPreferred"}}
+    return sorted(replica_set.ask(host, command, database="platform")["values"])
 
 
 def wipe(host: str) -> None:
