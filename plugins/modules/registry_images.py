@@ -171,6 +171,17 @@ def copy_command(
     return [*command, image.source, f"docker://{image.reference(registry)}"]
 
 
+def linux_beside_windows(manifest: str) -> list[str]:
+    """Architecture and digest of each Linux image in an index that has Windows images too."""
+    try:
+        entries = [(entry.get("platform") or {}, entry["digest"]) for entry in json.loads(manifest)["manifests"]]
+    except (ValueError, KeyError, TypeError):
+        return []
+    if not any(platform.get("os") == "windows" for platform, _digest in entries):
+        return []
+    return [f"{platform.get('architecture')} {digest}" for platform, digest in entries if platform.get("os") == "linux"]
+
+
 class RegistryImages:
     def __init__(self, module: AnsibleModule) -> None:
         self.module = module
@@ -236,6 +247,7 @@ class RegistryImages:
                     stream.write(self.ca)
             preserves = "--preserve-digests" in subprocess.run([skopeo, "copy", "--help"], capture_output=True, text=True, check=False).stdout
             for image in images:
+                self.warn_of_windows(skopeo, image)
                 self.copy_one(image, copy_command(skopeo, image, self.registry, auth_file, cert_dir, self.module.params["source_authfile"], preserves))
         context = ssl.create_default_context(cadata=self.ca)
         for image in images:
@@ -244,6 +256,18 @@ class RegistryImages:
                     f"{image.source} was copied to {self.registry}/{image.name}:{image.tag}, but its digest is not {image.digest}. "
                     "Give the digest of what the source holds now, or the source that has this digest."
                 )
+
+    def warn_of_windows(self, skopeo: str, image: Image) -> None:
+        """A registry refuses an index without all of its images, and a shorter index has another digest. So only the user can leave them out."""
+        login = ["--authfile", self.module.params["source_authfile"]] if self.module.params["source_authfile"] else []
+        command = [skopeo, "inspect", "--raw", *login, image.source]
+        try:
+            done = subprocess.run(command, capture_output=True, text=True, timeout=self.module.params["timeout"], check=False)
+        except subprocess.TimeoutExpired:
+            return
+        linux = linux_beside_windows(done.stdout)
+        if linux:
+            self.module.warn(f"{image.source} includes Windows images, which are copied too. Use a tag for Linux only, or one of: {', '.join(linux)}.")
 
     def copy_one(self, image: Image, command: list[str]) -> None:
         environment = beside_proxy(os.environ, self.registry)

@@ -16,6 +16,7 @@ platform_images:
 
 # Where the registry gets them from, once: a layout on the controller (oci:/path:tag), an archive, or another registry.
 registry_images:
+  # MinIO publishes no images any more. Build images/minio, or use the fork Silo: docs/reference/versions.md.
   - name: minio
     tag: "2025-10"
     digest: sha256:1111111111111111111111111111111111111111111111111111111111111111
@@ -25,7 +26,8 @@ registry_images:
     digest: sha256:2222222222222222222222222222222222222222222222222222222222222222
     source: docker://docker.io/library/redis@sha256:2222222222222222222222222222222222222222222222222222222222222222
   - name: mongodb
-    tag: "8.0"
+    # Take the digest of this tag. The tag 8.0 includes Windows images, which would be copied too.
+    tag: "8.0-noble"
     digest: sha256:9999999999999999999999999999999999999999999999999999999999999999
     source: docker://docker.io/library/mongo@sha256:9999999999999999999999999999999999999999999999999999999999999999
   - name: neo4j

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import base64
 import http.server
+import json
 import pathlib
 import threading
 import types
@@ -116,3 +117,16 @@ def test_no_credential_is_among_the_arguments():
     command = copy_command("/usr/bin/skopeo", Image("redis", "8", HELD, "oci:/x"), "r:5000", "/tmp/auth.json", "/tmp/certs", None)
     assert command[-2:] == ["oci:/x", "docker://r:5000/redis:8"]
     assert "--dest-creds" not in " ".join(command) and "--dest-authfile" in command
+
+
+@pytest.mark.parametrize(("other", "warned"), [("windows", True), ("unknown", False)])
+def test_windows_images_are_reported_with_the_digest_for_linux(registry: tuple[str, str], tmp_path: pathlib.Path, other: str, warned: bool) -> None:
+    index = {"manifests": [{"digest": digest, "platform": {"os": name, "architecture": "amd64"}} for digest, name in ((HELD, "linux"), (BROKEN, other))]}
+    skopeo = tmp_path / "skopeo"
+    skopeo.write_text(f"#!/bin/sh\n[ $1 != inspect ] || echo '{json.dumps(index)}'\n")
+    skopeo.chmod(0o755)
+    copier, warnings = images(registry, MISSING, skopeo=str(skopeo)), list[str]()
+    copier.module.warn = warnings.append
+    with pytest.raises(RegistryError, match="its digest is not"):
+        copier.run()
+    assert [text.rpartition(": ")[2] for text in warnings] == [f"amd64 {HELD}."] * warned
