@@ -45,3 +45,10 @@ def names_of(members: t.Mapping[str, str]) -> dict[str, str]:
             # An address that is no good shows when it is asked.
             pass
     return names
+
+
+def is_refused(error: BaseException | None) -> bool:
+    """Whether nothing listens at the address. Clients wrap the system's error, and word it as they like."""
+    while error is not None and not isinstance(error, ConnectionRefusedError):
+        error = error.__cause__ or error.__context__
+    return error is not None

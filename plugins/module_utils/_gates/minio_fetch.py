@@ -19,7 +19,7 @@ import traceback
 import typing as t
 import uuid
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.addresses import names_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates.addresses import is_refused, names_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates.minio import Details, Drive, Node, Probe, Server, Snapshot, write_quorum
 from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
 
@@ -95,7 +95,7 @@ class Look:
             spare = {200: True, 412: False}.get(answer.status)
             ready = True if spare else self.get(name, "/minio/health/cluster").status == 200
         except urllib3.exceptions.HTTPError as exc:
-            return Node(name, answered=False, refused="refused" in str(exc), error=plain(exc))
+            return Node(name, answered=False, refused=is_refused(exc), error=plain(exc))
         return Node(
             name,
             status=status,

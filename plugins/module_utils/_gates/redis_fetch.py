@@ -14,7 +14,7 @@ import traceback
 import typing as t
 import uuid
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.addresses import join, names_of, split
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates.addresses import is_refused, join, names_of, split
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates.redis import MASTER, Follower, Known, Probe, Sentinel, Server, Snapshot
 from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
 
@@ -101,7 +101,7 @@ class Look:
                 pipeline.config_get("min-replicas-to-write")
                 info, save, minimum = pipeline.execute(raise_on_error=False)
         except (RedisError, OSError) as exc:
-            return Server(name, answered=False, refused="refused" in str(exc), error=plain(exc))
+            return Server(name, answered=False, refused=is_refused(exc), error=plain(exc))
         if isinstance(info, Exception):
             return Server(name, answered=False, error=plain(info))
         return read_server(name, info, save, minimum, self.names, time.time())
@@ -113,7 +113,7 @@ class Look:
                     pipeline.execute_command("SENTINEL", command, self.master_name)
                 master, named, replicas, others, quorum = pipeline.execute(raise_on_error=False)
         except (RedisError, OSError) as exc:
-            return Sentinel(name, answered=False, refused="refused" in str(exc), error=plain(exc))
+            return Sentinel(name, answered=False, refused=is_refused(exc), error=plain(exc))
         return read_sentinel(name, master, named, replicas, others, quorum, self.names)
 
     def probe(self, master: Server) -> Probe:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates import addresses
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates.addresses import is_refused
 
 
 @pytest.mark.parametrize(("address", "host", "port"), [("data1:6379", "data1", 6379), ("192.0.2.31:1", "192.0.2.31", 1), ("[2001:db8::1]:7", "2001:db8::1", 7)])
@@ -33,3 +34,10 @@ def test_members_are_known_by_their_numbers_too():
     names = addresses.names_of({"data1": "localhost:6379", "data2": "no address"})
     assert names["localhost:6379"] == names["127.0.0.1:6379"] == "data1"
     assert names["no address"] == "data2"
+
+
+@pytest.mark.parametrize(("cause", "text", "refused"), [(ConnectionRefusedError(), "Error 111", True), (TimeoutError(), "refused.example.org", False)])
+def test_a_refused_connection_is_known_by_its_cause(cause: OSError, text: str, refused: bool) -> None:
+    error = RuntimeError(text)
+    error.__context__ = cause
+    assert is_refused(error) == refused
