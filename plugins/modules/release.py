@@ -276,14 +276,14 @@ unfinished:
   type: bool
 current_version:
   description: Like RV(version), for the release that the member runs. Empty for a new member.
-  returned: for O(state=staged)
+  returned: when O(state=staged)
   type: str
   sample: 7.0.34
   version_added: 0.3.0
 version:
   description:
-    - Version of the server in O(images), as the official images of MongoDB and Neo4j tell it. Empty for others, and in check mode for an image that is
-      not on the host yet.
+    - Version of the server in O(images), as the official images of MongoDB, Neo4j and Redis tell it. Empty for others, and in check mode for an image
+      that is not on the host yet.
   returned: when O(state=staged)
   type: str
   sample: 8.0.4

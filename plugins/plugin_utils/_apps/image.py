@@ -39,11 +39,12 @@ class ImageConfig:
 
 @dataclasses.dataclass(frozen=True)
 class Access:
-    """``ca_file`` is trusted at the platform's own ``registry``. ``logins`` has user and password by registry."""
+    """``ca_file`` is trusted at the platform's own ``registry``. ``logins`` has user and password by registry, ``helpers`` a credential helper."""
 
     registry: str = ""
     ca_file: str = ""
     logins: t.Mapping[str, tuple[str, str]] = dataclasses.field(default_factory=dict)
+    helpers: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
 
 
 def image_of(reference: str) -> Image:
@@ -60,7 +61,9 @@ def inspect(image: Image, access: Access, folder: str, skopeo: str = "skopeo") -
     with tempfile.TemporaryDirectory(dir=folder) as private:
         auths = {registry: {"auth": base64.b64encode(":".join(login).encode()).decode()} for registry, login in access.logins.items()}
         with open(os.path.join(private, "auth.json"), "w", encoding="utf-8") as stream:
-            json.dump({"auths": auths}, stream)
+            # A login comes first, so that the controller does not need the helper.
+            helpers = {registry: helper for registry, helper in access.helpers.items() if registry not in auths}
+            json.dump({"auths": auths, **({"credHelpers": helpers} if helpers else {})}, stream)
         options = ["--authfile", stream.name, "--retry-times", "2"]
         environment = dict(os.environ)
         if image.registry == access.registry:

@@ -20,12 +20,25 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import LOADER, Inventory, catalog_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import registry_logins
 
-REGISTRY_VARIABLES = ("platform_registry", "platform_registry_username", "platform_registry_password", "docker_registry_logins", "platform_pki_dir")
+REGISTRY_VARIABLES = (
+    "platform_registry",
+    "platform_registry_username",
+    "platform_registry_password",
+    "docker_registry_logins",
+    "docker_credential_helpers",
+    "platform_pki_dir",
+)
 
 
 def access_of(values: t.Mapping[str, t.Any]) -> image.Access:
     """How registries are asked, from the REGISTRY_VARIABLES of a host."""
-    return image.Access(str(values.get("platform_registry") or ""), f"{values.get('platform_pki_dir')}/ca.crt", registry_logins({"": values}))
+    helpers = values.get("docker_credential_helpers")
+    return image.Access(
+        str(values.get("platform_registry") or ""),
+        f"{values.get('platform_pki_dir')}/ca.crt",
+        registry_logins({"": values}),
+        helpers if isinstance(helpers, dict) else {},
+    )
 
 
 def resolve(reference: str, access: image.Access) -> image.ImageConfig:

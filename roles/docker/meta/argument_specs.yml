@@ -51,4 +51,5 @@ argument_specs:
         default: {}
         description: >-
           Credential helpers by C(host[:port]), for registries whose tokens expire. For Amazon ECR the value is C(ecr-login), and O(docker_packages) needs
-          C(amazon-ecr-credential-helper). On the hosts a helper replaces the login for the same registry.
+          C(amazon-ecr-credential-helper). On the hosts a helper replaces the login for the same registry. The controller resolves the tags of
+          applications with the login, or else needs the helper too.

@@ -434,3 +434,9 @@ def test_staging_tells_the_version_in_the_image_once_that_is_there(host: Host):
     assert [host.stage("one", images=["mongo@sha256:1"])[key] for key in ("pulled", "version")] == [["mongo@sha256:1"], "8.0.4"]
     assert [host.stage("one", images=["mongo@sha256:1"])[key] for key in ("pulled", "version")] == [[], "8.0.4"]
     assert host.stage("one")["version"] == ""
+
+
+def test_staging_tells_the_version_that_the_member_runs(host: Host):
+    assert host.stage("one", images=["mongo@sha256:1"])["current_version"] == ""
+    host.roll("one", images=["mongo@sha256:1"])
+    assert [host.stage("two")[key] for key in ("version", "current_version")] == ["", "8.0.4"]

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image
@@ -44,3 +46,12 @@ def test_a_tag_that_moves_keeps_its_first_digest(tmp_path, monkeypatch):
         "first",
         "second",
     ]
+
+
+def test_skopeo_gets_the_helpers_of_registries_without_a_login(tmp_path):
+    skopeo = tmp_path / "skopeo"
+    skopeo.write_text(f'#!/bin/sh\ncp "$5" {tmp_path}/seen\necho "{{}}"\n')
+    skopeo.chmod(0o755)
+    access = image.Access(logins={"a.example.org": ("a", "b")}, helpers={"a.example.org": "ecr-login", "b.example.org": "ecr-login"})
+    image.inspect(image.image_of("b.example.org/web:1"), access, str(tmp_path), str(skopeo))
+    assert json.loads((tmp_path / "seen").read_text()) == {"auths": {"a.example.org": {"auth": "YTpi"}}, "credHelpers": {"b.example.org": "ecr-login"}}
