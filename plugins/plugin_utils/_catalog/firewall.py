@@ -41,10 +41,8 @@ class Network:
 
     def sources(self, words: t.Sequence[str], hosts_of: t.Callable[[str], t.Sequence[str]]) -> list[str]:
         found = {network for network in self.operations if ":" not in network} if "operations" in words else set()
-        hosts = {
-            host for word in words if word not in NO_HOSTS for host in (managed_hosts(self.catalog, self.groups) if word == "platform" else hosts_of(word))
-        }
-        return sorted(found | {self.address(host) for host in hosts})
+        named = [managed_hosts(self.catalog, self.groups) if word == "platform" else hosts_of(word) for word in words if word not in NO_HOSTS]
+        return sorted(found | {self.address(host) for hosts in named for host in hosts})
 
 
 def check_source(source: str, what: str) -> str:

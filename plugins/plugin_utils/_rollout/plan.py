@@ -16,7 +16,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contr
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, Member, Reported, Tier, Values, tier_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.refusals import refusals, shortage
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.refusals import refusals, shortage, unsupported
 
 # What a member leads that is the last of its cluster to go.
 SYSTEM = "leads system"
@@ -37,7 +37,10 @@ def plan(
         raise ValueError(f"policy is {policy!r}; accepted is {', '.join(POLICIES)}.")
     tiers = [tier_of(name, catalog.get(name) or complete({}), hosts, gates.get(name), leaders.get(name) or ()) for name, hosts in members.items()]
     fixing = {tier.name for tier in tiers if tier.fixed}
-    against = {tier.name: [*refusals(tier, fixing, policy), *split_by_limit(tier)] for tier in tiers}
+    against = {
+        tier.name: [*unsupported(tier.name, tier.descriptor, members[tier.name], policy), *refusals(tier, fixing, policy), *split_by_limit(tier)]
+        for tier in tiers
+    }
     refused = [sentence for sentences in against.values() for sentence in sentences]
     left: list[str] = []
     if apart:

@@ -408,3 +408,8 @@ def test_a_limit_leaves_a_tier_without_a_named_host_alone():
 def test_a_limit_cannot_split_members_that_restart_together():
     run, _reported = limited("minio", dict.fromkeys("abcd", CHANGED), {"d"})
     assert run.plan["refused"] == ["minio: all members must restart together, and --limit leaves out d. Add them to the limit."]
+
+
+def test_the_plan_refuses_a_version_that_is_not_supported_before_any_turn():
+    run = run_of({"redis": dict.fromkeys("abc", {**CHANGED, "version": "6.2.1"})})
+    assert "6.2.1" in run.plan["refused"][0] and turns.forward(run) == []
