@@ -46,6 +46,7 @@ from ansible.plugins.lookup import LookupBase
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import catalog_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import check_size, with_hostvars
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._preload import preload
 
 TERMS = ("names", "managed", "others", "all", "none")
 
@@ -61,6 +62,7 @@ class LookupModule(LookupBase):
             # A playbook is being read.
             return [[] if terms[0] == "names" else "all"]
         check_size(variables)
+        preload()
         if terms[0] in ("all", "none"):
             return ["all" if terms[0] == "all" else "nobody"]
         everybody = list(variables["groups"]["all"])

@@ -37,8 +37,8 @@ def role_path(action: ActionBase) -> str:
 
 def role_variables(action: ActionBase, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
     """The task's variables, with the options of its role and of that role's dependencies in their types."""
-    paths = [str(role._role_path) for role in action._task._role.get_all_dependencies()]
-    return typed_variables(task_vars, dict.fromkeys([*paths, role_path(action)]), action._templar)
+    paths = [*(str(role._role_path) for role in action._task._role.get_all_dependencies()), role_path(action)]
+    return typed_variables(task_vars, dict.fromkeys(map(os.path.realpath, paths)), action._templar)
 
 
 def list_tree(base: str) -> list[str]:
