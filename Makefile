@@ -113,6 +113,7 @@ test-all: setup-test ## test, servers, every role's own Molecule scenario, the l
 bench: setup ## Measure a converge that has nothing to do, how soon gates return, ten rollouts under load, and a backup
 	@$(call heading,Bench)
 	@$(env); python tools/bench.py
+	@$(env); python tools/bench_validation.py
 	@$(env); python tools/bench_gates.py
 	@$(env); python tools/bench_roll.py
 	@$(env); python tools/bench_backup.py

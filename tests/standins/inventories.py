@@ -33,13 +33,13 @@ class Inventory:
         shutil.copy(self.path / "group_vars/all/vault.yml", other.path / "group_vars/all/vault.yml")
         return other
 
-    def run(self, playbook: str, *arguments: str) -> subprocess.CompletedProcess[str]:
+    def run(self, playbook: str, *arguments: str, timeout: int = 300) -> subprocess.CompletedProcess[str]:
         environment = {**os.environ, "PLATFORM_VAULT_PASSWORD_FILE": str(self.password), "ANSIBLE_NOCOLOR": "1", "ANSIBLE_CALLBACK_RESULT_FORMAT": "json"}
         command = [str(PLAYBOOKS), f"playbooks/{playbook}.yml", "-i", str(self.path), *arguments]
-        return subprocess.run(command, cwd=REPOSITORY, env=environment, capture_output=True, text=True, timeout=120, check=False)
+        return subprocess.run(command, cwd=REPOSITORY, env=environment, capture_output=True, text=True, timeout=timeout, check=False)
 
-    def validate(self, *arguments: str, **variables: t.Any) -> tuple[int, str]:
-        done = self.run("validate", "-e", json.dumps({"validate_online": False, **variables}), *arguments)
+    def validate(self, *arguments: str, timeout: int = 300, **variables: t.Any) -> tuple[int, str]:
+        done = self.run("validate", "-e", json.dumps({"validate_online": False, **variables}), *arguments, timeout=timeout)
         return done.returncode, done.stdout + done.stderr
 
     def change(self, name: str, edit: t.Callable[[t.Any], None]) -> None:

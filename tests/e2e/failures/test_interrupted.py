@@ -33,7 +33,6 @@ def settings(number: int) -> list[str]:
     return ["-e", json.dumps(values)]
 
 
-# In `make test` a killed run is finished by rollout/test_rollouts.py.
 @pytest.mark.long
 @pytest.mark.parametrize("run_after_each", [pytest.param(False, id="one_run_after_all"), pytest.param(True, id="a_run_after_each")])
 def test_five_kills_at_random_moments_then_a_run_converges(run_after_each: bool):

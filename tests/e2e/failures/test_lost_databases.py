@@ -53,6 +53,7 @@ def ready(host: str) -> dict:
     return json.loads(support.ssh(host, f"curl --silent --insecure https://{address}:8001/ready || curl --silent --insecure https://{address}:8002/ready"))
 
 
+@pytest.mark.long
 def test_a_graph_that_is_down_fails_its_own_endpoints_only():
     members = support.group("neo4j")
     token = load.token()

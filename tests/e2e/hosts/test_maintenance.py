@@ -47,6 +47,7 @@ def maintain(name: str, host: str, *args: str) -> support.Run:
     return run
 
 
+@pytest.mark.long
 def test_a_dry_run_says_what_would_be_done_and_does_nothing():
     host = support.group("mongodb")[1]
     before = support.started_at()

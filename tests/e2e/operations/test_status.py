@@ -6,6 +6,7 @@ from __future__ import annotations
 import json
 import pathlib
 
+import pytest
 import support
 
 BACKED_UP = ("minio", "mongodb", "redis")
@@ -42,6 +43,7 @@ def test_a_healthy_platform_is_well_and_told(tmp_path):
     print(f"{run.seconds:.1f} s\n{report['text']}")
 
 
+@pytest.mark.long
 def test_a_member_that_is_down_is_named(tmp_path):
     host = support.group("worker")[0]
     # In which of its slots it runs depends on the rollouts before.

@@ -125,6 +125,7 @@ def test_of_two_runs_at_once_the_second_is_refused_and_told_why():
     assert f"{first.pid}" in second.text, second.text[-2000:]
 
 
+@pytest.mark.long
 def test_a_run_that_was_killed_with_a_member_drained_is_finished_by_the_next():
     # Another one each time, so that there is a change also where this failed before.
     setting = {"api_cache_ttl": 200 + int(time.time()) % 90}

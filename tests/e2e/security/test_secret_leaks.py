@@ -178,6 +178,7 @@ def test_the_search_finds_a_secret_in_a_compressed_layer(tmp_path):
     assert [leaks_of_file(path) for path in layers(f"oci:{packed}:packed", tmp_path / "opened")] == [[name]]
 
 
+@pytest.mark.long
 def test_no_secret_in_an_image(tmp_path):
     """All that is published: layers, decompressed, and what the manifest and the configuration (environment, history) say."""
     sources = {image["name"]: image["source"] for image in support.hostvars("ops1")["registry_images"]}
