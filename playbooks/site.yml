@@ -7,11 +7,14 @@
   import_playbook: internal/open.yml
   vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one"}
 
-- name: Prepare the hosts
-  import_playbook: host.yml
-
 - name: Issue certificates
   import_playbook: tls.yml
+
+- name: Find what is unchanged
+  import_playbook: internal/fast_path.yml
+
+- name: Prepare the hosts
+  import_playbook: host.yml
 
 - name: Prepare the container engine
   import_playbook: docker.yml
@@ -29,6 +32,7 @@
 
 - name: Prepare all members and plan the rollout
   import_playbook: internal/prepare.yml
+  vars: {prepare_skips: "{{ fast_path }}"}
 
 - name: Roll the tiers
   import_playbook: internal/roll.yml
@@ -42,3 +46,6 @@
 
 - name: Report and release the lock
   import_playbook: internal/close.yml
+
+- name: Record what the run has converged
+  import_playbook: internal/record.yml

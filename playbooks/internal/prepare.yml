@@ -30,9 +30,15 @@
   strategy: ansible.builtin.free
   check_mode: "{{ ansible_check_mode or plan_only | default(false) | bool }}"
   tasks:
+    - name: Take over what the inspection has found of the unchanged tiers
+      ansible.builtin.set_fact:
+        "{{ item.key }}": "{{ item.value }}"  # noqa var-naming[no-jinja]
+      loop: "{{ prepare_skips.staged[inventory_hostname] | default({}) | dict2items }}"
+      loop_control: {label: "{{ item.key }}"}
+
     - name: Stage the releases
       ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: stage.yml}
-      loop: "{{ lookup('novacorrente.platform.rollout', 'mine') }}"
+      loop: "{{ lookup('novacorrente.platform.rollout', 'mine') | rejectattr('tier', 'in', prepare_skips.tiers | default([])) }}"
       loop_control: {loop_var: rollout_do, label: "{{ rollout_do.tier }}"}
 
 - name: Plan the rollout

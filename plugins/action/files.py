@@ -4,11 +4,16 @@
 
 from __future__ import annotations
 
+import hmac
+import json
 import os
 import typing as t
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._manifests import digest_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._render import pack, read_extra, read_variable, render_tree, role_path
 
 
@@ -49,6 +54,21 @@ class ActionModule(ActionBase):
         for name in ("mode", "modes", "extra_files", "files_from"):
             args.pop(name, None)
         args.setdefault("name", os.path.basename(role_path(self)))
-        args["payload"] = pack(files)
+        key = str(self._templar.template(task_vars.get("platform_ca_passphrase", ""))).encode()
+        given = json.dumps([args, [(item.path, item.mode, item.digest) for item in files]], sort_keys=True)
+        args.update(payload=pack(files), request=hmac.new(key, given.encode(), "sha256").hexdigest())
+        if self._is_intact(args["name"], args["request"], task_vars):
+            return {**result, "changed": False, "changed_paths": [], "reactions": [], "diff": []}
         result.update(self._execute_module(module_name="novacorrente.platform.files", module_args=args, task_vars=task_vars))
         return result
+
+    def _is_intact(self, name: str, request: str, task_vars: dict[str, t.Any]) -> bool:
+        """Whether the inspection has found this very tree on the host. That holds for the first task of a run that writes the tree."""
+        inspected = task_vars.get("validate_asked") or {}
+        if self._task.delegate_to or "trees" not in inspected or not boolean(self._templar.template(task_vars.get("platform_fast_path", True)), strict=False):
+            return False
+        marker = os.path.join(run_directory(), digest_of([task_vars["inventory_hostname"], name, inspected["time"]]))
+        if os.path.exists(marker):
+            return False
+        os.mkdir(marker)
+        return bool(inspected["trees"].get(name) == request)

@@ -15,6 +15,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.parsing.vault import EncryptedString
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils import _fingerprints as fingerprints
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry, managed_hosts, on_host, rolled, unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import CatalogError, Inventory, extra_sources, own_sources, survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import with_agents
@@ -103,6 +104,7 @@ class ActionModule(ActionBase):
             },
             required_together=[("checked", "preflight")],
         )
+        self._inputs: dict[str, str] = {}
         if args["checked"] is not None:
             findings, hosts, secrets = self._gather(args["checked"], args["preflight"], task_vars)
             stoppable = args["checked"].get("stoppable", [])
@@ -122,6 +124,7 @@ class ActionModule(ActionBase):
             findings=[finding.as_dict() for finding in final],
             hosts=hosts,
             stoppable=stoppable,
+            inputs=self._inputs,
             report=text,
             error_count=errors,
             warning_count=warnings,
@@ -134,7 +137,7 @@ class ActionModule(ActionBase):
                 result.update(failed=True, msg=f"{summary(final)}, listed above; nothing has been changed: {codes}")
                 if not self._task.register:
                     # What nobody asked for as data would push the report off the screen.
-                    for name in ("findings", "hosts", "stoppable", "report"):
+                    for name in ("findings", "hosts", "stoppable", "inputs", "report"):
                         result.pop(name)
         return result
 
@@ -199,9 +202,23 @@ class ActionModule(ActionBase):
         check_edge_certificate(findings, hosts, datetime.datetime.now(datetime.UTC))
         check_risks(findings, hosts, tiers_of({**self._known, **catalog}))
 
+        if online and not asked:
+            self._inputs = fingerprints.inputs(catalog, groups, {view.name: self._all_values(view) for view in views})
         shown = {view.name: self._summary(view, tiers) for view in views}
         hidden = {str(text) for view in views for name in view.values if name in secrets or SECRET_NAME.search(name) for text in texts(view.values[name])}
         return findings, shown, hidden
+
+    def _all_values(self, view: HostView) -> dict[str, t.Any]:
+        """Also what the inventory sets for roles that the host does not run, since a role may read that too."""
+        given = {name: view.raw[name] for name in self._inventory_variables(view) - view.values.keys()}
+        known = {name for role in self._roles.values() for name in role.options}
+        templar, found = self._app_view(view.raw).templar, {}
+        for name in sorted(name for name in given if name in known or name.startswith("__") and name != "__platform_catalog"):
+            try:
+                found[name] = plain(templar.template(given[name]))
+            except Exception:  # filters and lookups raise anything
+                found[name] = fingerprints.UNKNOWN
+        return {**found, **view.values}
 
     def _app_view(self, variables: dict[str, t.Any]) -> Inventory:
         variables = {**self._role_files("platform")[0], **variables}
@@ -437,6 +454,7 @@ class ActionModule(ActionBase):
         return {
             "tiers": list(mine),
             "address": values.get("platform_address"),
+            "pki": values.get("platform_pki_dir"),
             "zone": values.get("platform_zone"),
             "root": values.get("platform_root") or "/srv/platform",
             "ports": ports_of(view.name, values, tiers),

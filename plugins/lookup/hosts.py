@@ -20,6 +20,8 @@ options:
     description:
       - V(names) gives the managed hosts as a list. The others give a pattern for a play.
       - V(managed) matches the managed hosts, V(others) the rest, and V(all) every host. V(none) matches no host, and only checks the inventory.
+      - V(changed) is like V(managed), but in C(site.yml) without the hosts whose system is unchanged. V(changed names) is their list.
+      - V(unrecorded) matches the hosts that have to record the run.
     type: list
     elements: str
     required: true
@@ -48,7 +50,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.loa
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import check_size, with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._preload import preload
 
-TERMS = ("names", "managed", "others", "all", "none")
+TERMS = ("names", "managed", "others", "changed", "changed names", "unrecorded", "all", "none")
 
 
 class LookupModule(LookupBase):
@@ -60,7 +62,7 @@ class LookupModule(LookupBase):
         variables = variables or {}
         if "groups" not in variables:
             # A playbook is being read.
-            return [[] if terms[0] == "names" else "all"]
+            return [[] if terms[0].endswith("names") else "all"]
         check_size(variables)
         preload()
         if terms[0] in ("all", "none"):
@@ -68,4 +70,14 @@ class LookupModule(LookupBase):
         everybody = list(variables["groups"]["all"])
         managed = managed_hosts(catalog_of(with_hostvars(variables, self._loader), self._templar) if everybody else {}, variables["groups"])
         others = sorted(set(everybody).difference(managed))
-        return [{"names": managed, "managed": ",!".join(["all", *others]), "others": ",".join(others) or "nobody"}[terms[0]]]
+        first = variables["hostvars"][managed[0]] if "hostvars" in variables and managed and terms[0] in ("changed", "changed names", "unrecorded") else {}
+        fast = first.get("fast_path", {})
+        answers = {
+            "names": managed,
+            "managed": ",!".join(["all", *others]),
+            "others": ",".join(others) or "nobody",
+            "changed": ",!".join(["all", *others, *fast.get("systems", ())]),
+            "changed names": [host for host in managed if host not in fast.get("systems", ())],
+            "unrecorded": ",".join(fast.get("record", ())) or "nobody",
+        }
+        return [answers[terms[0]]]

@@ -126,6 +126,10 @@ options:
           - Where it fails, the reaction runs though no path changed. It must change nothing itself, as check mode runs it too.
         type: list
         elements: str
+  request:
+    description: Set by the action plugin. A digest of all arguments, by which a later run knows that it asks for the same.
+    type: str
+    version_added: 0.3.0
   payload:
     description: The rendered files. Made by the action plugin; not to be given by a user.
     type: str
@@ -166,6 +170,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._manifests import Manifests
 from ansible_collections.novacorrente.platform.plugins.module_utils._tree import (
     TreeError,
     TreeFile,
@@ -214,10 +219,16 @@ class Files:
 
         pending = self.pending(changed_paths)
         if not self.module.check_mode:
+            manifests = Manifests(os.path.dirname(PENDING))
+            if changed_paths or pending:
+                manifests.forget(self.params["name"])
             if pending:
                 self.remember(pending)
             self.write(wanted, unwanted)
             self.react(pending)
+            if self.params["request"]:
+                paths = [*(item["path"] for item in self.params["directories"]), *("/" + item.path for item in self.files), *self.params["absent"]]
+                manifests.record(self.params["name"], self.params["request"], paths, [each["holds"] for each in self.reactions if each["holds"]])
         return {
             "changed": bool(changed_paths or pending),
             "changed_paths": changed_paths,
@@ -315,6 +326,7 @@ def main() -> t.NoReturn:
                 },
             },
             "payload": {"type": "str", "no_log": True},
+            "request": {"type": "str", "no_log": True},
             # The action plugin's own, resolved on the controller.
             "tree": {"type": "str", "default": "files"},
             "mode": {"type": "str", "default": "0644"},

@@ -159,6 +159,16 @@ findings:
       value: "9000"
       accepted: a port that no other process listens on
       mend: Stop and disable nginx.service (systemctl disable --now nginx.service), or move it to another port.
+trees:
+  description: For each tree of M(novacorrente.platform.files), the digest of its arguments. Empty for one that was changed on the host.
+  returned: where the host answered
+  type: dict
+  version_added: 0.3.0
+unchanged:
+  description: The parts of the host that are as M(novacorrente.platform.converged) has recorded them.
+  returned: where the host answered
+  type: dict
+  version_added: 0.3.0
 preflight:
   description: Facts that were read.
   returned: where the host answered
@@ -226,11 +236,22 @@ time:
 
 import time
 import traceback
+import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._converged import Converged
 from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._preflight import Wanted, look
+
+
+def drift(module: AnsibleModule) -> dict[str, t.Any]:
+    """Records that cannot be read only mean that the run checks everything itself."""
+    try:
+        converged = Converged(module, module.params["root"])
+        return {"trees": converged.trees, "unchanged": converged.unchanged()}
+    except (OSError, ValueError, KeyError, TypeError):
+        return {"trees": {}, "unchanged": {}}
 
 
 def main() -> None:
@@ -287,7 +308,7 @@ def main() -> None:
         left_open = [record["name"] for record in Journal(params["root"]).open()]
     except Exception as error:  # a host that cannot be read is a finding, made by the action
         module.fail_json(msg=f"The host could not be read: {error}", exception=traceback.format_exc())
-    module.exit_json(changed=False, findings=findings, preflight=facts, left_open=left_open, time=time.time())
+    module.exit_json(changed=False, findings=findings, preflight=facts, left_open=left_open, **drift(module), time=time.time())
 
 
 if __name__ == "__main__":

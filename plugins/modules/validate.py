@@ -156,6 +156,11 @@ stoppable:
   type: list
   elements: str
   version_added: 0.3.0
+inputs:
+  description: A fingerprint of the variables and files of each part that C(site.yml) can skip.
+  returned: always
+  type: dict
+  version_added: 0.3.0
 hosts:
   description: What was resolved for each host of the platform, meant for M(novacorrente.platform.preflight).
   returned: where the task did not fail, or is registered
@@ -173,6 +178,9 @@ hosts:
       type: str
     root:
       description: Directory of the platform on the host.
+      type: str
+    pki:
+      description: Directory of the private CA on the controller.
       type: str
     ports:
       description: Ports that the host's tiers take.

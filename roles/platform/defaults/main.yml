@@ -45,6 +45,7 @@ platform_minimum_inodes: 100000
 platform_memory_reserve_mib: 384
 platform_clock_tolerance: 5
 platform_secure_logging: true
+platform_fast_path: true
 platform_job_timeout: 1800
 platform_job_retries: 3
 platform_logins: a

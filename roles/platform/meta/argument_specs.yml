@@ -154,6 +154,12 @@ argument_specs:
         type: bool
         default: true
         description: Whether tasks that handle secrets keep their output out of logs. Only to be switched off on a throw-away platform.
+      platform_fast_path:
+        type: bool
+        default: true
+        description: >-
+          Whether C(site.yml) skips the hosts and tiers whose inputs and live state are as the last successful run left them. With V(false) it compares
+          every file.
       platform_job_timeout:
         type: int
         default: 1800
