@@ -116,6 +116,7 @@ bench: setup ## Measure a converge that has nothing to do, how soon gates return
 	@$(env); python tools/bench_gates.py
 	@$(env); python tools/bench_roll.py
 	@$(env); python tools/bench_backup.py
+	@$(env); python tools/bench_pipeline.py
 
 lock: setup ## Write requirements.txt anew from requirements.in (UPGRADE=--upgrade: to the latest versions)
 	@$(call heading,Lock requirements)

@@ -64,6 +64,14 @@ class Image:
     pulled: bool = False
     inputs: str = ""
     needs: list[str] = dataclasses.field(default_factory=list)
+    # Folders beside the image's own that it needs too. Their parent is then the build context.
+    siblings: tuple[str, ...] = ()
+
+    def files(self) -> dict[str, pathlib.Path]:
+        """The files of the build context, by their names in it."""
+        root = self.context.parent if self.siblings else self.context
+        folders = [self.context, *(root / name for name in self.siblings)]
+        return {str(path.relative_to(root)): path for path in files_of(root) if any(map(path.is_relative_to, folders))}
 
 
 def base(official: str, folder: str, pulled: bool = OFFICIAL) -> Image:
@@ -89,8 +97,8 @@ PRODUCTS = [
     Image("haproxy", ROOT / "images/haproxy", f"{PREFIX}/haproxy:latest", True),
     Image("neo4j", ROOT / "images/neo4j", f"{PREFIX}/neo4j:latest", True, weight=8),
     Image("mongodb", ROOT / "images/mongodb", f"{PREFIX}/mongodb:latest", True, weight=4),
-    Image("api", ROOT / "apps/api", f"{PREFIX}/api:latest", True, weight=5),
-    Image("pipeline", ROOT / "apps/pipeline", f"{PREFIX}/pipeline:latest", True, weight=5),
+    Image("api", ROOT / "apps/api", f"{PREFIX}/api:latest", True, weight=5, siblings=("common",)),
+    Image("pipeline", ROOT / "apps/pipeline", f"{PREFIX}/pipeline:latest", True, weight=5, siblings=("common",)),
     Image("frontend", ROOT / "apps/frontend", f"{PREFIX}/frontend:latest", True, weight=6),
 ]
 HOST = Image("host", ROOT / "images/lab-host", f"{PREFIX}/host:latest", weight=10)
@@ -187,8 +195,8 @@ def plan(image: Image, ids: dict[str, str]) -> str:
     """The hash of all that goes into an image: its files, its Dockerfile, and the images below."""
     digest = hashlib.sha256()
     digest.update(dockerfile_of(image).encode())
-    for path in files_of(image.context):
-        digest.update(f"\0{path.relative_to(image.context)}\0{path.stat().st_mode & 0o111:o}\0".encode())
+    for name, path in image.files().items():
+        digest.update(f"\0{name}\0{path.stat().st_mode & 0o111:o}\0".encode())
         digest.update(path.read_bytes())
     for name in needs_of(image):
         digest.update(ids.get(IMAGES[name].tag, "").encode())
@@ -230,9 +238,9 @@ def context_of(image: Image) -> bytes:
             member.size, member.mode = len(content), mode
             archive.addfile(member, io.BytesIO(content))
 
-        for path in files_of(image.context):
+        for name, path in image.files().items():
             if path.name not in ("Dockerfile", ".dockerignore"):
-                add(str(path.relative_to(image.context)), path.read_bytes(), 0o755 if path.stat().st_mode & 0o111 else 0o644)
+                add(name, path.read_bytes(), 0o755 if path.stat().st_mode & 0o111 else 0o644)
         add("Dockerfile", dockerfile_of(image).encode())
         if image.name == "debian:trixie-slim":
             folder = tarfile.TarInfo("certificates")

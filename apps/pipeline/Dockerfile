@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
+# The build context is apps/: docker build -f apps/pipeline/Dockerfile apps
 FROM python:3.13-slim-trixie AS build
 # The system's own certificates, so that a build behind an inspecting proxy works where the base image trusts it.
 ENV PIP_CERT=/etc/ssl/certs/ca-certificates.crt \
@@ -6,9 +7,10 @@ ENV PIP_CERT=/etc/ssl/certs/ca-certificates.crt \
     PIP_NO_CACHE_DIR=1 \
     PIP_DISABLE_PIP_VERSION_CHECK=1
 RUN ["python3", "-m", "venv", "/opt/venv"]
-COPY requirements.txt /build/requirements.txt
+COPY pipeline/requirements.txt /build/requirements.txt
 RUN ["/opt/venv/bin/pip", "install", "--only-binary", ":all:", "--requirement", "/build/requirements.txt"]
-COPY pipeline /app/pipeline
+COPY common /app/common
+COPY pipeline/pipeline /app/pipeline
 # Compiled here because the container's root is read-only; pip is of no use there.
 RUN ["/opt/venv/bin/python3", "-m", "compileall", "-q", "/app"]
 RUN ["/opt/venv/bin/pip", "uninstall", "--yes", "--quiet", "pip"]

@@ -20,7 +20,7 @@ import typing as t
 
 import uvicorn
 
-from . import logs
+from . import log_setup
 from .main import create_app, load_settings
 from .settings import Settings
 
@@ -105,7 +105,7 @@ def _context(config: uvicorn.Config, default: t.Callable[[], ssl.SSLContext]) ->
 
 def main() -> int:
     settings = load_settings()
-    logs.configure(settings.log_level)
+    log_setup.configure(settings.log_level)
     options: dict[str, t.Any] = {
         "host": settings.host,
         "port": settings.port,

@@ -35,11 +35,11 @@ import time
 import typing as t
 
 import neo4j
+from common.environment import Reader
 from prometheus_client import CollectorRegistry, Counter, Gauge, start_http_server
 from pymongo.errors import PyMongoError
 
-from . import graph, logs, outbox, schema
-from .environment import Reader
+from . import graph, log_setup, outbox, schema
 from .mongo import Document, Mongo
 from .neo4j_client import DATABASE, FAILURES, drivers
 from .outbox import Outbox
@@ -435,7 +435,7 @@ def main(arguments: t.Sequence[str] | None = None) -> int:
             answer = asyncio.run(ask_member(settings, checksum if options.at is None else functools.partial(checksum_at, number=options.at)))
         print(json.dumps(answer))
         return 1 if "errors" in answer or answer.get("diverged") else 0
-    logs.configure(settings.log_level)
+    log_setup.configure(settings.log_level)
     asyncio.run(serve(settings))
     return 0
 

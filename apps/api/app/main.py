@@ -28,7 +28,7 @@ from redis.exceptions import RedisError
 from starlette.requests import ClientDisconnect
 from starlette.types import Message
 
-from . import graph, insights, logs, metrics, problems, redis_client, runs, tables
+from . import graph, insights, log_setup, metrics, problems, redis_client, runs, tables
 from .announcements import TRY_AGAIN_LATER, Announcer
 from .auth import Authority, Identity, LoginLimit, require_role, unauthorized
 from .cache import ResultCache
@@ -595,7 +595,7 @@ def load_settings() -> Settings:
 
 def _build() -> FastAPI:
     settings = load_settings()
-    logs.configure(settings.log_level)
+    log_setup.configure(settings.log_level)
     return create_app(settings)
 
 

@@ -11,11 +11,11 @@ import time
 import typing as t
 import uuid
 
+from common.logs import request_id
 from starlette.datastructures import Headers, MutableHeaders
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from . import metrics, problems
-from .logs import request_id
 
 log = logging.getLogger("app.access")
 

@@ -7,12 +7,11 @@ import http
 import logging
 import typing as t
 
+from common.logs import request_id
 from fastapi import FastAPI, Request
 from fastapi.exceptions import RequestValidationError
 from fastapi.responses import JSONResponse
 from starlette.exceptions import HTTPException
-
-from .logs import request_id
 
 log = logging.getLogger("app.problems")
 

@@ -14,10 +14,10 @@ import typing as t
 
 import neo4j
 import pymongo
+from common.environment import Reader
 from neo4j.exceptions import ClientError
 from pymongo.errors import PyMongoError
 
-from .environment import Reader
 from .mongo import Mongo
 from .neo4j_client import DATABASE, FAILURES, drivers
 from .problems import Problem

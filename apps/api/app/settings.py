@@ -9,8 +9,9 @@ import os
 import re
 import typing as t
 
+from common.environment import Reader
+
 from . import __version__
-from .environment import Reader
 from .passwords import hash_password, parse_hash
 
 _SIZE = r"[1-9][0-9]*(\.[0-9]+)?(KB|MB|GB|KiB|MiB|GiB)"

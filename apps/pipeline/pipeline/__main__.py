@@ -28,6 +28,14 @@ def parser() -> argparse.ArgumentParser:
     commands.add_parser("worker", help="consume the queue").add_argument("--burst", action="store_true", help="leave when the queue is empty")
     commands.add_parser("scheduler", help="enqueue a run at each scheduled time")
     commands.add_parser("check", help="check the source configuration and what is set in the environment; contact nobody")
+    text = "show how a local file would be read; contact nobody"
+    preview = commands.add_parser("preview", help=text, description=text)
+    preview.add_argument("file", metavar="FILE")
+    preview.add_argument("--format", help="csv, json, xlsx or parquet; default: by the file's name")
+    preview.add_argument("--table", help="use the format and options of this table in PIPELINE_CONFIG")
+    preview.add_argument("-o", "--option", action="append", default=[], metavar="NAME=VALUE", help="a source option, such as locale=pt-BR; can be repeated")
+    preview.add_argument("--rows", type=int, default=10, help="rows to show; default: 10. The whole file is always checked")
+    preview.add_argument("--json", action="store_true", help="print one JSON object")
     commands.add_parser("health", help="for the container's health check")
     return root
 
@@ -38,15 +46,15 @@ def main(argv: t.Sequence[str] | None = None) -> int:
         from . import health
 
         return health.main()
-    from . import logs
+    from . import log_setup
     from .errors import ConfigError, PipelineError
     from .settings import Settings
 
     try:
         settings = Settings.load(
-            store=arguments.command not in ("scheduler", "enqueue", "check"), redis=arguments.command in ("worker", "scheduler", "enqueue")
+            store=arguments.command not in ("scheduler", "enqueue", "check", "preview"), redis=arguments.command in ("worker", "scheduler", "enqueue")
         )
-        logs.configure(settings.log_level)
+        log_setup.configure(settings.log_level)
         return _dispatch(arguments, settings)
     except ConfigError as exc:
         for finding in exc.findings:
@@ -67,6 +75,10 @@ def _dispatch(arguments: argparse.Namespace, settings: t.Any) -> int:
         from . import scheduler
 
         return scheduler.run(settings)
+    if command == "preview":
+        from . import preview
+
+        return preview.main(arguments, settings)
     from . import config
 
     if command == "check":

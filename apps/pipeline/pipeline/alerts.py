@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import dataclasses
 import email.message
+import html
 import json
 import logging
 import smtplib
@@ -82,8 +83,10 @@ def _email(settings: AlertSettings, alert: Alert) -> None:
 
 def _webhook(settings: AlertSettings, alert: Alert) -> None:
     text = "\n".join((f"*[{settings.platform}] {alert.summary}*", f"run id: {alert.run_id}", *(f"• {detail}" for detail in alert.details)))
+    # Slack reads <!channel> and <url|text> as markup, and details quote cells of the source.
+    text = html.escape(text[:30000], quote=False)
     request = urllib.request.Request(  # noqa: S310 - the scheme is checked by the settings
-        settings.webhook_url, data=json.dumps({"text": text[:30000]}).encode(), headers={"Content-Type": "application/json"}, method="POST"
+        settings.webhook_url, data=json.dumps({"text": text}).encode(), headers={"Content-Type": "application/json"}, method="POST"
     )
     with urllib.request.urlopen(request, timeout=TIMEOUT) as response:  # noqa: S310
         response.read(1000)

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import codecs
 import dataclasses
 import datetime
 import hashlib
@@ -15,32 +16,34 @@ import yaml
 
 from .errors import ConfigError
 
-FORMATS = ("csv", "parquet", "json")
+FORMATS = ("csv", "parquet", "json", "xlsx")
 SEVERITIES = ("error", "warn")
 SCHEMES = ("file", "s3", "http", "https")
 
 _NAME = re.compile(r"[a-z][a-z0-9_]{0,62}")
 _TYPE = re.compile(r"[A-Za-z][A-Za-z0-9_ ]*(\([0-9]+(, ?[0-9]+)?\))?(\[\])?")
 
+
+class Locale(t.NamedTuple):
+    decimal_separator: str
+    date_order: str
+
+
+LOCALES = {"pt-BR": Locale(",", "dmy"), "en-US": Locale(".", "mdy")}
+ENCODINGS = ("utf-8", "utf-16", "utf-16-le", "utf-16-be", "windows-1252", "latin-1", "cp850", "mac-roman")
+
 # option -> the YAML types that it takes
-OPTIONS: dict[str, dict[str, tuple[type, ...]]] = {
-    "csv": {
-        "delimiter": (str,),
-        "header": (bool,),
-        "quote": (str,),
-        "escape": (str,),
-        "comment": (str,),
-        "skip": (int,),
-        "nullstr": (str, list),
-        "types": (dict,),
-        "dateformat": (str,),
-        "timestampformat": (str,),
-        "decimal_separator": (str,),
-        "encoding": (str,),
-    },
-    "json": {"records": (str,), "types": (dict,), "dateformat": (str,), "timestampformat": (str,)},
+_Kinds = dict[str, tuple[type, ...]]
+_VALUES: _Kinds = {"locale": (str,), "types": (dict,), "dateformat": (str,), "timestampformat": (str,), "decimal_separator": (str,), "nullstr": (str, list)}
+_ROWS: _Kinds = {"header": (bool,), "skip": (int,), "skip_footer": (int,)}
+OPTIONS: dict[str, _Kinds] = {
+    "csv": {"delimiter": (str,), "quote": (str,), "escape": (str,), "comment": (str,), "encoding": (str,), **_ROWS, **_VALUES},
+    "json": {"records": (str,), "encoding": (str,), **_VALUES},
+    "xlsx": {"sheet": (str, int), **_ROWS, **_VALUES},
     "parquet": {},
 }
+_CHOICES = {"records": ("auto", "array", "newline_delimited", "unstructured"), "locale": tuple(LOCALES), "decimal_separator": (".", ",")}
+_MINIMUM = {"skip": 0, "skip_footer": 0, "sheet": 1}
 
 # rule -> (required fields, optional fields)
 RULES: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
@@ -257,7 +260,7 @@ class _Checker:
         for key, option in value.items():
             if key not in accepted:
                 self.fail(f"{where}.{key}", f"unknown option of format {fmt}; accepted: {', '.join(accepted) or 'none'}")
-            elif not isinstance(option, accepted[key]) or (accepted[key] == (int,) and isinstance(option, bool)):
+            elif not isinstance(option, accepted[key]) or (int in accepted[key] and isinstance(option, bool)):
                 self.fail(f"{where}.{key}", f"{option!r} is not accepted; accepted: {' or '.join(kind.__name__ for kind in accepted[key])}")
             elif key == "types":
                 for column, kind in t.cast("dict[t.Any, t.Any]", option).items():
@@ -265,8 +268,16 @@ class _Checker:
                         self.fail(f"{where}.types.{column}", f"{kind!r} is not accepted; accepted: a DuckDB type such as DATE or DECIMAL(18,2)")
             elif key == "nullstr" and isinstance(option, list) and not all(isinstance(v, str) for v in option):
                 self.fail(f"{where}.nullstr", f"{option!r} is not accepted; accepted: text or a list of texts")
-            elif key == "records":
-                self.choice(option, f"{where}.records", ("auto", "array", "newline_delimited", "unstructured"))
+            elif key in _CHOICES and option not in _CHOICES[key]:
+                self.fail(f"{where}.{key}", f"{option!r} is not accepted; accepted: {' or '.join(map(repr, _CHOICES[key]))}")
+            elif key in _MINIMUM and isinstance(option, int) and option < _MINIMUM[key]:
+                self.fail(f"{where}.{key}", f"{option!r} is not accepted; accepted: a whole number from {_MINIMUM[key]}")
+            elif key == "encoding" and encoding_name(str(option)) is None:
+                self.fail(f"{where}.encoding", f"{option!r} is not accepted; accepted: {', '.join(ENCODINGS)}")
+            elif key in ("quote", "escape", "comment") and len(str(option)) > 1:
+                self.fail(f"{where}.{key}", f"{option!r} is not accepted; accepted: one character, or empty text for none")
+            elif key == "delimiter" and {"\r", "\n", str(value.get("quote", '"'))} & set(str(option)):
+                self.fail(f"{where}.delimiter", f"{option!r} is not accepted; accepted: text without the quote and without a line end")
         return value
 
     def table(self, item: t.Any, where: str) -> Table | None:
@@ -307,6 +318,25 @@ class _Checker:
         if len(self.findings) > before:
             return None
         return Table(name, uri, fmt, options, key, silver_sql, rules, tuple(gold))
+
+
+def encoding_name(name: str) -> str | None:
+    """The entry of ENCODINGS that a name such as UTF8, cp1252 or ISO-8859-1 stands for."""
+    try:
+        codec = codecs.lookup(name).name.removesuffix("-sig")
+    except (LookupError, ValueError):
+        return None
+    return next((known for known in ENCODINGS if codecs.lookup(known).name == codec), None)
+
+
+def with_source(table: Table, fmt: str, options: dict[str, t.Any]) -> Table:
+    """The table with a format and options from the command line."""
+    check = _Checker()
+    if check.choice(fmt, "--format", FORMATS) == fmt:
+        check.options(options, "options", fmt)
+    if check.findings:
+        raise ConfigError(check.findings)
+    return dataclasses.replace(table, format=fmt, options=options)
 
 
 def _scalar(value: t.Any) -> t.Any:

@@ -5,13 +5,20 @@ from __future__ import annotations
 
 import contextlib
 import hashlib
+import os
 import re
 import typing as t
 
 import duckdb
 
-from .config import Table
 from .errors import TransformError
+
+NO_SPACE = "needs more scratch space than there is in PIPELINE_SCRATCH; split the file, or raise worker_scratch_mib and worker_memory_mib"
+# Types that Parquet gives back as another type, and SQL that only a table serves
+_NOT_IN_PARQUET = re.compile(r'HUGEINT|BIGNUM|ENUM|UNION|VARIANT|GEOMETRY|INTERVAL|TIMESTAMP_M?S|TIME_NS|TIME WITH|\bBIT\b|"NULL"|\[[0-9]+\]')
+_NEEDS_TABLE = re.compile(r"\b(rowid|collate)\b", re.IGNORECASE)
+# Cells in a row group of a Parquet file. A group is built in memory, so a wide table gets fewer rows in each.
+_GROUP_CELLS = 1_000_000
 
 
 def identifier(name: str) -> str:
@@ -45,79 +52,67 @@ def connect(scratch: str, memory_limit: str, threads: int) -> duckdb.DuckDBPyCon
     return connection
 
 
-# Options that DuckDB calls otherwise
-_NAMES = {"delimiter": "delim", "records": "format"}
-# Options that say how a CSV file is written, and what sniff_csv calls them
-_DIALECT = {"delim": "Delimiter", "quote": "Quote", "escape": "Escape", "comment": "Comment", "skip": "SkipRows", "header": "HasHeader"}
-# The type JSON, also within another one, and no field of that name
-_JSON = re.compile(r"\bJSON(?=[\[),]|$)")
+def scratch_of(connection: duckdb.DuckDBPyConnection) -> str:
+    return str(connection.execute("SELECT current_setting('temp_directory')").fetchall()[0][0])
 
 
-def _call(function: str, path: str, options: dict[str, t.Any]) -> str:
-    return f"{function}({', '.join([literal(path), *(f'{name} = {literal(value)}' for name, value in options.items())])})"
-
-
-def _with_dialect(connection: duckdb.DuckDBPyConnection, path: str, options: dict[str, t.Any]) -> dict[str, t.Any]:
-    """The options, completed by what DuckDB guesses from the file's beginning about how it is written.
-
-    A guess from the whole file would suit a broken line at its end, too: all texts would keep their quotes, and no error would name the line.
-    """
-    (found,) = _run(connection, f"SELECT {', '.join(_DIALECT.values())} FROM {_call('sniff_csv', path, options)}", "the source file").fetchall()
-    return {name: "" if value == "(empty)" else value for name, value in zip(_DIALECT, found, strict=True)} | options
-
-
-def _csv_options(connection: duckdb.DuckDBPyConnection, path: str, options: dict[str, t.Any]) -> dict[str, t.Any]:
-    guess = _with_dialect(connection, path, options)
-    if guess["comment"] and "comment" not in options:
-        # Only who sets it knows that # begins a comment: a row such as "#N/A" would vanish, and "Apt #4" become "Apt ".
-        try:
-            guess = _with_dialect(connection, path, options | {"comment": "", "delim": guess["delim"]})
-        except TransformError as exc:
-            raise TransformError('the source file seems to have comments: its options need comment: "#", or comment: "" where # is text') from exc
-    if not guess["quote"] and "quote" not in options:
-        # Texts in quotes may come later. Where the beginning cannot be read that way, quotes are text.
-        with contextlib.suppress(TransformError):
-            return _with_dialect(connection, path, guess | {"quote": '"', "escape": '"'})
-    return guess
-
-
-def read_source(connection: duckdb.DuckDBPyConnection, table: Table, path: str) -> None:
-    """Make the relation `source` from the raw file."""
-    options = {_NAMES.get(name, name): value for name, value in table.options.items()}
-    types = options.pop("types", {}) if table.format == "json" else {}
-    if table.format != "parquet":
-        if path.endswith(".gz"):
-            options["compression"] = "gzip"
-        if table.format == "csv":
-            options = _csv_options(connection, path, options)
-        # Types are inferred from the whole file: after a sample, decimals that come later are rounded without a word, and new keys refused.
-        options["sample_size"] = -1
-    _run(connection, f"CREATE TABLE source AS FROM {_call(f'read_{table.format}', path, options)}", "the source file")
-    if table.format == "json":
-        # Values of several kinds have the type JSON, in which texts keep their quotes. They become plain text.
-        mixed = {column["name"]: _JSON.sub("VARCHAR", column["type"]) for column in describe(connection, "source") if _JSON.search(column["type"])}
-        for name, kind in (mixed | types).items():
-            column = identifier(name)
-            value = f"CAST(to_json([{column}]) AS {kind}[])[1]" if name in mixed else f"CAST({column} AS {kind})"
-            _run(connection, f"ALTER TABLE source ALTER {column} TYPE {kind} USING {value}", "the source file")
-            # DuckDB finds it whatever its case; from here on it is spelled as in `types`.
-            _run(connection, f"ALTER TABLE source RENAME {column} TO {column}", "the source file")
+def _file_of(connection: duckdb.DuckDBPyConnection, relation: str) -> str:
+    return os.path.join(scratch_of(connection), f"{relation}.relation")
 
 
 def make(connection: duckdb.DuckDBPyConnection, relation: str, sql: str, what: str) -> None:
-    _run(connection, f"CREATE OR REPLACE TABLE {identifier(relation)} AS {sql}", what)
+    """Evaluate a query once and name its result.
+
+    The result is a view of a Parquet file where that changes nothing: a table takes up to eight times the size of a CSV file in memory.
+    """
+    drop(connection, relation)
+    needs_table = _NEEDS_TABLE.search(sql)
+    if needs_table:
+        for (view,) in connection.execute("SELECT view_name FROM duckdb_views() WHERE NOT internal").fetchall():
+            run(connection, f"CREATE TABLE copied AS FROM {view}; DROP VIEW {view}; ALTER TABLE copied RENAME TO {view}", what)
+    path = _file_of(connection, relation)
+    same = re.fullmatch(r"SELECT \* FROM (source|silver)", sql)
+    if same and os.path.exists(_file_of(connection, same[1])):
+        os.link(_file_of(connection, same[1]), path)
+        read_parquet(connection, relation, path, what)
+        return
+    run(connection, f"CREATE OR REPLACE VIEW pending AS {sql}", what)
+    columns = describe(connection, "pending")
+    if needs_table or any(_NOT_IN_PARQUET.search(column["type"]) for column in columns):
+        run(connection, f"CREATE TABLE {identifier(relation)} AS FROM pending", what)
+    else:
+        _copy(connection, "FROM pending", len(columns), path, what)
+        read_parquet(connection, relation, path, what)
+    connection.execute("DROP VIEW pending")
 
 
-def read_parquet(connection: duckdb.DuckDBPyConnection, relation: str, path: str) -> None:
-    _run(connection, f"CREATE OR REPLACE TABLE {identifier(relation)} AS SELECT * FROM read_parquet({literal(path)})", path)
+def drop(connection: duckdb.DuckDBPyConnection, relation: str) -> None:
+    """Free the memory or scratch space of a relation, if it exists."""
+    try:
+        connection.execute(f"DROP VIEW IF EXISTS {identifier(relation)}")
+    except duckdb.CatalogException:  # it is a table
+        connection.execute(f"DROP TABLE {identifier(relation)}")
+    with contextlib.suppress(FileNotFoundError):
+        os.remove(_file_of(connection, relation))
 
 
-def _run(connection: duckdb.DuckDBPyConnection, statement: str, what: str) -> duckdb.DuckDBPyConnection:
+def read_parquet(connection: duckdb.DuckDBPyConnection, relation: str, path: str, what: str) -> None:
+    run(connection, f"CREATE VIEW {identifier(relation)} AS SELECT * FROM read_parquet({literal(path)})", what)
+
+
+def _copy(connection: duckdb.DuckDBPyConnection, query: str, width: int, path: str, what: str) -> None:
+    rows = max(2048, min(122880, _GROUP_CELLS // width))
+    run(connection, f"COPY ({query}) TO {literal(path)} (FORMAT parquet, COMPRESSION zstd, ROW_GROUP_SIZE {rows})", what)
+
+
+def run(connection: duckdb.DuckDBPyConnection, statement: str, what: str) -> duckdb.DuckDBPyConnection:
     try:
         return connection.execute(statement)
-    except duckdb.OutOfMemoryException as exc:
-        raise TransformError(f"{what} needs more memory than DUCKDB_MEMORY_LIMIT allows: {_brief(exc)}") from exc
     except duckdb.Error as exc:
+        if "No space left on device" in str(exc) or "max_temp_directory_size" in str(exc):
+            raise TransformError(f"{what} {NO_SPACE}") from exc
+        if isinstance(exc, duckdb.OutOfMemoryException):
+            raise TransformError(f"{what} needs more memory than DUCKDB_MEMORY_LIMIT allows: {_brief(exc)}") from exc
         raise TransformError(f"DuckDB refused {what}: {_brief(exc)}") from exc
 
 
@@ -139,18 +134,30 @@ def count(connection: duckdb.DuckDBPyConnection, relation: str) -> int:
 
 def write_parquet(connection: duckdb.DuckDBPyConnection, relation: str, path: str, key: t.Sequence[str]) -> str:
     """Write a relation, ordered by its key so that equal content gives an equal file; returns its SHA-256."""
-    order = ""
+    columns = describe(connection, relation)
+    _refuse_rounding(connection, relation, columns)
     if key:
-        names = [column["name"] for column in describe(connection, relation)]
+        names = [column["name"] for column in columns]
         missing = [name for name in key if name not in names]
         if missing:
             raise TransformError(f"key column {missing[0]!r} is not in the result; its columns: {', '.join(names)}")
-        columns = [*key, *(name for name in names if name not in key)]
-        order = " ORDER BY " + ", ".join(identifier(name) for name in columns)
-    _run(
-        connection,
-        f"COPY (SELECT * FROM {identifier(relation)}{order}) TO {literal(path)} (FORMAT parquet, COMPRESSION zstd)",
-        f"to write {path}",
-    )
+        order = ", ".join(identifier(name) for name in (*key, *(name for name in names if name not in key)))
+        _copy(connection, f"FROM {identifier(relation)} ORDER BY {order}", len(columns), path, f"the sorted {relation} table")
+    elif os.path.exists(_file_of(connection, relation)):
+        os.link(_file_of(connection, relation), path)
+    else:
+        _copy(connection, f"FROM {identifier(relation)}", len(columns), path, f"the {relation} table")
     with open(path, "rb") as handle:
         return hashlib.file_digest(handle, "sha256").hexdigest()
+
+
+def _refuse_rounding(connection: duckdb.DuckDBPyConnection, relation: str, columns: list[dict[str, str]]) -> None:
+    """Parquet has no HUGEINT: DuckDB writes it as DOUBLE."""
+    for column in columns:
+        if column["type"].endswith("HUGEINT"):
+            name = identifier(column["name"])
+            query = f"SELECT {name} FROM {identifier(relation)} WHERE try_cast({name}::DOUBLE AS {column['type']}) IS DISTINCT FROM {name} LIMIT 1"
+            for (value,) in run(connection, query, f"the {relation} table").fetchall():
+                raise TransformError(
+                    f"column {column['name']!r}: Parquet would round the {column['type']} {value}; use DECIMAL(38,0) or VARCHAR in types or SQL"
+                )

@@ -6,6 +6,11 @@ from __future__ import annotations
 import typing as t
 
 
+def quoted(text: str) -> str:
+    """A cell or a line for a message: in quotes, on one line, and not too long."""
+    return repr(text if len(text) <= 120 else text[:120] + "...")
+
+
 class PipelineError(Exception):
     """A step failed. `retryable` says whether the same input may succeed later."""
 
@@ -37,6 +42,10 @@ class SourceError(PipelineError):
 
 class TransformError(PipelineError):
     """DuckDB refused the source file or the SQL."""
+
+
+class ReadError(TransformError):
+    """The source file is broken or ambiguous. The message names the place and the option that helps."""
 
 
 class StoreError(PipelineError):

@@ -5,13 +5,23 @@ from __future__ import annotations
 
 import dataclasses
 import os
+import shutil
 import typing as t
 import zoneinfo
 
-from .environment import Reader
+from common.environment import Reader
+
 from .errors import ConfigError
 
 _SIZE = r"[1-9][0-9]*(\.[0-9]+)?(KB|MB|GB|KiB|MiB|GiB)"
+
+
+def _source_limit(scratch: str) -> int:
+    """1 GiB, or less where the scratch space cannot hold three times as much."""
+    try:
+        return min(1 << 30, shutil.disk_usage(scratch).total // 3 or 1 << 30)
+    except OSError:  # reported by the first step that needs the directory
+        return 1 << 30
 
 
 @dataclasses.dataclass(frozen=True)
@@ -92,6 +102,7 @@ class Settings:
         """Read and check; `store` and `redis` say which of the two the command cannot do without."""
         env = Reader(os.environ if environ is None else environ)
         store_ca = env.file("MINIO_CA_FILE")
+        scratch = env.text("PIPELINE_SCRATCH", "/tmp")  # noqa: S108 - a tmpfs in the container
         settings = cls(
             store=StoreSettings(
                 endpoint=env.address("MINIO_ENDPOINT", required=store),
@@ -129,10 +140,10 @@ class Settings:
                 platform=env.text("ALERT_PLATFORM", "data platform"),
             ),
             config=env.text("PIPELINE_CONFIG", "/etc/pipeline/sources.yml"),
-            scratch=env.text("PIPELINE_SCRATCH", "/tmp"),  # noqa: S108 - a tmpfs in the container
+            scratch=scratch,
             memory_limit=env.matching("DUCKDB_MEMORY_LIMIT", "512MB", _SIZE, "a number with a unit, such as 512MB or 2GB"),
             threads=env.integer("DUCKDB_THREADS", 2, 1, 128),
-            max_source_bytes=env.integer("PIPELINE_MAX_SOURCE_BYTES", 1 << 30, 1, 1 << 50),
+            max_source_bytes=env.integer("PIPELINE_MAX_SOURCE_BYTES", _source_limit(scratch), 1, 1 << 50),
             gold_keep=env.integer("PIPELINE_GOLD_KEEP", 3, 1, 1000),
             queue=env.matching("PIPELINE_QUEUE", "pipeline", r"[A-Za-z0-9_-]+", "letters, digits, - and _"),
             job_timeout=env.integer("PIPELINE_JOB_TIMEOUT", 1800, 10, 86400),

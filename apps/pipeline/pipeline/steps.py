@@ -11,6 +11,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import datetime
+import errno
 import fnmatch
 import http.client
 import logging
@@ -26,10 +27,11 @@ import urllib.error
 import urllib.request
 import uuid
 
-from . import engine, logs, metrics, quality
+from . import engine, limits, log_setup, metrics, quality, reader
 from .config import Config, Gold, Table, digest
 from .errors import PipelineError, QualityError, RunFailed, SourceError, StoreError, TooSlow, ValidationError
 from .events import Recorder
+from .reader.usage import Usage
 from .settings import Settings
 from .store import Store, copy_hashed
 
@@ -39,7 +41,7 @@ LATEST = "_latest.json"
 MANIFEST = "_manifest.json"
 PARQUET = "application/vnd.apache.parquet"
 # Part of every fingerprint: raise it when the way tables are built changes, and all are built again.
-BUILD = 3
+BUILD = 4
 # Loads kept for a table: the one in use, the one that silver is built from where the new one is refused, and one more for a source that goes back.
 BRONZE_KEEP = 3
 
@@ -97,6 +99,7 @@ def extract_and_load(context: Context, table: Table) -> Outcome:
         size = os.path.getsize(path)
         if size == 0:
             raise SourceError(f"the source {_shown(table.uri)} is empty")
+        limits.check_file(path, context.settings.max_source_bytes, f"the source {_shown(table.uri)}")
         load_id = sha256[:16]
         prefix = f"{table.name}/load_id={load_id}"
         pointer: dict[str, t.Any] = {
@@ -127,18 +130,20 @@ def transform_with_duckdb(context: Context, table: Table) -> Outcome:
     load = store.get_json(buckets.bronze, f"{table.name}/{LATEST}")
     if load is None:
         raise PipelineError(f"bronze has no load of table {table.name}: run extract_and_load first")
-    fingerprint = digest(BUILD, load["load_id"], table.format, table.options, table.silver_sql, table.key, table.rules)
+    fingerprint = digest(BUILD, load["load_id"], table.format, table.options, table.silver_sql, table.key, table.rules, Usage.of(table))
     known = store.get_json(buckets.silver, f"{table.name}/{MANIFEST}") or {}
     # the data object too: a run that was cut off may have replaced it and not the manifest
     if known.get("fingerprint") == fingerprint and store.etag(buckets.silver, known["object"]) == known["etag"]:
-        return "unchanged", {"load_id": load["load_id"], "rows": known["rows"]}
+        return "unchanged", {"load_id": load["load_id"], "rows": known["rows"], "read": known["read"]}
     with context.scratch() as scratch:
         raw = os.path.join(scratch, f"data.{table.extension}")
         if store.download(buckets.bronze, load["object"], raw) != load["sha256"]:
             raise StoreError(f"s3://{buckets.bronze}/{load['object']} is not what was loaded: its SHA-256 differs", retryable=False)
         with context.duckdb(scratch) as connection:
-            engine.read_source(connection, table, raw)
+            read = reader.read_source(connection, table, raw, consume=True)
             engine.make(connection, "silver", table.silver_sql, f"the silver SQL of table {table.name}")
+            engine.drop(connection, "source")
+            pathlib.Path(raw).unlink(missing_ok=True)
             results = quality.check(connection, "silver", table.name, "silver", table.rules, table.key)
             _report(table.name, "silver", results)
             path = os.path.join(scratch, "silver.parquet")
@@ -147,8 +152,8 @@ def transform_with_duckdb(context: Context, table: Table) -> Outcome:
         key = f"{table.name}/data.parquet"
         etag = store.upload(buckets.silver, key, path, PARQUET)
         manifest = _manifest(context, table.name, key, path, rows, columns, table.key, sha256, etag, load["load_id"], fingerprint, results)
-        store.put_json(buckets.silver, f"{table.name}/{MANIFEST}", manifest)
-    return "done", {"load_id": load["load_id"], "rows": rows}
+        store.put_json(buckets.silver, f"{table.name}/{MANIFEST}", {**manifest, "read": read})
+    return "done", {"load_id": load["load_id"], "rows": rows, "read": read}
 
 
 def load_to_gold(context: Context, table: Table) -> Outcome:
@@ -173,7 +178,7 @@ def load_to_gold(context: Context, table: Table) -> Outcome:
         staged: list[tuple[Gold, str, dict[str, t.Any]]] = []
         failures: list[QualityError] = []
         with context.duckdb(scratch) as connection:
-            engine.read_parquet(connection, "silver", path)
+            engine.read_parquet(connection, "silver", path, f"the silver table {table.name}")
             for gold, fingerprint in wanted:
                 engine.make(connection, "gold", gold.sql, f"the gold SQL of table {gold.name}")
                 try:
@@ -242,7 +247,7 @@ def _compare(context: Context, name: str, manifest: dict[str, t.Any]) -> list[st
         if store.download(bucket, manifest["object"], path) != manifest["sha256"]:
             return [f"gold object {manifest['object']} differs from its manifest's SHA-256"]
         with context.duckdb(scratch) as connection:
-            engine.read_parquet(connection, "gold", path)
+            engine.read_parquet(connection, "gold", path, f"the gold table {name}")
             rows, columns = engine.count(connection, "gold"), engine.describe(connection, "gold")
     findings = []
     if rows != manifest["rows"]:
@@ -267,7 +272,7 @@ def run(context: Context, names: t.Sequence[str] | None = None, steps: t.Sequenc
     tables = sorted(context.config.select(names), key=lambda table: table.name in unfinished)
     report: dict[str, t.Any] = {"run_id": context.run_id, "tables": {}}
     failures: list[PipelineError] = []
-    with logs.bound_run(context.run_id):
+    with log_setup.bound_run(context.run_id):
         context.recorder.start([table.name for table in tables])
         for table in tables:
             outcome: dict[str, t.Any] = {}
@@ -318,7 +323,8 @@ def _run_step(context: Context, table: Table, step: str, outcome: dict[str, t.An
         error = exc
         status, detail = "failed", {"message": str(exc), "rule": exc.rule}
     except OSError as exc:
-        error = PipelineError(f"{type(exc).__name__}: {exc}", retryable=True)
+        full = exc.errno == errno.ENOSPC
+        error = PipelineError(f"the table {engine.NO_SPACE}" if full else f"{type(exc).__name__}: {exc}", retryable=not full)
         status, detail = "failed", {"message": str(error), "rule": None}
     seconds = round(time.monotonic() - started, 3)
     outcome[step] = {"status": status, "seconds": seconds, **detail}
@@ -341,9 +347,11 @@ def _fetch(context: Context, table: Table, path: str) -> str:
     try:
         if table.scheme == "file":
             with open(table.uri.removeprefix("file://"), "rb") as handle:
+                limits.require(os.fstat(handle.fileno()).st_size, limit, table.uri)
                 return copy_hashed(iter(lambda: handle.read(1 << 20), b""), path, limit, table.uri)
         request = urllib.request.Request(table.uri, headers={"User-Agent": "platform-pipeline"})  # noqa: S310 - scheme checked by config
         with urllib.request.urlopen(request, timeout=60) as response:  # noqa: S310
+            limits.require(response.length or 0, limit, _shown(table.uri))
             digest = copy_hashed(iter(lambda: response.read(1 << 20), b""), path, limit, _shown(table.uri))
             # A connection that is closed too early looks like the end.
             if response.length:

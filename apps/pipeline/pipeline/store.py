@@ -15,6 +15,7 @@ import minio
 import urllib3
 from minio.error import InvalidResponseError, S3Error, ServerError
 
+from . import limits
 from .errors import StoreError
 from .settings import StoreSettings
 
@@ -109,6 +110,8 @@ class Store:
         with self._errors("read", bucket, key):
             response = self.client.get_object(bucket, key)
             try:
+                if limit is not None:
+                    limits.require(int(response.headers.get("Content-Length", 0)), limit, f"s3://{bucket}/{key}")
                 return copy_hashed(response.stream(_CHUNK), path, limit, f"s3://{bucket}/{key}")
             finally:
                 response.close()
@@ -135,8 +138,8 @@ def copy_hashed(chunks: t.Iterable[bytes], path: str, limit: int | None, what: s
     with open(path, "wb") as handle:
         for chunk in chunks:
             size += len(chunk)
-            if limit is not None and size > limit:
-                raise StoreError(f"{what} is larger than PIPELINE_MAX_SOURCE_BYTES ({limit})", retryable=False)
+            if limit is not None:
+                limits.require(size, limit, what)
             sha.update(chunk)
             handle.write(chunk)
     return sha.hexdigest()

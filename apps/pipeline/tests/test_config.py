@@ -42,6 +42,10 @@ CASES: list[tuple[t.Callable[[dict[str, t.Any]], t.Any], tuple[str, ...]]] = [
     (lambda x: x["source"]["options"].update(delimeter=";"), ("source.options.delimeter", "unknown option of format csv", "delimiter")),
     (lambda x: x["source"]["options"].update(header="yes"), ("source.options.header", "'yes'", "bool")),
     (lambda x: x["source"]["options"].update(types={"a": "DATE); DROP"}), ("source.options.types.a", "DuckDB type")),
+    (lambda x: x["source"]["options"].update(encoding="ansi"), ("source.options.encoding", "'ansi'", "windows-1252")),
+    (lambda x: x["source"]["options"].update(skip_footer=-1), ("source.options.skip_footer", "-1", "from 0")),
+    (lambda x: x["source"]["options"].update(quote="''"), ("source.options.quote", "one character")),
+    (lambda x: x["source"].update(format="xlsx", options={"sheet": 0}), ("source.options.sheet", "0", "from 1")),
     (lambda x: x["source"].update(format="parquet"), ("source.options.delimiter", "format parquet", "none")),
     (lambda x: x["silver"].update(sql="SELEC 1"), ("silver.sql", "is not valid SQL", "SELEC")),
     (lambda x: x["silver"].update(sql="SELECT 1; DROP TABLE x"), ("silver.sql", "exactly one SELECT")),
@@ -141,12 +145,6 @@ def test_the_command_leaves_with_2_and_a_line_for_each_finding(python_environmen
     assert "pipeline: MINIO_ENDPOINT is not set" in lines
     assert any("REDIS_PORT" in line for line in lines)
     assert "Traceback" not in done.stderr
-
-
-def test_both_apps_read_their_environment_in_the_same_way() -> None:
-    """The two images share no package: this module is the same file twice, and what is mended in one is mended in the other."""
-    apps = pathlib.Path(__file__).resolve().parents[2]
-    assert (apps / "api/app/environment.py").read_bytes() == (apps / "pipeline/pipeline/environment.py").read_bytes()
 
 
 def test_health_is_cheap_and_tells_age(python_environment: dict[str, str], tmp_path: pathlib.Path) -> None:

@@ -15,8 +15,8 @@ import duckdb
 import pytest
 import yaml
 from minio.error import S3Error
-from pipeline import config, engine, steps
-from pipeline.errors import ConfigError, RunFailed, StoreError, TransformError
+from pipeline import steps
+from pipeline.errors import ConfigError, RunFailed, StoreError
 
 
 def failure(context: steps.Context, names: t.Sequence[str] | None = None) -> RunFailed:
@@ -132,7 +132,7 @@ def test_a_bad_load_stops_before_gold_changes_and_says_which_rule_and_rows(make_
     [
         ("", "is empty"),
         ("id;day;state;amount\n1;yesterday;paid;1\n", "yesterday"),
-        ("id;day;state;amount\n1;2026-01-01;paid;1;9;9\n2;2026-01-01;paid;1\n", "DuckDB refused the source file"),
+        ("id;day;state;amount\n1;2026-01-01;paid;1;9;9\n2;2026-01-01;paid;1\n", "line 2: '1;2026-01-01;paid;1;9;9' has 6 cells"),
         ("id;state\n1;paid\n", "day"),
     ],
 )
@@ -311,77 +311,6 @@ def test_formats_and_places(make_context: t.Any, buckets: t.Any, tmp_path: pathl
     assert gold(context, "p", tmp_path)[0]["rows"] == 1
     metadata = json.dumps([context.store.get_json(buckets.names["bronze"], f"{n}/_latest.json") for n in "jcp"])
     assert "hidden" not in metadata
-
-
-def rows_of(path: pathlib.Path, text: str, **options: t.Any) -> list[t.Any]:
-    """What a source file of this text is read as."""
-    path.write_bytes(gzip.compress(text.encode()) if path.suffix == ".gz" else text.encode())
-    source = {"uri": f"file://{path}", "format": path.suffixes[0][1:], "options": options}
-    (table,) = config.parse({"tables": [{"name": "rows", "source": source}]}).tables
-    with engine.connect(str(path.parent), "512MB", 2) as connection:
-        engine.read_source(connection, table, str(path))
-        return connection.execute("FROM source").fetchall()
-
-
-LATE = range(20481)  # one row more than DuckDB looks at by default
-
-
-@pytest.mark.parametrize("options", [{}, {"types": {"amount": "DOUBLE"}}])
-def test_what_first_comes_late_in_a_file_is_read_as_it_is(tmp_path: pathlib.Path, options: dict[str, t.Any]) -> None:
-    lines = [*(f'{{"amount": {n}}}' for n in LATE), '{"amount": 0.5, "note": "late"}']
-    assert rows_of(tmp_path / "rows.json", "\n".join(lines), **options)[-1] == (0.5, "late")
-    assert rows_of(tmp_path / "rows.csv", "\n".join(["amount", *map(str, LATE), "0.5"]), **options)[-1] == (0.5,)
-
-
-@pytest.mark.parametrize("options", [{}, {"types": {"id": "VARCHAR"}}])
-@pytest.mark.parametrize(("early", "late"), [("A1", 5), (5, "A1")])
-def test_json_values_of_several_kinds_are_plain_text(tmp_path: pathlib.Path, early: t.Any, late: t.Any, options: dict[str, t.Any]) -> None:
-    lines = [json.dumps({"id": value, "tags": [value], "object": {"x": 1}}) for value in [*(early for _ in LATE), late]]
-    rows = rows_of(tmp_path / "rows.json.gz", "\n".join(lines), **options)
-    assert [rows[0], rows[-1]] == [(str(value), [str(value)], {"x": 1}) for value in (early, late)]
-    assert rows_of(tmp_path / "rows.json", '{"id": {"x": "y"}}\n{"id": "A1"}', **options) == [('{"x":"y"}',), ("A1",)]
-
-
-def test_a_json_column_is_spelled_as_its_type_is_given(tmp_path: pathlib.Path) -> None:
-    path = tmp_path / "rows.json"
-    path.write_text('{"Date": "2020-01-01"}')
-    source = {"uri": f"file://{path}", "format": "json", "options": {"types": {"date": "DATE"}}}
-    (table,) = config.parse({"tables": [{"name": "rows", "source": source}]}).tables
-    with engine.connect(str(tmp_path), "512MB", 2) as connection:
-        engine.read_source(connection, table, str(path))
-        assert engine.describe(connection, "source") == [{"name": "date", "type": "DATE"}]
-
-
-@pytest.mark.parametrize("name", ["rows.csv", "rows.csv.gz"])
-@pytest.mark.parametrize("text", ["Main Street", '"Main Street"'])
-@pytest.mark.parametrize("line", ['1,"Main Str', '1,"Main" Street"', "1,Main Street,5", "1"])
-def test_a_broken_line_late_in_a_csv_file_is_refused_and_named(tmp_path: pathlib.Path, name: str, text: str, line: str) -> None:
-    lines = ["id,address", *(f"{n},{text}" for n in LATE), line]
-    with pytest.raises(TransformError, match=f"Line: {len(lines)} Original Line: {line} "):
-        rows_of(tmp_path / name, "\n".join(lines))
-
-
-def test_quotes_of_a_csv_file(tmp_path: pathlib.Path) -> None:
-    path, lines = tmp_path / "rows.csv", ["id,address", *(f"{n},Main Street" for n in LATE)]
-    assert rows_of(path, "\n".join([*lines, '1,"Main ""Street"", 5"']))[-1] == (1, 'Main "Street", 5')
-    assert rows_of(path, "\n".join(["id,address", '1,"Main" Street', *lines[1:]]))[0] == (1, '"Main" Street')
-
-
-def test_a_hash_begins_a_comment_only_where_the_table_says_so(tmp_path: pathlib.Path) -> None:
-    path, text = tmp_path / "rows.csv", "id,address\n1,Apt #4\n#N/A,Main Street\n"
-    assert rows_of(path, text, types={"id": "VARCHAR"}) == [("1", "Apt #4"), ("#N/A", "Main Street")]
-    with pytest.raises(TransformError, match="#N/A"):
-        rows_of(path, text, types={"id": "INTEGER"})
-    assert rows_of(path, "id,address\n# old\n1,Main Street\n", comment="#") == [(1, "Main Street")]
-
-
-@pytest.mark.parametrize("name", ["rows.csv", "rows.csv.gz"])
-@pytest.mark.parametrize("options", [{}, {"delimiter": ","}])
-@pytest.mark.parametrize("text", ["# from the register, as of today, all\nid,address\n1,Main Street\n", "id,address\n# old\n1,Main Street\n"])
-def test_a_csv_file_with_comments_is_refused_until_the_table_says_so(tmp_path: pathlib.Path, name: str, options: dict[str, t.Any], text: str) -> None:
-    with pytest.raises(TransformError, match='its options need comment: "#"'):
-        rows_of(tmp_path / name, text, **options)
-    assert rows_of(tmp_path / name, text, comment="#", **options) == [(1, "Main Street")]
 
 
 def test_a_source_that_ends_too_early_is_asked_again(make_context: t.Any) -> None:

@@ -8,6 +8,7 @@ worker_log_level: info
 worker_tables: []
 worker_source_files: []
 worker_scratch_mib: 512
+worker_max_source_mib: "{{ worker_scratch_mib | int // 3 }}"
 worker_query_memory_mib: 384
 worker_stop_grace_seconds: "{{ platform_job_timeout }}"
 worker_minio_endpoint: "{{ platform_vip }}:9000"

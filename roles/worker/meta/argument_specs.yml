@@ -56,6 +56,9 @@ argument_specs:
         type: int
         default: 512
         description: MiB of memory-backed scratch space; part of O(worker_memory_mib).
+      worker_max_source_mib:
+        type: int
+        description: Largest source file in MiB, counted after unpacking. By default a third of O(worker_scratch_mib). A run needs three times as much.
       worker_query_memory_mib:
         type: int
         default: 384

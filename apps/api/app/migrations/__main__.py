@@ -14,10 +14,10 @@ import os
 import sys
 import typing as t
 
+from common.environment import Reader
 from pymongo.errors import PyMongoError
 
-from .. import __version__, logs
-from ..environment import Reader
+from .. import __version__, log_setup
 from ..graph import Graph
 from ..insights import Insights
 from ..mongo import Document, Mongo
@@ -69,7 +69,7 @@ def main(arguments: t.Sequence[str] | None = None) -> int:
     if options.phase == "release":
         return end(0, f"Schema {SCHEMA}; works with data of schema {MIN_SCHEMA} to {SCHEMA}.")
     mongodb, graph = load_stores(env)
-    logs.configure(env.choice("LOG_LEVEL", "info", ("debug", "info", "warning", "error")), sys.stderr)
+    log_setup.configure(env.choice("LOG_LEVEL", "info", ("debug", "info", "warning", "error")), sys.stderr)
     if env.findings:
         return end(2, "; ".join(env.findings))
     if mongodb is None:
