@@ -83,6 +83,9 @@ def test_codes_stay_text(tmp_path: pathlib.Path, options: dict[str, t.Any]) -> N
         ("1.20", typed("INTEGER", **BR), 2, "types"),
         ("10|20|n/d", {}, 4, "nullstr"),
         ("10|NULL|NULL|-", {}, 3, "nullstr"),
+        ("10|-|20", BR, 3, "nullstr"),
+        ("1|2|3|4|5|6|7|8|9|-", {}, 11, "nullstr"),
+        ("01/02/2024|03/04/2024", {"decimal_separator": "."}, 2, "locale"),
         ("R$ 5,00|R$ 6,00|US$ 5,00", BR, 4, "types"),
         ("1,25|5,899", typed("DECIMAL(10,2)", **BR), 3, "types"),
         ("1|3000000000", typed("INTEGER"), 3, "types"),
@@ -112,3 +115,20 @@ def test_other_columns_show_how_the_file_is_written(tmp_path: pathlib.Path) -> N
     table = read(tmp_path / "rows.csv", "a;b;c;d\n25/01/2024;01/02/2024;0.5;5.899\n")
     assert [str(value) for value in table.rows[0]] == ["2024-01-25", "2024-02-01", "0.5", "5.899"]
     assert [column.get("note") for column in table.report["columns"]] == ["day first", "day first", "decimal point", "decimal point"]
+
+
+def test_a_column_with_many_dashes_stays_text_without_a_locale(tmp_path: pathlib.Path) -> None:
+    table = read(tmp_path / "rows.csv", column("10.50|-|7.25|"))
+    assert [row[1] for row in table.rows] == ["10.50", "-", "7.25", None]
+    assert "set nullstr" in table.report["columns"][1]["note"]
+
+
+@pytest.mark.parametrize(("amount", "options"), [("2,5", {}), ("2", {"decimal_separator": ","})])
+def test_a_decimal_comma_shows_that_the_day_comes_first(tmp_path: pathlib.Path, amount: str, options: dict[str, t.Any]) -> None:
+    table = read(tmp_path / "rows.csv", f"day;amount\n01/02/2024;{amount}\n", **options)
+    assert (str(table.rows[0][0]), table.report["columns"][0]["note"]) == ("2024-02-01", "day first")
+
+
+def test_a_decimal_comma_does_not_overrule_the_dates_of_the_file(tmp_path: pathlib.Path) -> None:
+    table = read(tmp_path / "rows.csv", "a;b;amount\n12/25/2024;01/02/2024;2,5\n")
+    assert str(table.rows[0][1]) == "2024-01-02"

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ..engine import literal
@@ -65,6 +66,8 @@ def inferred(census: Census, habits: Habits) -> Reading | None:
         return dates.read(census, None, habits)
     if not options.locale and column.name.lower() in options.usage.text_columns and not _is_plain(census):
         return None
+    if _has_many_dashes(census):
+        return Reading(column.cell, note="text, because of cells with '-'; set nullstr if they mean a missing value")
     if column.strings and not options.locale and any("/" in group.least or "." in group.least[:10] for group in census.of(*DATES)):
         return None
     if column.strings and census.count("uuid") == census.total:
@@ -87,6 +90,18 @@ def _is_plain(census: Census) -> bool:
     kinds = {*_PLAIN, "comma", "comma3"} - {"dot", "dot3"} if comma else set(_PLAIN)
     local_times = any(group.frame and group.least.count(":") < 2 for group in census.of("dmy", "mdy", "same", "either"))
     return not local_times and all(group.kind in kinds and group.frame in ("", "-", "time", "zone") for group in census.groups)
+
+
+def _has_many_dashes(census: Census) -> bool:
+    """Whether a CSV file without a locale has `-` in more than a tenth of a column's cells, and plain values in the others.
+
+    Such a dash is no slip, and may mean zero or no value. Text loses neither meaning, and existing tables rely on it.
+    """
+    if census.survey.options.locale or census.survey.cells.format != "csv":
+        return False
+    dashes = [group for group in census.of("missing") if group.least == group.greatest == "-"]
+    others = dataclasses.replace(census, groups=[group for group in census.groups if group not in dashes])
+    return bool(others.groups) and (census.total - others.total) * 10 > census.total and _is_plain(others)
 
 
 def _is_mostly(census: Census, fitting: list[Group], what: str, harmless: t.Sequence[str] = ()) -> bool:

@@ -37,6 +37,10 @@ def _order(census: Census, habits: Habits) -> str | None:
         raise census.refusal(census.of(order), f"is the only cell that says that the month comes first; fix the cell, or {_SET_ORDER}")
     if census.count(order):
         return order
+    # Countries that write a decimal comma do not put the month first.
+    given = census.survey.options.decimal_separator
+    if doubtful and not habits.date_orders and ({given} if given else habits.decimal_separators) == {","}:
+        return "dmy"
     if doubtful and len(habits.date_orders) != 1:
         raise census.refusal(census.of("either"), f"is ambiguous: the day or the month may come first; {_SET_ORDER}")
     return next(iter(habits.date_orders)) if doubtful else None
