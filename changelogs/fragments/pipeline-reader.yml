@@ -14,10 +14,10 @@ minor_changes:
     worker role - C(worker_max_source_mib) is the size limit of a source. It is a third of C(worker_scratch_mib) by default, which is 170 MiB.
 breaking_changes:
   - >-
-    pipeline - a file that was read by a guess is now refused, and gold keeps its last table. Examples are C(1.200) or C(01/02/2024) without C(locale),
-    C(n/d) among numbers without C(nullstr), a last row of totals without C(skip_footer), and a value that its declared type would round or cut. The message
-    names the option. All tables are built again by the first run. Check your sources with C(python3 -m pipeline preview FILE --table NAME) before you
-    upgrade.
+    pipeline - a file that was read by a guess is now refused, and gold keeps its last table. Examples are C(1.200) or C(01/02/2024) where neither C(locale) nor
+    the file shows how to read them, C(n/d) among numbers without C(nullstr), a last row of totals without C(skip_footer), and a value that its declared
+    type would round or cut. The message names the option. All tables are built again by the first run. Check your sources with
+    C(python3 -m pipeline preview FILE --table NAME) before you upgrade. C(apps/pipeline/READING.md) lists the option for each case.
   - >-
     apps - the images of the API and the pipeline are built with C(apps/) as the context, such as C(docker build -f apps/api/Dockerfile apps).
 bugfixes:
@@ -29,6 +29,8 @@ bugfixes:
     pipeline - a JSON file with a byte order mark, or with the word JSON in a nested key, is read correctly.
   - >-
     pipeline - the size limit counts the unpacked bytes of a gzip file, and a larger source is refused before it fills the scratch space.
+  - >-
+    pipeline - alert mails have the headers C(Message-ID) and C(Date). Gmail refused them without a C(Message-ID).
 security_fixes:
   - >-
     pipeline - text from a source file is escaped in webhook alerts. Slack took it for mentions and links.

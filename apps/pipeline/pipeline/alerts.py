@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import dataclasses
 import email.message
+import email.utils
 import html
 import json
 import logging
@@ -66,6 +67,9 @@ def _email(settings: AlertSettings, alert: Alert) -> None:
     message["Subject"] = f"[{settings.platform}] {alert.summary}".replace("\n", " ").replace("\r", " ")
     message["From"] = settings.sender
     message["To"] = ", ".join(settings.recipients)
+    # Gmail refuses mail without these. The sender's domain is used, since a container's host name is none.
+    message["Date"] = email.utils.formatdate(usegmt=True)
+    message["Message-ID"] = email.utils.make_msgid(domain=email.utils.parseaddr(settings.sender)[1].partition("@")[2] or "localhost")
     message.set_content("\n".join((alert.summary, f"run id: {alert.run_id}", "", *alert.details, "")))
     context = ssl.create_default_context(cafile=settings.smtp_ca_file)
     server: smtplib.SMTP

@@ -5,10 +5,13 @@ from __future__ import annotations
 
 import contextlib
 import datetime
+import email
+import email.utils
 import http.server
 import json
 import os
 import pathlib
+import re
 import signal
 import socketserver
 import subprocess
@@ -32,6 +35,9 @@ from rq import Queue, Webhook
 from rq.job import Job
 from rq.serializers import JSONSerializer
 from servers import free_port, wait_for
+
+# Seconds for a worker to start on a busy machine
+START = 60
 
 
 class Mailbox(socketserver.StreamRequestHandler):
@@ -281,7 +287,7 @@ def test_sigterm_lets_the_job_finish(queue_environment: dict[str, str], python_e
     for run_id in ("current", "next"):
         jobs.enqueue(connection, settings, run_id=run_id, trigger="test")
     with worker(queue_environment, python_environment, tmp_path) as process:
-        assert slow_source.asked.wait(20)
+        assert slow_source.asked.wait(START)
         process.send_signal(signal.SIGTERM)
         time.sleep(1.0)
         assert process.poll() is None
@@ -304,7 +310,7 @@ def test_a_killed_worker_loses_no_job(
     connection = connect(settings.redis)
     jobs.enqueue(connection, settings, run_id="orphan", trigger="test")
     with worker(environment, python_environment, tmp_path) as process:
-        assert slow_source.asked.wait(20)
+        assert slow_source.asked.wait(START)
         for pid in (process.pid, *children(process)):
             os.kill(pid, signal.SIGKILL)
         process.wait(5)
@@ -343,7 +349,7 @@ def test_a_table_that_is_too_slow_leaves_time_for_the_others(
     connection = connect(settings.redis)
     jobs.enqueue(connection, settings, run_id="slow", trigger="test")
     with worker(environment, python_environment, tmp_path):
-        record = ended(connection, "slow")
+        record = ended(connection, "slow", START + 40)
     assert f"[orders/{step}] too slow" in record["error"]
     assert json.loads(record["step:later:validate_pipeline"])["status"] == "done"
 
@@ -357,7 +363,7 @@ def test_a_table_that_kills_its_process_comes_last_in_the_next_try(
     connection = connect(settings.redis)
     jobs.enqueue(connection, settings, run_id="heavy", trigger="test")
     with worker(environment, python_environment, tmp_path) as process:
-        assert slow_source.asked.wait(20)
+        assert slow_source.asked.wait(START)
         os.kill(children(process)[-1], signal.SIGKILL)  # the job's process is the youngest
         wait_for(lambda: "step:later:validate_pipeline" in state(connection, "heavy"), what="the table after it")
         slow_source.set()
@@ -447,6 +453,17 @@ def test_alerts_that_fail_are_reported_without_the_secret(alert_environment: dic
     assert alerts.send(settings.alerts, alerts.Alert.of("r", error)) == {"email": False, "webhook": False}
     assert "alert by webhook failed: HTTPError 500" in caplog.text
     assert "very-secret" not in caplog.text
+
+
+@pytest.mark.parametrize(("sender", "domain"), [("Pipeline <alerts@example.com>", "example.com"), ("pipeline", "localhost")])
+def test_each_mail_has_a_date_and_an_id_of_its_own(alert_environment: dict[str, str], sender: str, domain: str) -> None:
+    settings = Settings.load({**alert_environment, "ALERT_EMAIL_FROM": sender})
+    for _ in range(2):
+        assert alerts.send(settings.alerts, alerts.Alert.of("r", "failed"))["email"]
+    first, second = map(email.message_from_string, Mailbox.messages)
+    assert re.fullmatch(f"<[^@ ]+@{re.escape(domain)}>", first["Message-ID"].strip())
+    assert first["Message-ID"] != second["Message-ID"]
+    assert abs(email.utils.parsedate_to_datetime(first["Date"]).timestamp() - time.time()) < 600
 
 
 UTC = datetime.UTC
