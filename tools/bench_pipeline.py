@@ -10,6 +10,7 @@ scratch space of the worker's default size, and need root. Prints Markdown (docs
 
 from __future__ import annotations
 
+import io
 import json
 import os
 import pathlib
@@ -41,18 +42,39 @@ ANSWERS = "hash(i) % 1000000000 AS id, " + ", ".join(f"hash(i * 61 + {n}) % 10 A
 
 
 def generate(path: pathlib.Path, columns: str, rows: int) -> pathlib.Path:
-    if path.suffix != ".xlsx":
-        duckdb.sql(f"COPY (SELECT {columns} FROM range({rows}) t(i)) TO '{path}'")
-        return path
+    query = f"SELECT {columns} FROM range({rows}) t(i)"
+    if path.suffix == ".xlsx":
+        write_workbook(path, query)
+    else:
+        duckdb.sql(f"COPY ({query}) TO '{path}'")
+    return path
+
+
+def write_workbook(path: pathlib.Path, query: str) -> None:
+    """openpyxl writes the header and the first row. The other rows are put in as XML, which is many times faster."""
     import openpyxl  # type: ignore[import-untyped]
 
-    book = openpyxl.Workbook(write_only=True)
-    sheet, table = book.create_sheet(), duckdb.sql(f"SELECT {columns} FROM range({rows}) t(i)")
-    assert table is not None
-    for row in (table.columns, *table.fetchall()):
-        sheet.append(row)
-    book.save(path)
-    return path
+    with duckdb.connect() as connection:
+        described = [(name, kind) for name, kind, *_rest in connection.execute(f"DESCRIBE {query}").fetchall()]
+        book, start = openpyxl.Workbook(), io.BytesIO()
+        book.active.append([name for name, _kind in described])
+        book.active.append(connection.execute(f"{query} LIMIT 1").fetchall()[0])
+        book.save(start)
+        cells = []
+        for (name, kind), first in zip(described, book.active[2], strict=True):
+            value = f"{name} - DATE '1899-12-30'" if kind == "DATE" else name
+            content = f"""t="inlineStr"><is><t>', {value}, '</t></is>""" if kind == "VARCHAR" else f"""s="{first.style_id}"><v>', {value}, '</v>"""
+            cells.append(f"""'<c r="{first.column_letter}', r, '" {content}</c>'""")
+        numbered = f"SELECT row_number() OVER () + 1 AS r, * FROM ({query})"
+        connection.execute(f"""SELECT concat('<row r="', r, '">', {", ".join(cells)}, '</row>') FROM ({numbered}) WHERE r > 2""")
+        with zipfile.ZipFile(start) as small, zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
+            for name in small.namelist():
+                head, end, tail = small.read(name).partition(b"</sheetData>")
+                with archive.open(name, "w") as member:
+                    member.write(head)
+                    while end and (rows := connection.fetchmany(10000)):
+                        member.write("".join(row for (row,) in rows).encode())
+                    member.write(end + tail)
 
 
 def load(source: pathlib.Path, scratch: str, options: dict[str, t.Any], key: tuple[str, ...] = ()) -> int:
@@ -95,6 +117,9 @@ def limit(folder: pathlib.Path, name: str, columns: str) -> None:
     """Load a file just below the limit in a process of its own, which has a memory-backed scratch space as a worker has."""
     rows = int(LIMIT * 0.99 * 20000 / unpacked_size(generate(folder / name, columns, 20000)))
     source = generate(folder / name, columns, rows)
+    if unpacked_size(source) > LIMIT:  # the rows of a workbook grow with their numbers
+        rows = int(rows * LIMIT * 0.99 / unpacked_size(source))
+        generate(source, columns, rows)
     scratch = tempfile.mkdtemp(dir=folder)
     mount = f'mount -t tmpfs -o size={WORKER["worker_scratch_mib"]}m scratch "$0" && exec "$@"'
     argv = ["unshare", "--mount", "sh", "-c", mount, scratch, sys.executable, __file__, "--in-scratch", str(source), scratch]
