@@ -5,6 +5,8 @@ from __future__ import annotations
 
 import dataclasses
 import email.message
+import email.utils
+import html
 import json
 import logging
 import smtplib
@@ -65,6 +67,9 @@ def _email(settings: AlertSettings, alert: Alert) -> None:
     message["Subject"] = f"[{settings.platform}] {alert.summary}".replace("\n", " ").replace("\r", " ")
     message["From"] = settings.sender
     message["To"] = ", ".join(settings.recipients)
+    # Gmail refuses mail without these. The sender's domain is used, since a container's host name is none.
+    message["Date"] = email.utils.formatdate(usegmt=True)
+    message["Message-ID"] = email.utils.make_msgid(domain=email.utils.parseaddr(settings.sender)[1].partition("@")[2] or "localhost")
     message.set_content("\n".join((alert.summary, f"run id: {alert.run_id}", "", *alert.details, "")))
     context = ssl.create_default_context(cafile=settings.smtp_ca_file)
     server: smtplib.SMTP
@@ -82,8 +87,10 @@ def _email(settings: AlertSettings, alert: Alert) -> None:
 
 def _webhook(settings: AlertSettings, alert: Alert) -> None:
     text = "\n".join((f"*[{settings.platform}] {alert.summary}*", f"run id: {alert.run_id}", *(f"• {detail}" for detail in alert.details)))
+    # Slack reads <!channel> and <url|text> as markup, and details quote cells of the source.
+    text = html.escape(text[:30000], quote=False)
     request = urllib.request.Request(  # noqa: S310 - the scheme is checked by the settings
-        settings.webhook_url, data=json.dumps({"text": text[:30000]}).encode(), headers={"Content-Type": "application/json"}, method="POST"
+        settings.webhook_url, data=json.dumps({"text": text}).encode(), headers={"Content-Type": "application/json"}, method="POST"
     )
     with urllib.request.urlopen(request, timeout=TIMEOUT) as response:  # noqa: S310
         response.read(1000)
