@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import os
 import pathlib
 import sys
 
@@ -10,7 +11,8 @@ import hypothesis
 
 REPOSITORY = pathlib.Path(__file__).resolve().parent.parent
 COLLECTIONS = REPOSITORY / ".ansible" / "collections"
-
+# Tests read tasks and their results from the output.
+os.environ["ANSIBLE_STDOUT_CALLBACK"] = "ansible.builtin.default"
 
 # Time is measured in `make bench`, not in a test.
 SLOW = [hypothesis.HealthCheck.too_slow]

@@ -207,6 +207,9 @@ class Questions(Inputs):
     def ask_witnesses(self) -> list[str]:
         return self.run.witnesses()
 
+    def ask_verdict(self) -> dict[str, t.Any]:
+        return self.run.verdict()
+
     def ask_ending(self, report: Values) -> dict[str, t.Any]:
         return self.run.ending(report)
 

@@ -55,6 +55,7 @@ def environment(**extra: str) -> dict[str, str]:
         "ANSIBLE_NOCOLOR": "1",
         "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
         "ANSIBLE_FORCE_COLOR": "0",
+        "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default",
         "PATH": f"{BIN}:{os.environ['PATH']}",
         **extra,
     }

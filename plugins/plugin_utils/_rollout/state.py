@@ -100,6 +100,16 @@ class Run:
         changed = [host for planned in self.plan["tiers"].values() for host in (*planned["new"], *planned["roll"])]
         return list(dict.fromkeys(changed + [host for entry in self.catalog.values() if entry["kind"] == "edge" for host in entry["hosts"]]))
 
+    def verdict(self) -> dict[str, t.Any]:
+        """What heads the report: the outcome, the first line of each cause, and what was to change."""
+        ends, back = self.ends(), bool(self.rollout.get("back_to"))
+        if self.succeeded():
+            title = "Rolled back as asked" if back else "Succeeded"
+        else:
+            title = "Failed, and not all of it was rolled back" if FAILED in ends else "Failed and rolled back" if BACK in ends else "Stopped before its end"
+        changes = [line for line in self.plan.get("text", "").splitlines() if not line.startswith(" ")]
+        return {"title": title, "good": self.succeeded(), "causes": [problem.partition("\n")[0] for problem in self.problems()], "changes": changes}
+
     def ending(self, report: Values) -> dict[str, t.Any]:
         """What people are notified of. `report` is the probe's."""
         findings = [*self.problems(), *report.get("exceeded", ())]

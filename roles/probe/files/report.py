@@ -5,7 +5,8 @@
 
 The question: ``directory`` (samples.jsonl lies there, the reports go there), ``run``, ``platform``, ``events`` (a list, or the path of a file with one
 a line, of which those count that name the run), ``journals`` (by host, an event a line) and ``since`` when they count (seconds since the epoch),
-``budget`` and ``rates`` by kind, and ``members`` (inventory names by address). The summary is printed as JSON.
+``budget`` and ``rates`` by kind, and ``members`` (inventory names by address). ``outcome`` heads the report: its ``title``, whether it is
+``good``, its ``causes`` and the ``changes``. The summary is printed as JSON.
 """
 
 from __future__ import annotations
@@ -127,7 +128,7 @@ def main(question: dict[str, t.Any]) -> dict[str, t.Any]:
             gap["during"] = [
                 f"{step['tier']} {step['member']}" for step in summary["steps"] if step["begin"] - 1 <= gap["end"] and gap["begin"] <= step["end"] + 1
             ]
-    summary = {"run": question["run"], "platform": question["platform"], **summary}
+    summary = {"run": question["run"], "platform": question["platform"], "outcome": question.get("outcome") or {}, **summary}
     told = {host: measures.read(text.splitlines())[1] for host, text in question["journals"].items()}
     journals = {host: [event for event in events if event["time"] >= question["since"]] for host, events in told.items()}
     (home / "journals.json").write_text(json.dumps(journals, indent=1) + "\n", encoding="utf-8")

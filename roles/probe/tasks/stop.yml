@@ -45,6 +45,7 @@
           directory: "{{ probe_reports }}"
           run: "{{ rollout.run }}"
           platform: "{{ platform_name }}"
+          outcome: "{{ __probe_outcome | default({}) }}"
           events: "{{ probe_events }}"
           journals: "{{ probe_journals }}"
           since: "{{ rollout.started }}"

@@ -6,6 +6,7 @@ from __future__ import annotations
 import shlex
 
 import pytest
+import replica_set
 import support
 
 BUDGET = 25
@@ -26,11 +27,29 @@ def cursor(host: str) -> str:
 def test_a_second_run_changes_nothing_and_stays_in_budget(options: list[str]):
     before = support.started_at()
     marks = {host: cursor(host) for host in support.hosts()}
-    run = support.playbook("second-run", *options)
+    run = support.playbook("second-run", *options, ANSIBLE_STDOUT_CALLBACK="novacorrente.platform.summary")
     assert run.code == 0, run.text[-3000:]
     assert run.changed() == {}
+    assert len(run.text.splitlines()) <= 40, run.text
     assert set(run.recap()) >= set(support.hosts())
     assert support.started_at() == before
     counts = {host: executions_since(host, mark) for host, mark in marks.items()}
     print(f"second run: {run.seconds:.1f} s, module executions {counts}")
     assert all(0 < count <= BUDGET for count in counts.values()), counts
+
+
+@pytest.mark.long
+def test_drift_is_repaired_although_unchanged_hosts_are_skipped():
+    file, scheduler = "/etc/security/limits.d/60-platform.conf", "docker ps -q --filter label=novacorrente.tier=scheduler"
+    support.succeed("drift-before")
+    assert "Stage the release]" not in support.succeed("drift-none").text
+    content = support.ssh("edge2", f"cat {file} && echo '# by hand' >> {file}")
+    support.ssh("app2", f"{scheduler} | xargs docker stop")
+    support.ssh("data2", "nft delete table inet platform")
+    with replica_set.client() as client:
+        client.admin.command("dropUser", "backup")
+        support.succeed("drift", "-e", "rollout_probe=false")
+        assert client.admin.command("usersInfo", "backup")["users"]
+    assert support.ssh("edge2", f"cat {file}") == content
+    assert support.ssh("app2", scheduler).strip()
+    assert "policy drop" in support.ssh("data2", "nft list table inet platform")

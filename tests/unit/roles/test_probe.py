@@ -353,11 +353,11 @@ def test_the_report_shows_what_the_server_did(platform: tuple[Server, dict[str, 
         assert "a-token" not in path.read_text()
 
 
-def report_of(config):
+def report_of(config, **more):
     client("stop", config["directory"])
     budget = {kind: {"failed": 0} for kind in config["rates"]}
     question = {"directory": config["directory"], "rates": config["rates"], "budget": budget, "run": "r1", "platform": "test", "since": 0}
-    text = json.dumps({**question, "events": [], "members": {}, "journals": {}})
+    text = json.dumps({**question, "events": [], "members": {}, "journals": {}, **more})
     return json.loads(subprocess.run([sys.executable, str(FILES / "report.py")], input=text, text=True, capture_output=True, check=True).stdout)
 
 
@@ -374,6 +374,15 @@ def test_each_application_has_a_row_also_with_a_name_that_the_certificate_lacks(
     assert [(kind["title"], list(kind["classes"])) for kind in report["kinds"]] == [("web-shop", []), ("blog", ["HTTP 400"])]
     assert [sentence.split(":")[0] for sentence in report["exceeded"]] == ["blog"]
     assert server.pages == {("new.example.org", "/status/302"), *(("platform.test", f"/status/{status}") for status in (200, 400, 404))}
+
+
+def test_the_outcome_comes_before_the_budget(tmp_path):
+    config = {"directory": str(tmp_path), "rates": {}, "http": {}, "address": "", "ca": "", "patience": 20, "max_seconds": 60}
+    client("start", config=config)
+    report_of(config, outcome={"title": "Failed and rolled back", "good": False, "causes": ["web on a: <crashed>"], "changes": ["web: a, then b"]})
+    for name, cause in (("report.md", "<crashed>"), ("report.html", "&lt;crashed&gt;")):
+        places = [(tmp_path / name).read_text().index(text) for text in ("Failed and rolled back", cause, "a, then b", "Nothing was probed")]
+        assert places == sorted(places)
 
 
 def test_with_nothing_to_probe_the_report_says_so(tmp_path):

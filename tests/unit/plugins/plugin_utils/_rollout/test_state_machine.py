@@ -413,3 +413,19 @@ def test_a_limit_cannot_split_members_that_restart_together():
 def test_the_plan_refuses_a_version_that_is_not_supported_before_any_turn():
     run = run_of({"redis": dict.fromkeys("abc", {**CHANGED, "version": "6.2.1"})})
     assert "6.2.1" in run.plan["refused"][0] and turns.forward(run) == []
+
+
+@pytest.mark.parametrize(
+    ("end", "back_to", "title"),
+    [
+        ("done", "", "Succeeded"),
+        ("done", "s1", "Rolled back as asked"),
+        ("back", "", "Failed and rolled back"),
+        ("failed", "", "Failed, and not all of it was rolled back"),
+        ("lost", "", "Stopped before its end"),
+    ],
+)
+def test_the_report_is_headed_by_the_outcome(end, back_to, title):
+    problems = [] if end == "done" else ["redis on a: it crashed\na line of its log"]
+    verdict = run_of({"redis": {"a": CHANGED}}, {"a": {**ended(redis=end), "rollout_problems": problems}}, back_to).verdict()
+    assert verdict == {"title": title, "good": end == "done", "causes": ["redis on a: it crashed"] * len(problems), "changes": ["redis: a"]}

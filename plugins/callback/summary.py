@@ -1,0 +1,115 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: summary
+type: stdout
+short_description: Show the plan, changes, errors and the recap
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Shows the messages of a playbook as plain lines, one line for each task that changes something, each error once, and the recap.
+  - With C(-v) or C(--diff) the output is that of P(ansible.builtin.default#callback).
+extends_documentation_fragment:
+  - ansible.builtin.default_callback
+  - ansible.builtin.result_format_callback
+"""
+
+import re
+import typing as t
+
+from ansible import constants, context
+from ansible.plugins.callback.default import CallbackModule as Default
+
+# Colours and other control sequences in what a host has printed.
+ESCAPES = re.compile(r"\x1b\[[0-9;?]*[ -/]*[@-~]|[\x00-\x08\x0b-\x1f\x7f]")
+SILENT = (
+    "v2_playbook_on_play_start",
+    "v2_playbook_on_task_start",
+    "v2_playbook_on_handler_task_start",
+    "v2_playbook_on_include",
+    "v2_playbook_on_no_hosts_matched",
+    "v2_playbook_on_no_hosts_remaining",
+    "v2_runner_on_start",
+    "v2_runner_on_skipped",
+    "v2_runner_item_on_ok",
+    "v2_runner_item_on_failed",
+    "v2_runner_item_on_skipped",
+    "v2_runner_retry",
+    "v2_runner_on_async_poll",
+    "v2_runner_on_async_ok",
+)
+
+
+def lines_of(message: t.Any) -> list[str]:
+    return [ESCAPES.sub("", line) for part in (message if isinstance(message, list) else [message]) for line in str(part).splitlines() or [""]]
+
+
+def causes_of(result: t.Mapping[str, t.Any]) -> list[str]:
+    """The lines that say why a task failed. A loop has them by item, and a command on its standard error."""
+    items = [item for item in result.get("results") or () if isinstance(item, t.Mapping) and (item.get("failed") or item.get("unreachable"))]
+    if items:
+        return [line for item in items for line in causes_of(item)]
+    return [*lines_of(result.get("msg") or result.get("censored") or "No reason is known."), *lines_of(result.get("stderr") or [])[-10:]]
+
+
+class CallbackModule(Default):
+    """See DOCUMENTATION."""
+
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "stdout"
+    CALLBACK_NAME = "novacorrente.platform.summary"
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.brief = not (self._display.verbosity or context.CLIARGS.get("diff"))
+        self.said: set[tuple[str, ...]] = set()
+        for name in SILENT if self.brief else ():
+            setattr(self, name, lambda *_args, **_kwargs: None)
+
+    def say(self, lines: t.Sequence[str], colour: str = "") -> None:
+        """What several hosts or tasks say alike is shown once."""
+        if tuple(lines) not in self.said:
+            self.said.add(tuple(lines))
+            self._display.display("\n".join(lines), color=constants.config.get_config_value(colour) if colour else None)
+
+    def v2_runner_on_ok(self, result: t.Any) -> None:
+        if not self.brief:
+            super().v2_runner_on_ok(result)
+            return
+        self._handle_warnings(result.result)
+        action, task = result.task.action.rpartition(".")[2], result.task
+        if action == "debug" or (action == "assert" and "success_msg" in task.args):
+            for each in result.result.get("results") or [result.result]:
+                if "msg" in each:
+                    self.say(lines_of(each["msg"]))
+        elif result.is_changed() and not task.get_vars().get("rollout_do", {}).get("step"):
+            # The callback `progress` shows the steps of a rollout.
+            self.say([f"{'would change' if task.check_mode else 'changed'}: {result.host.name}: {task.name or action}"], "COLOR_CHANGED")
+
+    def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
+        if not self.brief:
+            super().v2_runner_on_failed(result, ignore_errors)
+        elif not ignore_errors:
+            self.failure("failed", result)
+
+    def v2_runner_on_unreachable(self, result: t.Any) -> None:
+        if self.brief:
+            self.failure("unreachable", result)
+        else:
+            super().v2_runner_on_unreachable(result)
+
+    def failure(self, word: str, result: t.Any) -> None:
+        first, *others = causes_of(result.result)
+        details = [line for line in dict.fromkeys(others) if ("detail", line) not in self.said]
+        self.said.update(("detail", line) for line in details)
+        self.say([f"{word}: {result.host.name}: {first}", *(f"    {line}" for line in details)], "COLOR_ERROR")
+
+    def v2_playbook_on_stats(self, stats: t.Any) -> None:
+        if self.brief:
+            self.set_option("show_custom_stats", False)
+        super().v2_playbook_on_stats(stats)
