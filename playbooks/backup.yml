@@ -1,7 +1,10 @@
 ---
-# Back up now, beside what the timers do. Never takes a service down.
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Makes a backup now, in addition to the scheduled ones. No service stops. The run fails if a backup is deferred, for example during a rollout.
 #   ansible-playbook playbooks/backup.yml -i inventories/prod
 #   ansible-playbook playbooks/backup.yml -i inventories/prod -e backup_tier=mongodb
+# Options:
+# - `backup_tier`: the tiers to back up, separated by commas. Default: all.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 

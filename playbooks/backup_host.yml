@@ -1,5 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
+# Sets up the backup hosts: repositories, timers and the escrow. It is part of `site.yml`.
+#   ansible-playbook playbooks/backup_host.yml -i inventories/prod
+#   ansible-playbook playbooks/backup_host.yml -i inventories/prod -e backup_paused=true
+# Options:
+# - `backup_paused`: `true` stops all backup timers, including the one that removes old snapshots. Set it in the inventory to keep them stopped.
 - name: Provide the backups
   import_playbook: internal/service.yml
   vars: {service: backup}

@@ -1,13 +1,15 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Replaces the private CA while the API serves: all hosts and clients trust the new one beside the old, then it issues all certificates, then the old one is
-# forgotten. Each phase is a converge like any other, and complete on all members before the next. Which phase comes next follows from the PKI directory: a run
-# that was killed is finished by running this again, and once nothing is left to finish, running it again begins another rotation.
+# Replaces the private CA while the platform serves.
 #   ansible-playbook playbooks/ca_rotation.yml -i inventories/prod
-# Phases 1 and 3 restart all nodes of MinIO at once: S3 is away for some 15 seconds each time.
-# Clients outside the platform that hold a copy of ca.crt need both certificates before phase 2, and servers outside that show a certificate of it, such as a
-# repository at another site, one of the new CA before phase 3. With -e ca_rotation_pause=true the rotation stays in phase 1: see to both, then run this again
-# without it.
+# There are three phases: trust both CAs, issue all certificates from the new CA, and remove the old CA. Each phase is a run of `site.yml`.
+# Phases 1 and 3 restart all MinIO nodes together, so S3 is briefly unavailable.
+#
+# The PKI directory records the phase. Run the playbook again to finish an interrupted rotation. After a complete rotation, another run starts a new one.
+#
+# Options:
+# - `ca_rotation_pause`: `true` stays in phase 1 until you run the playbook without it. Use the pause to give outside clients both CA certificates, and
+#   outside servers (such as a remote backup repository) a certificate from the new CA.
 - name: Begin with the next CA unless one is on its way
   import_playbook: internal/ca_phase.yml
   vars:

@@ -1,8 +1,11 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Renews what is due, the public certificate too, and has each tier take it up. Meant to be run daily by the controller's scheduler: tiers only
-# reload, whatever else the inventory asks for there waits for site.yml. The registry, Prometheus and the backup hosts get all that it asks for,
-# new passwords too, which those at the other end do not have before site.yml: run that at once after a change of a secret.
+# Renews the certificates that are due, including the public one, and installs them. Run it daily from the controller.
+#   ansible-playbook playbooks/certificates.yml -i inventories/prod
+# Tiers get only their certificates: other inventory changes wait for `site.yml`. The run fails and names each member that keeps an old certificate.
+#
+# The registry, Prometheus and the backup hosts get all inventory changes, including new passwords that their clients do not have yet.
+# So run `site.yml` immediately after you change a secret.
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml
   vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one"}

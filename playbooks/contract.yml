@@ -1,7 +1,11 @@
 ---
-# Takes away what only older releases of the API need (apps/api/app/migrations, phase contract). There is no way back to those releases, so no rollout does it:
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Runs the contract phase of the example API's migrations, which removes data that only older releases need. No rollback to those releases is possible after it.
 #   ansible-playbook playbooks/contract.yml -i inventories/prod -e contract_confirm=<platform_name>
-# Refused, before anything is changed, while a member runs a release that still needs it, and without a verified backup (roles/rollout/tasks/backed_up.yml).
+# The run is refused while a member runs a release that needs the data, with `--limit`, and without a backup that `restore_drill.yml` has verified.
+#
+# Options:
+# - `contract_confirm` (required): the value of `platform_name`.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 

@@ -1,12 +1,18 @@
 ---
-# The whole platform anew after the loss of all hosts: empty hosts with the addresses of the inventory, a repository, and this checkout.
-#   1. Where the controller is lost, too: playbooks/secrets.yml brings its secrets back from the escrow.
-#   2. Where no host of the group backup has kept its repository, lay one that was saved into backup_directory/repositories on the first of them, or name
-#      another one that has the snapshots in backup_extra_repositories.
-#   3. ansible-playbook playbooks/disaster_recovery.yml -i inventories/prod -e restore_confirm=<platform_name>
-# Can be repeated: what is back by then is left as it is. No backup of a system is made until its data are back, as one of an empty system would be the newest.
-# Where that is given up, remove recovery.json in backup_directory. -e restore_tier=mongodb brings back that system only, -e restore_to=2026-12-17T14:30:00Z
-# an older state.
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Rebuilds the platform on empty hosts and restores its data from the newest backups.
+#   ansible-playbook playbooks/disaster_recovery.yml -i inventories/prod -e restore_confirm=<platform_name>
+# Before you run it:
+# - If the controller is lost too, restore its secrets from the escrow with `secrets.yml`.
+# - If no backup host has a repository, copy one into `<backup_directory>/repositories` on the first backup host, or name one in `backup_extra_repositories`.
+#
+# You can run it again: tiers that are already restored are left alone. A tier is not backed up until its data is restored, so that an empty backup never
+# becomes the newest. To abandon a recovery, remove `<backup_directory>/recovery.json`.
+#
+# Options:
+# - `restore_confirm` (required): the value of `platform_name`.
+# - `restore_tier`: the tiers to restore, separated by commas. Default: all, including those that still serve.
+# - `restore_to`: a time in UTC, such as `2026-12-17T14:30:00Z`. Default: `newest`.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 

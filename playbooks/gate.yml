@@ -1,7 +1,17 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Asks the gate of one tier: whether a member may go, whether it is back, whether the cluster is well. Changes nothing.
+# Runs the health gate of one tier. It changes nothing, and fails unless the gate passes.
+#   ansible-playbook playbooks/gate.yml -i inventories/prod -e tier=redis
 #   ansible-playbook playbooks/gate.yml -i inventories/prod -e tier=redis -e gate_phase=before -e gate_target=data1
+# Options:
+# - `tier` (required): a tier or an application.
+# - `gate_phase`: `preflight` (default) checks the cluster, `before` whether the target may stop, and `after` whether it has recovered.
+# - `gate_target`: the host that the check is about.
+# - `gate_from`: the member that runs the check. Default: a member other than the target.
+# - `gate_expect_version`: the version that the target must report.
+# - `gate_policy`: `strict` (default), `no_worse` with the known findings in `gate_baseline`, or `forced` with a reason in `gate_forced_because`.
+# - `gate_wait`: `false` checks once. Default: `true`.
+# - `gate_healthy_deadline`: the timeout in seconds. Default: 300.
 - name: Check the options
   import_playbook: internal/options.yml
   vars: {options_needed: [tier], options_whole: true}

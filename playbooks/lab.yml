@@ -1,6 +1,9 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The lab: nine systemd containers on this machine (-e lab_state=absent removes them). Needs no inventory.
+# Creates the lab: nine hosts as systemd containers on this machine. It needs no inventory, and `make lab` runs it.
+#   ansible-playbook -i localhost, playbooks/lab.yml
+# Options:
+# - `lab_state`: `absent` removes the hosts and their data. Default: `present`.
 - name: Make the lab
   hosts: localhost
   connection: local

@@ -1,9 +1,14 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Work on hosts that concerns running containers, as a rollout: the engine's upgrade or restart, other packages, a new kernel, a reboot. One host at a time, and
-# only if every tier on it can do without it. What is due follows from the hosts' state, so that an interrupted run is finished by running this again.
-#   ansible-playbook playbooks/maintenance.yml -i inventories/prod -e maintenance_packages=docker|all|none -e maintenance_reboot=true|if_needed|false
-# With --check it says what would be done to whom, and why. -e maintenance_hosts=data1 (a pattern) leaves all others alone.
+# Upgrades packages, restarts Docker and reboots hosts, one host at a time. A host is taken out of service only if every tier on it can spare it.
+#   ansible-playbook playbooks/maintenance.yml -i inventories/prod --check
+#   ansible-playbook playbooks/maintenance.yml -i inventories/prod -e maintenance_packages=docker
+# `--check` shows what is due on each host, and why. Run the playbook again to finish an interrupted run.
+#
+# Options:
+# - `maintenance_packages`: `none` (default), `docker` or `all`.
+# - `maintenance_reboot`: `if_needed` (default), `true` or `false`.
+# - `maintenance_hosts`: a host pattern. Default: all managed hosts.
 - name: Validate the inventory and the hosts
   import_playbook: validate.yml
 

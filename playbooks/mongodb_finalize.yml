@@ -1,10 +1,15 @@
 ---
-# The point of no return after an upgrade of MongoDB to the next series: the feature compatibility version. Until then the servers before can come back.
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Raises MongoDB's feature compatibility version after an upgrade to the next series. No rollback to the older series is possible after it.
 #   ansible-playbook playbooks/mongodb_finalize.yml -i inventories/prod -e mongodb_finalize_confirm=<platform_name>
-# Demands, before anything is changed, that
-# - all members run the series `mongodb_version`, and the cluster's gate passes;
-# - `mongodb_finalize_burn_in` seconds (7 days) went by since the last rollout of MongoDB, by the members' journals;
-# - a backup was verified by a restore (roles/rollout/tasks/backed_up.yml).
+# The run is refused unless:
+# - all members run the series in `mongodb_version`, and the gate passes;
+# - the burn-in time has passed since the last rollout of MongoDB;
+# - `restore_drill.yml` has verified a recent backup (`backup_max_age`).
+#
+# Options:
+# - `mongodb_finalize_confirm` (required): the value of `platform_name`.
+# - `mongodb_finalize_burn_in`: the burn-in time in seconds. Default: 604800 (7 days).
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 

@@ -1,9 +1,13 @@
 ---
-# Empty a member of Neo4j Community and build it anew, from number 0 of the outbox or from a dump of another member and what came after it.
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Empties a Neo4j Community member and rebuilds it from the outbox in MongoDB. The example API accepts writes throughout.
 #   ansible-playbook playbooks/neo4j_rebuild.yml -i inventories/prod -e neo4j_rebuild_member=data5
 #   ansible-playbook playbooks/neo4j_rebuild.yml -i inventories/prod -e neo4j_rebuild_member=data5 -e neo4j_rebuild_from=data6
-# Community writes a dump of a stopped database only. The member that gives it is therefore away for a moment, which is refused unless a third
-# one serves meanwhile; -e neo4j_rebuild_outage=true accepts that reads of the graph then answer 503. Changes are accepted all the time.
+# Options:
+# - `neo4j_rebuild_member` (required): the host to rebuild.
+# - `neo4j_rebuild_from`: start from a dump of this member, instead of the first outbox record. That member stops for the dump, which is refused unless a
+#   third member serves.
+# - `neo4j_rebuild_outage`: `true` allows the dump without a third member. Reads of the graph then get HTTP 503.
 - name: Check the options
   import_playbook: internal/options.yml
   vars: {options_needed: [neo4j_rebuild_member]}

@@ -1,6 +1,11 @@
 ---
-# What a rollout would do now: who changes, in which order, and why. Nothing is changed and no lock is taken.
-#   ansible-playbook playbooks/plan.yml -i inventories/prod -e plan_file=plan.json
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Shows what a rollout would do now: which members change, in which order, and why. It changes nothing and takes no lock.
+#   ansible-playbook playbooks/plan.yml -i inventories/prod
+# Options:
+# - `tier`: plan one tier or application. Default: all.
+# - `platform_restart`: include a restart of this tier.
+# - `plan_file`: also write the plan to this file, as JSON.
 - name: Check the options
   import_playbook: internal/options.yml
 

@@ -1,6 +1,9 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# First what is measured: a host without an exporter would be told of.
+# Sets up Prometheus, Alertmanager and an exporter on each host. It is part of `site.yml`, and does nothing without the group `prometheus`.
+#   ansible-playbook playbooks/prometheus.yml -i inventories/prod
+
+# Exporters first: a host without one would raise an alert.
 - name: Provide an exporter on each host
   import_playbook: internal/service.yml
   vars:

@@ -1,7 +1,11 @@
 ---
-# Undoes what a dead rollout left open: drained servers, an address sent away. Every rollout begins with the same; this is for who wants no rollout.
-#   ansible-playbook playbooks/repair.yml                               what is left, and the lock if its holder is dead
-#   ansible-playbook playbooks/repair.yml -e repair_lock=<run>          the lock of a holder who seems to live; his run stops at its next step
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Undoes the temporary changes of an interrupted rollout, such as a drained server, and releases its lock. Every rollout starts with the same repair.
+#   ansible-playbook playbooks/repair.yml -i inventories/prod
+#   ansible-playbook playbooks/repair.yml -i inventories/prod -e repair_lock=<run>
+# Options:
+# - `repair_lock`: break the lock of this run, even if it seems to be alive. That run stops at its next step.
+# - `rollout_keeper`: another lock host, if the usual one is lost.
 - name: Repair what a dead rollout left open
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false

@@ -1,13 +1,17 @@
 ---
-# Replaces the platform's data by those of a backup. They are first restored beside it and checked; nothing is touched where anything is wrong. What is
-# replaced is backed up before. Users see the older data from then on; a collection is replaced at once, keys and objects one after the other.
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Replaces live data with the data of a backup.
 #   ansible-playbook playbooks/restore.yml -i inventories/prod -e restore_tier=mongodb -e restore_to=2026-12-17T14:30:00Z -e restore_confirm=<platform_name>
-#   ... -e restore_only=platform.users   collections (database.collection, with commas between), one bucket, or the keys of a pattern
-# To copy back single things by hand, playbooks/restore_beside.yml leaves the restored data on servers beside the platform.
-# What was written before that second (UTC) is there; `restore_to=newest` takes the newest backup, which may already hold what went wrong.
-# `restore_tier` may name several: mongodb,minio,redis, and neo4j where applications write to it directly. Neo4j does not answer while its graph is replaced.
-# An interrupted restore can be repeated, and takes the same backup as before, for a day.
-# -e restore_safety_copy=false does not back up what is replaced.
+# The backup is first restored into temporary servers and checked. If the check fails, nothing is changed. The data to be replaced is backed up first.
+# A collection is replaced at once; keys and objects are replaced one at a time. Neo4j is unavailable while its graph is replaced.
+# If you repeat an interrupted restore within a day, it uses the same backup. To copy single items by hand, use `restore_beside.yml`.
+#
+# Options:
+# - `restore_tier` (required): one or more of `mongodb`, `minio` and `redis`, separated by commas. Also `neo4j`, if applications write to it directly.
+# - `restore_to` (required): a time in UTC; writes before that second are restored. `newest` takes the latest backup, which may already contain the damage.
+# - `restore_confirm` (required): the value of `platform_name`.
+# - `restore_only`: collections (`database.collection`, separated by commas), one bucket, or a pattern of Redis keys.
+# - `restore_safety_copy`: `false` skips the backup of the data to be replaced.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 

@@ -1,9 +1,15 @@
 ---
-# Restores a backup into servers on the backup host that stay for some hours, so that a person can copy back single documents, objects or keys. Touches nothing
-# of the platform; playbooks/restore.yml puts data into its place.
-#   ansible-playbook playbooks/restore_beside.yml -i inventories/prod -e restore_tier=mongodb [-e restore_to=2026-12-17T14:30:00Z] [-e restore_hours=8]
-#   ansible-playbook playbooks/restore_beside.yml -i inventories/prod -e restore_end=true   # removes them now
-# `restore_tier` may name several: mongodb,minio,redis, and neo4j where it has a backup of its own. What an earlier run has left there is removed first.
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Restores a backup into temporary servers on the backup host, so that you can copy single documents, objects or keys. Live data is not changed.
+#   ansible-playbook playbooks/restore_beside.yml -i inventories/prod -e restore_tier=mongodb -e restore_to=2026-12-17T14:30:00Z
+#   ansible-playbook playbooks/restore_beside.yml -i inventories/prod -e restore_end=true
+# The servers of an earlier run are removed first.
+#
+# Options:
+# - `restore_tier`: one or more of `mongodb`, `minio` and `redis`, separated by commas. Also `neo4j`, if it has its own backup.
+# - `restore_to`: a time in UTC. Default: `newest`.
+# - `restore_hours`: how long the servers stay. Default: 8.
+# - `restore_end`: `true` removes the servers now.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 

@@ -1,8 +1,14 @@
 ---
-# Restores the newest backups of all tiers into throw-away servers on the backup host, compares them with what was written down when they were made, starts the
-# example API on them where the platform has it, and checks that damage would be noticed. Touches nothing of the platform. A timer does the same each month.
-#   ansible-playbook playbooks/restore_drill.yml -i inventories/prod [-e restore_to=2026-12-17T14:30:00Z]
-# Writes down on the controller which backups are verified: a change that cannot be rolled back asks for that (roles/rollout/tasks/backed_up.yml).
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Tests the backups: restores all tiers into temporary servers on the backup host and checks the result. Live data is not changed.
+#   ansible-playbook playbooks/restore_drill.yml -i inventories/prod
+# The drill also starts the example API on the restored data, if the platform has it, and checks that damage would be detected. A timer runs a drill monthly.
+#
+# The playbook copies the report to `reports/restore-drill/` in the inventory directory, and records the verified backups in `platform_verified_backup`.
+# `contract.yml` and `mongodb_finalize.yml` require that record.
+#
+# Options:
+# - `restore_to`: a time in UTC, such as `2026-12-17T14:30:00Z`. Default: the newest backups.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 

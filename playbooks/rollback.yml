@@ -1,7 +1,13 @@
 ---
-# Rolls a tier, or the whole platform, back to the last release set that passed its final gate and differs from what runs. The same gates, the same order.
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Rolls back to the last known good release set that differs from what runs. It uses the same gates as a rollout.
 #   ansible-playbook playbooks/rollback.yml -i inventories/prod -e rollback_tier=api
-# The inventory still asks for what was rolled back: change it before the next site.yml.
+# The inventory still describes the newer release. Change it before the next `site.yml`.
+#
+# Options:
+# - `rollback_tier`: a tier or an application. Default: the whole platform.
+#
+# The `rollout_*` variables of the role rollout apply, such as `rollout_policy` and `rollout_probe`.
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml
   vars: {options_no_tier: "the tier to roll back is named by rollback_tier, or none for the whole platform"}

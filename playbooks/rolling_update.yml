@@ -1,6 +1,13 @@
 ---
-# A rollout of one tier, checked as site.yml does it. A restart that nothing else asks for: -e platform_restart=redis
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Validates the inventory and the hosts, then rolls out one tier or application.
 #   ansible-playbook playbooks/rolling_update.yml -i inventories/prod -e tier=redis
+#   ansible-playbook playbooks/rolling_update.yml -i inventories/prod -e tier=redis -e platform_restart=redis
+# Options:
+# - `tier` (required): a tier or an application.
+# - `platform_restart`: restart the members of this tier, even if nothing has changed.
+#
+# The `rollout_*` variables of the role rollout apply, such as `rollout_policy` and `rollout_probe`.
 - name: Validate the inventory and the hosts
   import_playbook: validate.yml
 

@@ -1,5 +1,10 @@
 ---
-# Queue a pipeline run now, through the API as any client would, and wait for its end. Tables by -e run_tables='["weather"]'.
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Queues a run of the example's pipeline through the API, and waits for its result. With MongoDB, it then creates the example's insights.
+#   ansible-playbook playbooks/run_pipeline.yml -i inventories/prod
+# Options:
+# - `run_tables`: a list of tables, such as `-e run_tables='["weather"]'`. Default: all.
+# - `run_timeout`: how many times to poll for the result, a second apart. Default: 300.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 

@@ -1,18 +1,23 @@
 ---
-# Writes a new group_vars/all/vault.yml with strong random secrets for an inventory, encrypted with the password in
-# $PLATFORM_VAULT_PASSWORD_FILE. An existing file is never touched, unless it is to have its other form (below).
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Creates `group_vars/all/vault.yml` with random values for the secrets that the inventory needs. It runs on the controller only.
 #   openssl rand -base64 32 > ~/.prod-vault-password && chmod 600 ~/.prod-vault-password
 #   export PLATFORM_VAULT_PASSWORD_FILE=~/.prod-vault-password
 #   ansible-playbook playbooks/secrets.yml -i inventories/prod
-# After the loss of the controller, from a file that the role backup has put into escrow, with the certificates of the CA:
+# An existing vault is never changed, except to convert it with `secrets_singly`.
+#
+# After the loss of the controller, restore the secrets and the CA from the escrow:
 #   ansible-playbook playbooks/secrets.yml -i inventories/prod -e secrets_escrow=escrow-0123456789abcdef.age -e secrets_identity=~/age-key.txt
-# Where the inventory itself is lost, it is in the same file, and comes first:
+# If the inventory is lost too, extract it from the same file first:
 #   age --decrypt --identity ~/age-key.txt escrow-0123456789abcdef.age | jq --raw-output .inventory | base64 --decode \
 #     | tar --extract --directory=inventories/prod --exclude=vault.yml
-# AWX opens no file that is encrypted as a whole (docs/awx.md). For it each value is encrypted by itself, in a new file or in the one that is there, which loses
-# its comments. secrets_singly=false brings the whole back, which `ansible-vault` needs to show, edit or rekey it:
-#   ansible-playbook playbooks/secrets.yml -i inventories/prod -e secrets_singly=true
-# The play stands on the inventory's hosts only to know its directory; it runs on the controller.
+# Options:
+# - `secrets_singly`: `true` encrypts each value separately, as AWX requires (docs/awx.md); an existing vault loses its comments. `false` converts it to
+#   one encrypted file, which `ansible-vault` needs to view, edit or rekey it.
+# - `secrets_escrow`, `secrets_identity`: an escrow file, and the private age key that opens it.
+# - `secrets_file`: another path for the vault.
+
+# The play targets the inventory's hosts only to learn its directory.
 - name: Make the secrets of an inventory
   hosts: "{{ lookup('novacorrente.platform.hosts', 'all') }}"
   gather_facts: false

@@ -1,7 +1,11 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# How the platform is: one table for a person, the same as JSON, and an exit code other than 0 where something is not well. Changes nothing.
-#   ansible-playbook playbooks/status.yml -i inventories/prod -e status_file=/var/lib/monitoring/platform.json
+# Shows the health of all members and clusters as a table. It changes nothing, and fails if anything is unhealthy.
+#   ansible-playbook playbooks/status.yml -i inventories/prod
+# It refuses `--limit` and `tier`. To check one tier, use `gate.yml`.
+#
+# Options:
+# - `status_file`: also write the report to this file on the controller, as JSON.
 - name: Check the options
   import_playbook: internal/options.yml
   vars: {options_whole: true, options_no_tier: "the status is about all tiers, and gate.yml checks one"}

@@ -1,5 +1,7 @@
 ---
-# A rollout of one tier. Whatever its members should be and are not, they become: ansible-playbook playbooks/tier.yml -e tier=redis
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Rolls out one tier or application without validation. Prefer `rolling_update.yml`, which validates first and has the same options.
+#   ansible-playbook playbooks/tier.yml -i inventories/prod -e tier=redis
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml
   vars: {options_needed: [tier]}

@@ -1,0 +1,98 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Write a reference page for each playbook in playbooks/ from its header comment, and their index.
+
+tools/docs_playbooks.py            write the pages, and remove those of playbooks that are gone
+tools/docs_playbooks.py --check    change nothing, exit 1 where something differs
+
+The header is the first block of comments. It is Markdown, and its first sentence is the summary. Indented lines are commands, unless they continue a list item.
+"""
+
+from __future__ import annotations
+
+import argparse
+import itertools
+import re
+import sys
+import textwrap
+import typing as t
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+INDEX = "README.md"
+
+
+def header(source: str) -> list[str]:
+    lines = (line for line in source.splitlines() if line != "---" and "SPDX-" not in line)
+    comments = itertools.takewhile(lambda line: line.startswith("#"), itertools.dropwhile(lambda line: not line, lines))
+    return [line[1:].removeprefix(" ") for line in comments]
+
+
+def classified(lines: t.Iterable[str]) -> t.Iterator[tuple[str, str]]:
+    """Each line with its kind: blank, list, code or text."""
+    kind = "blank"
+    for line in lines:
+        if line.startswith("- ") or (line.startswith(" ") and kind == "list"):
+            kind = "list"
+        else:
+            kind = "blank" if not line else "code" if line.startswith(" ") else "text"
+        yield kind, line
+
+
+def escaped(text: str) -> str:
+    """A <placeholder> outside of a code span would be read as HTML."""
+    return re.sub(r"`[^`]*`|<", lambda found: "&lt;" if found[0] == "<" else found[0], text)
+
+
+def blocks(lines: t.Iterable[str]) -> t.Iterator[str]:
+    for kind, group in itertools.groupby(classified(lines), key=lambda pair: pair[0]):
+        text = "\n".join(line for _kind, line in group)
+        if kind == "code":
+            yield f"```sh\n{textwrap.dedent(text)}\n```"
+        elif kind != "blank":
+            yield "## Options" if text == "Options:" else escaped(text)
+
+
+def pages(playbooks: Path) -> dict[str, str]:
+    """The text of each page by its file name."""
+    found, rows = {}, []
+    for path in sorted(playbooks.glob("*.yml")):
+        parts = list(blocks(header(path.read_text(encoding="utf-8"))))
+        if not parts:
+            raise SystemExit(f"playbooks/{path.name} has no header comment. Say what it does, and show a command.")
+        source = f"Source: [playbooks/{path.name}](../../../playbooks/{path.name})"
+        found[f"{path.stem}.md"] = page(path.name, *parts, source)
+        summary = re.split(r"(?<=\.)\s", " ".join(parts[0].split()))[0].replace("|", "\\|")
+        rows.append(f"| [{path.name}]({path.stem}.md) | {summary} |")
+    about = "Run them from the repository's directory, and give options with `-e name=value`. `site.yml` in that directory runs `playbooks/site.yml`."
+    return {**found, INDEX: page("Playbooks", about, "\n".join(["| playbook | purpose |", "|---|---|", *rows]))}
+
+
+def page(title: str, *parts: str) -> str:
+    return "\n\n".join([f"# {title}", "<!-- Written by tools/docs_playbooks.py from the header comments in playbooks/. -->", *parts]) + "\n"
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
+    parser.add_argument("--check", action="store_true", help="change nothing; exit 1 where something differs")
+    check = parser.parse_args().check
+    folder = ROOT / "docs/reference/playbooks"
+    wanted = pages(ROOT / "playbooks")
+    present = {path.name: path.read_text(encoding="utf-8") for path in folder.glob("*.md")}
+    different = sorted(name for name in {*wanted, *present} if wanted.get(name) != present.get(name))
+    for name in different:
+        path = folder / name
+        if check:
+            print(f"{path.relative_to(ROOT)} is out of date: run tools/docs_playbooks.py", file=sys.stderr)
+        elif name in wanted:
+            folder.mkdir(exist_ok=True)
+            path.write_text(wanted[name], encoding="utf-8")
+            print(f"{path.relative_to(ROOT)} written")
+        else:
+            path.unlink()
+            print(f"{path.relative_to(ROOT)} removed")
+    return 1 if check and different else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
