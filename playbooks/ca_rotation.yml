@@ -10,15 +10,15 @@
 # Options:
 # - `ca_rotation_pause`: `true` stays in phase 1 until you run the playbook without it. Use the pause to give outside clients both CA certificates, and
 #   outside servers (such as a remote backup repository) a certificate from the new CA.
-- name: Begin with the next CA unless one is on its way
+- name: Create the next CA unless a rotation is in progress
   import_playbook: internal/ca_phase.yml
   vars:
     tls_completed_phase: none
 
-- name: Have everybody trust both
+- name: Trust both CAs everywhere
   import_playbook: site.yml
 
-- name: Have the new CA issue once everybody trusts it
+- name: Switch issuing to the new CA
   import_playbook: internal/ca_phase.yml
   vars:
     tls_completed_phase: trust
@@ -26,12 +26,12 @@
 - name: Hand out certificates of the new CA
   import_playbook: site.yml
 
-- name: Forget the old CA once nobody shows a certificate of it
+- name: Remove the old CA once no server uses it
   import_playbook: internal/ca_phase.yml
   vars:
     tls_completed_phase: leaves
 
-- name: Have everybody trust the new one only
+- name: Trust only the new CA everywhere
   import_playbook: site.yml
 
 - name: Put the old CA's key aside

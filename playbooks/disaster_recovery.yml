@@ -16,7 +16,7 @@
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 
-- name: Look who has a repository
+- name: Find the backup repositories
   hosts: backup
   gather_facts: false
   become: true
@@ -64,13 +64,13 @@
         state: directory
         mode: "0711"
 
-    - name: Read what an earlier attempt has brought back
+    - name: Read what an earlier attempt has restored
       ansible.builtin.slurp:
         src: "{{ backup_home }}/recovery.json"
       register: recovery_before
       failed_when: false
 
-- name: Look where data are
+- name: Find the tiers that still have data
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
@@ -87,7 +87,7 @@
       ansible.builtin.set_fact:
         recovery_tiers: "{{ recovery_members.stdout | default('') | regex_findall('([^/]+)/current') }}"
 
-- name: Note what is to be brought back
+- name: Record which tiers to restore
   hosts: backup[0]
   gather_facts: false
   become: true
@@ -96,7 +96,7 @@
   tasks:
     # What has no time gets no backup, by whatever starts one (platform_backup/jobs.py): it would be of nothing. What has a time is left as it is: an earlier
     # attempt has brought it back, however long ago, or it has members, and nobody asked for it. What is lost again has no members.
-    - name: Note what is to be brought back
+    - name: Record which tiers to restore
       ansible.builtin.copy:
         content: "{{ lookup('novacorrente.platform.backups', 'recovery', tiers=restore_tiers, running=recovery_running, before=recovery_back) | to_json }}"
         dest: "{{ backup_home }}/recovery.json"
@@ -123,7 +123,7 @@
         quiet: true
       run_once: true
 
-- name: Prepare the way back
+- name: Prepare the repositories for the restore
   hosts: backup
   gather_facts: false
   become: true
@@ -137,7 +137,7 @@
         group: restic-rest-server
         recurse: true
 
-- name: Bring back the data
+- name: Restore the data
   import_playbook: restore.yml
   vars:
     restore_tier: "{{ lookup('novacorrente.platform.backups') | dict2items | rejectattr('value.follows') | map(attribute='key') | join(',') }}"

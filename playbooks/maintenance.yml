@@ -36,7 +36,7 @@
       ignore_unreachable: true
       ignore_errors: true
 
-    - name: Begin nothing where a host cannot tell
+    - name: Abort if a host cannot report its pending work
       ansible.builtin.set_fact:
         rollout_problems: "{{ rollout_problems | default([]) + [inventory_hostname ~ ': ' ~ host_due.msg] }}"
         rollout_outcomes: "{{ rollout_outcomes | default({}) | combine({'the host': 'unclear'}) }}"
@@ -62,7 +62,7 @@
       run_once: true
 
     # On all of them before the first one goes, so that the next run knows of those that an interrupted one did not come to. Once more is once too often.
-    - name: Write down which hosts are to start anew
+    - name: Record which hosts must reboot
       ansible.builtin.raw: touch /run/platform-reboot-pending
       become: true
       changed_when: false

@@ -75,7 +75,7 @@
     - name: Finalize the upgrade
       when: inventory_hostname == finalize_speaker
       block:
-        - name: Demand that the upgrade has proven itself
+        - name: Require the burn-in time since the upgrade
           ansible.builtin.assert:
             that: >-
               finalize_burn_in | int == 0

@@ -12,7 +12,7 @@
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 
-- name: Rehearse a restore
+- name: Run a restore drill
   hosts: backup[0]
   gather_facts: false
   become: true

@@ -54,7 +54,7 @@
       no_log: true
       when: secrets_escrow is defined
 
-    - name: Bring back the CA and its certificates
+    - name: Restore the CA and its certificates
       ansible.builtin.shell:
         cmd: >-
           set -o pipefail; mkdir -p -m 0700 {{ __secrets_pki | quote }} && base64 --decode | tar --extract --directory={{ __secrets_pki | quote }}

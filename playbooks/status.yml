@@ -81,7 +81,7 @@
       ansible.builtin.debug:
         msg: "{{ status_report.text.splitlines() }}"
 
-    - name: End with an error where something is not well
+    - name: Fail if anything is unhealthy
       ansible.builtin.fail:
         msg: "{{ status_report.text.splitlines() | last }}"
       when: not status_report.ok

@@ -48,7 +48,9 @@ def blocks(lines: t.Iterable[str]) -> t.Iterator[str]:
     for kind, group in itertools.groupby(classified(lines), key=lambda pair: pair[0]):
         text = "\n".join(line for _kind, line in group)
         if kind == "code":
-            yield f"```sh\n{textwrap.dedent(text)}\n```"
+            # A remark that is aligned behind a command becomes a comment.
+            commands = re.sub(r"(?<=\S) {3,}(?:# )?", "  # ", textwrap.dedent(text))
+            yield f"```sh\n{commands}\n```"
         elif kind != "blank":
             yield "## Options" if text == "Options:" else escaped(text)
 

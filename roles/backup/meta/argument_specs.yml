@@ -4,7 +4,7 @@ argument_specs:
     short_description: Back up the platform and keep the backups
     description:
       - Every host of the group C(backup) keeps a repository of restic behind an append-only server, the distribution's C(restic-rest-server). The first
-        one also fetches the backups by timers, and rehearses the restore.
+        one also fetches the backups by timers, and runs the restore drill.
       - Supports check mode and diff mode, also on a bare host.
     author:
       - Nova Corrente platform team
@@ -74,7 +74,7 @@ argument_specs:
       backup_drill_schedule:
         type: str
         default: "*-*-01 05:00"
-        description: When the restore is rehearsed, in systemd's words.
+        description: When the restore drill runs, as a systemd calendar event.
       backup_keep:
         type: dict
         default: {}
@@ -103,7 +103,7 @@ argument_specs:
       backup_max_age:
         type: int
         default: 86400
-        description: Seconds that the newest verified backup of MongoDB may be old where a change has no way back, as playbooks/mongodb_finalize.yml.
+        description: Seconds that the newest verified backup of MongoDB may be old before an irreversible change, such as playbooks/mongodb_finalize.yml.
       backup_paused:
         type: bool
         default: false
@@ -115,7 +115,7 @@ argument_specs:
         default: ""
         description: >-
           Public key of C(age) (C(age1...)). The secrets, the CA, the inventory, and after each rollout the hosts' journals and releases with their images'
-          digests, are encrypted to it and laid beside the repositories, so that the platform can be built anew after the loss of the controller, too. Once a
+          digests, are encrypted to it and stored beside the repositories, so that the platform can be rebuilt after the loss of the controller, too. Once a
           day they go to all repositories. Keep the private key where none of the hosts is. Needs the program C(age) on the controller. Empty for none.
       backup_encryption_password:
         type: str

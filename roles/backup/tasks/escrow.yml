@@ -33,7 +33,7 @@
   when: __backup_escrow_local is ansible.builtin.exists
 
 # One from before a change that was taken back is there already.
-- name: Make it the newest that lies there
+- name: Mark it as the newest escrow file
   ansible.builtin.file:
     path: "{{ backup_directory }}/escrow/{{ __backup_escrow_local | basename }}"
     state: touch

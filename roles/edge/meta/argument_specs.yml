@@ -153,7 +153,7 @@ argument_specs:
       edge_reload_grace_seconds:
         type: int
         default: 60
-        description: Seconds that connections may last on after a certificate was renewed; then clients connect anew.
+        description: Seconds that connections may last on after a certificate was renewed; then clients reconnect.
       edge_stop_grace_seconds:
         type: int
         default: 10

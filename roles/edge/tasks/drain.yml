@@ -24,7 +24,7 @@
       loop: "{{ __edge_others }}"
       ignore_unreachable: true
 
-    - name: Give the virtual address away and end what is in work
+    - name: Hand over the virtual address and finish open requests
       novacorrente.platform.edge_handover:
         state: left
         virtual_address: "{{ platform_vip }}"

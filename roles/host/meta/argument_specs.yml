@@ -20,7 +20,7 @@ argument_specs:
       host_apt_cache_hours:
         type: int
         default: 24
-        description: Age in hours from which apt's package lists are read anew.
+        description: Age in hours from which apt's package lists are refreshed.
       host_upgrades:
         type: bool
         default: true

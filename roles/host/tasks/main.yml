@@ -129,7 +129,7 @@
     # A dry run on a bare host has not written the unit.
     - not (ansible_check_mode and '/etc/systemd/system/platform-firewall.service' in __host_files.changed_paths)
 
-- name: Keep the clock in step
+- name: Keep the clock synchronised
   ansible.builtin.systemd_service:
     name: chrony.service
     enabled: true

@@ -18,7 +18,7 @@
   register: host_reboot
   when: (host_maintained.due | default({})).reboot | default([]) | length > 0
 
-- name: See whether the reboot has done what it was for
+- name: Verify the result of the reboot
   novacorrente.platform.host_work:
     state: rebooted
     root: "{{ platform_root }}"

@@ -7,7 +7,7 @@ argument_specs:
       - Runs on the controller, against a Docker engine of this machine. Each host is a Debian container with systemd, SSH and an
         engine of its own, at a fixed address of a network of its own.
       - Hosts that are as described are kept, and started if they are stopped. A host of another image, other options, or another
-        checkout is made anew, since its secrets are not this checkout's.
+        checkout is recreated, since its secrets are not this checkout's.
       - Also makes what an inventory needs to reach them, namely C(generated.yml), the SSH key, the host keys, and the vaulted secrets.
     options:
       lab_state:

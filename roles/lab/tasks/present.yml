@@ -32,7 +32,7 @@
   failed_when: __lab_engine is failed or (__lab_engine.images | length == 0)
 
 # A member that was paused for a test can't be ended: the frozen would never see the signal (cgroup v1).
-- name: Thaw what is frozen on hosts that go
+- name: Unfreeze the containers of hosts to be removed
   ansible.builtin.shell:
     cmd: for state in $(grep -lx -e FROZEN -e FREEZING $(find /sys/fs/cgroup/freezer -name freezer.state)); do echo THAWED > "$state"; done
     executable: /bin/sh

@@ -38,7 +38,7 @@ argument_specs:
         type: list
         elements: str
         default: "{{ minio_members | map('regex_replace', '$', ':9000') | list }}"
-        description: Nodes as C(host:port) by which the controller reaches the cluster to settle buckets and users.
+        description: Nodes as C(host:port) by which the controller reaches the cluster to configure buckets and users.
       minio_parity:
         type: raw
         default: ""

@@ -1,5 +1,5 @@
 ---
-- name: Settle buckets, replication, policies and users
+- name: Configure buckets, replication, policies and users
   # Arguments hold secrets, and a controller may be set to print arguments (display_args_to_stdout).
   no_log: "{{ platform_secure_logging }}"
   novacorrente.platform.minio_settings:

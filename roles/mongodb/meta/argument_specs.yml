@@ -24,7 +24,7 @@ argument_specs:
       mongodb_root:
         type: path
         default: "{{ platform_root }}/mongodb"
-        description: Directory of the tier on the host. Data lies under C(data/).
+        description: Directory of the tier on the host. Data is stored under C(data/).
       mongodb_memory_limit:
         type: str
         default: 1024m

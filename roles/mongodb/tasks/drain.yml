@@ -1,6 +1,6 @@
 ---
 # Before a member is stopped: another one becomes the primary. Nothing is to be given back after it.
-- name: Have another member be the primary
+- name: Step down the primary
   novacorrente.platform.mongodb_step_down:
     member: "{{ inventory_hostname }}"
     members: "{{ groups['mongodb'] | novacorrente.platform.members(hostvars, 27017) }}"

@@ -1,5 +1,5 @@
 ---
-- name: Settle the set, its users and its indexes
+- name: Configure the replica set, its users and its indexes
   # Arguments hold secrets, and a controller may be set to print arguments (display_args_to_stdout).
   no_log: "{{ platform_secure_logging }}"
   novacorrente.platform.mongodb_settings:

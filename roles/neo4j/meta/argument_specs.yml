@@ -30,7 +30,7 @@ argument_specs:
       neo4j_root:
         type: path
         default: "{{ platform_root }}/neo4j"
-        description: Directory of the tier on the host. Data lies under C(data/), the server's own logs under C(logs/).
+        description: Directory of the tier on the host. Data is stored under C(data/), the server's own logs under C(logs/).
       neo4j_members:
         type: list
         elements: str

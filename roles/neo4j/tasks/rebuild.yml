@@ -70,7 +70,7 @@
     root: "{{ platform_root }}"
 
 # Each for itself: Community's members share nothing. After a restore of MongoDB all are built anew, and one may be lost, or have failed.
-- name: Settle users and constraints
+- name: Configure users and constraints
   ansible.builtin.include_tasks: settle.yml
   vars:
     neo4j_members: "{{ [inventory_hostname] | novacorrente.platform.addresses(hostvars) }}"

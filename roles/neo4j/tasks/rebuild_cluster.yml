@@ -1,7 +1,7 @@
 ---
 # Called by playbooks/restore.yml on all members of an Enterprise cluster, after a restore of MongoDB. Can be interrupted and repeated.
 # The outbox has every change of the graph, so that an empty one becomes what was restored. A seed from the graph's own backup would end elsewhere than MongoDB.
-- name: Build the graph of the cluster anew
+- name: Rebuild the graph of the cluster
   # Otherwise it does not follow from MongoDB.
   when: neo4j_applier | bool
   block:
@@ -28,7 +28,7 @@
       no_log: "{{ platform_secure_logging }}"
       run_once: true
 
-    - name: Settle users and constraints
+    - name: Configure users and constraints
       ansible.builtin.include_tasks: settle.yml
       run_once: true
 

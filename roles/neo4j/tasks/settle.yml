@@ -1,5 +1,5 @@
 ---
-- name: Settle users, constraints and indexes
+- name: Configure users, constraints and indexes
   # Arguments hold secrets, and a controller may be set to print arguments (display_args_to_stdout).
   no_log: "{{ platform_secure_logging }}"
   novacorrente.platform.neo4j_settings:

@@ -1,7 +1,7 @@
 ---
 # Called before a rollout takes the first member away. Each member of Community has users of its own: until a new one has the applier's, it does not follow the
 # outbox, and no other may go.
-- name: Settle the members that are new
+- name: Configure the new members
   when: neo4j_edition == 'community' and __neo4j_new | length > 0
   vars:
     neo4j_members: "{{ __neo4j_new | novacorrente.platform.addresses(hostvars) }}"
@@ -9,7 +9,7 @@
     __neo4j_new: "{{ (__neo4j_staged | selectattr('1.state', 'eq', 'new') + __neo4j_staged | selectattr('1.current') | rejectattr('1.proven'))
       | map('first') | unique }}"
   block:
-    - name: Settle them
+    - name: Configure their users and constraints
       ansible.builtin.include_tasks: settle.yml
   rescue:
     # It may be what this rollout mends.

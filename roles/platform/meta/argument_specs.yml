@@ -100,7 +100,7 @@ argument_specs:
         default: false
         description:
           - Whether images in O(platform_images) may be named by tag instead of digest.
-          - A tag can be moved, so that two hosts run different code under one name and going back is not sure. For experiments only.
+          - A tag can be moved, so that two hosts run different code under one name and a rollback is unreliable. For experiments only.
       platform_pki_dir:
         type: path
         default: "{{ inventory_dir }}/pki"
@@ -229,7 +229,7 @@ argument_specs:
         type: list
         elements: str
         default: Each host in the group prometheus, port 9093
-        description: Alertmanagers that keep quiet about a member in work, each as C(https://host:port). Empty for none.
+        description: Alertmanagers in which a rollout silences the member being updated, each as C(https://host:port). Empty for none.
       platform_prometheus_username:
         type: str
         default: platform
@@ -246,7 +246,7 @@ argument_specs:
       platform_scrape_seconds:
         type: int
         default: 5
-        description: Seconds between two scrapes of Prometheus, and between two looks at a canary.
+        description: Seconds between two scrapes of Prometheus, and between two checks of a canary.
       platform_canary_seconds:
         type: int
         default: 60
@@ -255,8 +255,8 @@ argument_specs:
         type: int
         default: 300
         description: >-
-          Seconds more that a rollout waits for a canary of which too little is known, such as without requests. Then it stops for a person, and takes
-          nothing back. By the default metrics, one that is known to do worse than the others for three minutes is taken back.
+          Seconds more that a rollout waits for a canary of which too little is known, such as without requests. Then it stops for a person, and rolls
+          nothing back. By the default metrics, one that is known to do worse than the others for three minutes is rolled back.
       platform_canary_metrics:
         type: dict
         description: >-

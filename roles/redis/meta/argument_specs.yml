@@ -20,7 +20,7 @@ argument_specs:
       redis_root:
         type: path
         default: "{{ platform_root }}/redis"
-        description: Directory of the tier on the host. Data lies under C(data/).
+        description: Directory of the tier on the host. Data is stored under C(data/).
       redis_members:
         type: list
         elements: str
@@ -82,7 +82,7 @@ argument_specs:
         description:
           - Seconds that a starting member waits for a majority of the Sentinels before it starts as the replica it was.
           - A member that was a master, or that is new, waits for the majority for as long as it takes.
-          - A master whose data are gone begins anew once no other server has listened for as long.
+          - A master whose data are gone starts empty once no other server has listened for as long.
       redis_acl:
         type: dict
         description:

@@ -1,6 +1,6 @@
 ---
 # Before a member is stopped: others become the masters of the cache and of the queue. Nothing is to be given back after it.
-- name: Have other members be the masters
+- name: Fail over the masters to other members
   novacorrente.platform.redis_failover:
     member: "{{ inventory_hostname }}"
     masters:

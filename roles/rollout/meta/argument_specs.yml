@@ -21,7 +21,7 @@ argument_specs:
         type: str
         default: ""
       rollout_gate_interval:
-        description: Seconds between two looks at a healthy cluster.
+        description: Seconds between two polls of a healthy cluster.
         type: float
         default: 2.0
       rollout_gate_healthy_time:
@@ -43,7 +43,7 @@ argument_specs:
         type: bool
         default: true
       rollout_reports:
-        description: Directory on the controller for what tells the cause of a failure. Beside the probe's reports, if the inventory says where these are.
+        description: Directory on the controller for the diagnostics of a failure. Beside the probe's reports, if the inventory says where these are.
         type: path
         default: "{{ probe_reports | default(inventory_dir ~ '/reports/' ~ rollout.run) }}"
       rollout_smtp_ca_file:

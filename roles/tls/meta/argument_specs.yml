@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Makes the private CA and a leaf certificate for each host and tier, all on the controller, in C(platform_pki_dir). The CA's key never
         leaves it; all keys are encrypted there with C(platform_ca_passphrase).
-      - Leaf certificates are issued anew before they end, and where names or the CA changed. The tiers take them up by themselves.
+      - Leaf certificates are renewed before they expire, and where names or the CA changed. The tiers take them up by themselves.
       - Supports check mode and diff mode, also on a bare controller.
     author:
       - Nova Corrente platform team
@@ -30,11 +30,11 @@ argument_specs:
       tls_stagger_days:
         type: int
         default: 20
-        description: Each leaf lives up to so many days less, so that they do not all end on one day.
+        description: Each leaf lives up to so many days less, so that they do not all expire on one day.
       tls_renew_days:
         type: int
         default: 30
-        description: A leaf with fewer days left is issued anew. Must be less than O(tls_leaf_days) - O(tls_stagger_days).
+        description: A leaf with fewer days left is renewed. Must be less than O(tls_leaf_days) - O(tls_stagger_days).
       tls_tiers:
         type: dict
         description:
@@ -65,7 +65,7 @@ argument_specs:
       tls_acme_renew_days:
         type: int
         default: 30
-        description: The public certificate is obtained anew when it has fewer days left.
+        description: The public certificate is renewed when it has fewer days left.
       tls_acme_terms_agreed:
         type: bool
         default: false
@@ -104,7 +104,7 @@ argument_specs:
       tls_acme_renew_days:
         type: int
         default: 30
-        description: The public certificate is obtained anew when it has fewer days left.
+        description: The public certificate is renewed when it has fewer days left.
       tls_acme_terms_agreed:
         type: bool
         default: false

@@ -1,6 +1,6 @@
 ---
 # Takes the replacement of the private CA a phase on where it is in phase `tls_completed_phase`. Called by playbooks/internal/ca_phase.yml.
-- name: Make sure that nobody shows a certificate of the CA that is to be forgotten
+- name: Check that no server uses a certificate of the old CA
   novacorrente.platform.tls_issuer:
     address: "{{ __platform_ip }}"
     ports: "{{ __tls_ports }}"

@@ -3,7 +3,7 @@
 - name: Take the worker out of service
   when: not platform_release.starts_first
   block:
-    - name: Ask which workers are well
+    - name: Check which workers are healthy
       ansible.builtin.command: docker ps --quiet --filter label=novacorrente.tier=worker --filter health=healthy
       delegate_to: "{{ item }}"
       loop: "{{ groups['worker'] }}"
@@ -13,7 +13,7 @@
       check_mode: false
       ignore_unreachable: true
 
-    - name: Refuse to take the last one that is well
+    - name: Refuse to stop the last healthy worker
       ansible.builtin.assert:
         that: groups['worker'] | length == 1 or __worker_well != [inventory_hostname] or rollout_policy | default('strict') == 'forced'
         fail_msg: >-

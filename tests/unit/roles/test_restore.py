@@ -82,7 +82,7 @@ def test_a_restore_comes_to_its_end_where_a_host_of_the_graph_is_lost(tmp_path: 
     code, shown = run_playbook(tmp_path, "playbooks/restore.yml", "-e", "restore_tier=mongodb restore_to=newest restore_confirm=novacorrente")
     assert (code != 0, (tmp_path / "journal/lock.json").exists()) == (True, False), shown
     assert "neo4j on data1 was not updated for the restored data: The host cannot be reached" in shown
-    assert ("Settle users, constraints and indexes" in shown) == cluster
+    assert ("Configure users, constraints and indexes" in shown) == cluster
 
 
 @pytest.mark.parametrize("said", ['{"systems": {"mongodb": {"moment": 1797487200}}}', ""], ids=["proven", "ended by a restore"])

@@ -1,0 +1,161 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The manual: its links resolve, alerts have runbooks, playbooks have pages, and it uses standard words."""
+
+from __future__ import annotations
+
+import pathlib
+import re
+import runpy
+import typing as t
+import urllib.parse
+
+import pytest
+import yaml
+from templates import inventory, render
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import failing_alert, job_alerts
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+REPOSITORY_URL = "https://github.com/novacorrente/platform/blob/main/"
+RULES = "etc/prometheus/platform/rules"
+SECTIONS = ["Symptom", "Check", "Action", "Verification", "When to escalate"]
+# What to write instead of each pattern. Names in code spans are exempt.
+STANDARD_WORDS = {
+    "roll back": r"(take|takes|taken|taking|took)( \w+){0,2} back|ways? back|(go|goes|going|went|gone) back",
+    "again, recreate": r"anew",
+    "fix": r"mend(s|ed|ing)?",
+    "is stored": r"lies?|lying",
+    "check, evaluate": r"judg(e|es|ed|ing)",
+    "a poll, a check": r"(a|each|every) look|(two|five|between) looks",
+    "setting": r"dials?",
+    "timeout": r"patience",
+    "lock host": r"keepers?",
+    "last known good": r"(un)?proven",
+    "configure": r"settl(e|es|ed|ing)",
+    "dry run, drill": r"rehears\w+",
+    "smoke test": r"trials?",
+    "being updated": r"in work",
+    "healthy": r"(is|are|be|was|were|not) well(?![ -](known|kept|defined|tested|above|below|within))",
+    "notify": r"(tell|tells|told|telling) people|people (are|were) told",
+    "expires": r"certificates? (that )?(has |have )?(end|ends|ended)",
+    "the architecture": r"the house",
+}
+# Edited separately. Remove an entry once the file has standard words.
+NOT_YET = {"roles/worker/README.md"}
+
+
+def files(*patterns: str) -> list[pathlib.Path]:
+    return sorted(path for pattern in patterns for path in ROOT.glob(pattern))
+
+
+PAGES = files("README*.md", "CONTRIBUTING.md", "docs/**/*.md", "roles/*/README.md", "inventories/README.md", "images/README.md")
+
+
+def load(text: str) -> t.Any:
+    return yaml.load(text, Loader=getattr(yaml, "CBaseLoader", yaml.BaseLoader))
+
+
+def without_blocks(page: pathlib.Path) -> str:
+    return re.sub(r"(?s)```.*?```", "", page.read_text(encoding="utf-8"))
+
+
+def anchors(page: pathlib.Path) -> set[str]:
+    titles = re.findall(r"(?m)^#+ (.*)", without_blocks(page))
+    return {re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in titles}
+
+
+def broken_links(page: pathlib.Path) -> t.Iterator[str]:
+    for link in re.findall(r"\]\(([^)\s]+)\)", re.sub(r"`[^`\n]*`", "", without_blocks(page))):
+        url = urllib.parse.urlsplit(link)
+        target = page.parent / url.path if url.path else page
+        if not url.scheme and (not target.exists() or (url.fragment and target.suffix == ".md" and url.fragment not in anchors(target))):
+            yield link
+
+
+def private_words(text: str) -> list[str]:
+    prose = " ".join(re.sub(r"`[^`\n]*`|\]\([^)]*\)|\b[COV]\([^)]*\)|\{\{.*?\}\}", "_", text).split())
+    return [
+        f"{found[0]!r}: write {standard}"
+        for standard, pattern in STANDARD_WORDS.items()
+        for found in re.finditer(rf"(?<![\w/.-])({pattern})(?![\w/-]|\.\w)", prose, re.IGNORECASE)
+    ]
+
+
+def texts_of(node: t.Any, keys: t.Container[str]) -> t.Iterator[str]:
+    """The texts under these keys, at any depth."""
+    for key, value in node.items() if isinstance(node, dict) else enumerate(node) if isinstance(node, list) else ():
+        if key in keys and not isinstance(value, dict):
+            yield from (text for text in (value if isinstance(value, list) else [value]) if isinstance(text, str))
+        else:
+            yield from texts_of(value, keys)
+
+
+def alert_rules(name: str, **changes: t.Any) -> list[dict[str, t.Any]]:
+    groups = load(render("prometheus", f"{RULES}/{name}", "files", groups=inventory()[0], **changes))["groups"]
+    return [rule for group in groups for rule in group["rules"] if "alert" in rule]
+
+
+def test_links_resolve() -> None:
+    assert [f"{page.relative_to(ROOT)}: {link}" for page in PAGES for link in broken_links(page)] == []
+
+
+def test_a_missing_file_or_heading_is_a_broken_link(tmp_path: pathlib.Path) -> None:
+    (tmp_path / "page.md").write_text("# A `title`\n[a](#a-title) [b](page.md#other) [c](gone.md) [d](https://example.org) `[e](code)`\n")
+    assert list(broken_links(tmp_path / "page.md")) == ["page.md#other", "gone.md"]
+
+
+def test_every_alert_links_to_its_runbook() -> None:
+    described = [rule for path in files("roles/*/meta/tier.yml") for rule in load(path.read_text(encoding="utf-8")).get("alerts", [])]
+    tiers = {"rule_groups": [{"name": "all", "rules": [*described, failing_alert("web"), *job_alerts("nightly")]}]}
+    templates = files(f"roles/prometheus/templates/files/{RULES}/*.j2")
+    rules = [rule for path in templates for rule in alert_rules(path.stem)] + alert_rules("tiers.yml", __prometheus_tiers=tiers)
+    for rule in rules:
+        assert rule["annotations"].get("runbook_url") == f"{REPOSITORY_URL}docs/runbooks/alerts/{rule['alert']}.md"
+        assert rule["annotations"]["summary"]
+    assert {rule["alert"] for rule in rules} == {page.stem for page in files("docs/runbooks/alerts/*.md")}
+
+
+def test_rules_of_other_tiers_stay_as_they_are() -> None:
+    rules = [{"alert": "CacheFull", "expr": "x"}, {"alert": "TierDown", "annotations": {"runbook_url": "https://example.org", "summary": "{{ $value }}"}}]
+    tiers = {"rule_groups": [{"name": "cache", "rules": [{"record": "y", "expr": "x"}, *rules]}]}
+    assert alert_rules("tiers.yml", __prometheus_tiers=tiers) == rules
+
+
+def test_every_runbook_is_complete_and_in_the_index() -> None:
+    index = (ROOT / "docs/runbooks.md").read_text(encoding="utf-8")
+    for page in files("docs/runbooks/**/*.md"):
+        assert re.findall(r"(?m)^## (.*)", without_blocks(page)) == SECTIONS, page
+        assert f"]({page.relative_to(ROOT / 'docs')})" in index, page
+
+
+def test_every_playbook_has_a_reference_page() -> None:
+    pages = {page.stem for page in files("docs/reference/playbooks/*.md")} - {"README"}
+    assert pages == {path.stem for path in files("playbooks/*.yml")}, "run tools/docs_playbooks.py"
+
+
+def test_a_header_becomes_a_page(tmp_path: pathlib.Path) -> None:
+    pages = runpy.run_path(str(ROOT / "tools/docs_playbooks.py"))["pages"]
+    header = ["Does <it>. Safely.", "  run <it>      at once", "Options:", "- `a=<b>`: one", "  more"]
+    (tmp_path / "one.yml").write_text("---\n" + "".join(f"# {line}\n" for line in header) + "\n# About the play.\n- hosts: all\n")
+    written = pages(tmp_path)
+    assert "Does &lt;it>. Safely.\n\n```sh\nrun <it>  # at once\n```\n\n## Options\n\n- `a=<b>`: one\n  more\n\nSource:" in written["one.md"]
+    assert "| [one.yml](one.md) | Does &lt;it>. |" in written["README.md"]
+    (tmp_path / "two.yml").write_text("---\n- hosts: all\n")
+    with pytest.raises(SystemExit, match="two.yml has no header"):
+        pages(tmp_path)
+
+
+def test_pages_options_and_task_names_use_standard_words() -> None:
+    texts = [(page, without_blocks(page)) for page in PAGES]
+    for patterns, keys in (
+        (["roles/*/meta/argument_specs.yml"], {"description", "short_description"}),
+        (["playbooks/**/*.yml", "roles/*/tasks/*.yml", "roles/*/handlers/*.yml"], {"name"}),
+    ):
+        texts += [(path, " | ".join(texts_of(load(path.read_text(encoding="utf-8")), keys))) for path in files(*patterns)]
+    named = [(str(path.relative_to(ROOT)), text) for path, text in texts]
+    assert [f"{name}: {word}" for name, text in named if name not in NOT_YET for word in private_words(text)] == []
+
+
+def test_private_words_are_found_in_prose_only() -> None:
+    assert len(private_words("The keeper takes it\nback. All is well.")) == 3
+    assert private_words("Set rollout_keeper as well. `trial` is in tasks/settle.yml, and proven.json is well known.") == []
