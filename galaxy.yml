@@ -55,6 +55,7 @@ build_ignore:
   - inventories/*/reports
   - inventories/*/group_vars/all/vault.yml
   - inventories/*/group_vars/all/vault-password
+  - mkdocs.yml
   - molecule
   - node_modules
   - requirements.in

@@ -22,7 +22,7 @@ bugfixes:
 security_fixes:
   - edge - the firewall limits the connections of one address (``host_firewall_connections_per_client``). The frontend's image uses nginx 1.30.
   - api - reads a request body only after authentication, closes a WebSocket when its login expires, and applies removed rights with the rollout.
-  - minio - a worker's key cannot remove or overwrite old object versions. A new ``bronze`` bucket has an object lock; an existing one without it gets a warning.
+  - minio - a worker's key cannot remove or overwrite old object versions. A new ``bronze`` bucket has an object lock; an older one gets a warning.
   - pipeline - a job can no longer name callbacks. ``worker_tables`` is treated as a secret.
   - host - fails if sshd ignores the settings that forbid root and password logins.
   - release - log lines in the error of a failed start contain no secrets.

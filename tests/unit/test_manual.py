@@ -74,11 +74,8 @@ def broken_links(page: pathlib.Path) -> t.Iterator[str]:
 
 def private_words(text: str) -> list[str]:
     prose = " ".join(re.sub(r"`[^`\n]*`|\]\([^)]*\)|\b[COV]\([^)]*\)|\{\{.*?\}\}", "_", text).split())
-    return [
-        f"{found[0]!r}: write {standard}"
-        for standard, pattern in STANDARD_WORDS.items()
-        for found in re.finditer(rf"(?<![\w/.-])({pattern})(?![\w/-]|\.\w)", prose, re.IGNORECASE)
-    ]
+    found = [match[0] for match in re.finditer(rf"\b(?<![/.-])({'|'.join(STANDARD_WORDS.values())})(?![\w/-]|\.\w)", prose.lower())]
+    return [f"{words!r}: write {standard}" for words in found for standard, pattern in STANDARD_WORDS.items() if re.fullmatch(pattern, words)]
 
 
 def texts_of(node: t.Any, keys: t.Container[str]) -> t.Iterator[str]:
