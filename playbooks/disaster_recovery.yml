@@ -1,16 +1,22 @@
 ---
-# The whole platform anew after the loss of all hosts: empty hosts with the addresses of the inventory, a repository, and this checkout.
-#   1. Where the controller is lost, too: playbooks/secrets.yml brings its secrets back from the escrow.
-#   2. Where no host of the group backup has kept its repository, lay one that was saved into backup_directory/repositories on the first of them, or name
-#      another one that has the snapshots in backup_extra_repositories.
-#   3. ansible-playbook playbooks/disaster_recovery.yml -i inventories/prod -e restore_confirm=<platform_name>
-# Can be repeated: what is back by then is left as it is. No backup of a system is made until its data are back, as one of an empty system would be the newest.
-# Where that is given up, remove recovery.json in backup_directory. -e restore_tier=mongodb brings back that system only, -e restore_to=2026-12-17T14:30:00Z
-# an older state.
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Rebuilds the platform on empty hosts and restores its data from the newest backups.
+#   ansible-playbook playbooks/disaster_recovery.yml -i inventories/prod -e restore_confirm=<platform_name>
+# Before you run it:
+# - If the controller is lost too, restore its secrets from the escrow with `secrets.yml`.
+# - If no backup host has a repository, copy one into `<backup_directory>/repositories` on the first backup host, or name one in `backup_extra_repositories`.
+#
+# You can run it again: tiers that are already restored are left alone. A tier is not backed up until its data is restored, so that an empty backup never
+# becomes the newest. To abandon a recovery, remove `<backup_directory>/recovery.json`.
+#
+# Options:
+# - `restore_confirm` (required): the value of `platform_name`.
+# - `restore_tier`: the tiers to restore, separated by commas. Default: all, including those that still serve.
+# - `restore_to`: a time in UTC, such as `2026-12-17T14:30:00Z`. Default: `newest`.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 
-- name: Look who has a repository
+- name: Find the backup repositories
   hosts: backup
   gather_facts: false
   become: true
@@ -58,13 +64,13 @@
         state: directory
         mode: "0711"
 
-    - name: Read what an earlier attempt has brought back
+    - name: Read what an earlier attempt has restored
       ansible.builtin.slurp:
         src: "{{ backup_home }}/recovery.json"
       register: recovery_before
       failed_when: false
 
-- name: Look where data are
+- name: Find the tiers that still have data
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
@@ -81,7 +87,7 @@
       ansible.builtin.set_fact:
         recovery_tiers: "{{ recovery_members.stdout | default('') | regex_findall('([^/]+)/current') }}"
 
-- name: Note what is to be brought back
+- name: Record which tiers to restore
   hosts: backup[0]
   gather_facts: false
   become: true
@@ -90,14 +96,15 @@
   tasks:
     # What has no time gets no backup, by whatever starts one (platform_backup/jobs.py): it would be of nothing. What has a time is left as it is: an earlier
     # attempt has brought it back, however long ago, or it has members, and nobody asked for it. What is lost again has no members.
-    - name: Note what is to be brought back
+    - name: Record which tiers to restore
       ansible.builtin.copy:
         content: "{{ lookup('novacorrente.platform.backups', 'recovery', tiers=restore_tiers, running=recovery_running, before=recovery_back) | to_json }}"
         dest: "{{ backup_home }}/recovery.json"
         mode: "0600"
       vars:
         recovery_back: "{{ recovery_before.content | default('e30=') | b64decode | from_json }}"
-        recovery_running: "{{ dict(lookup('novacorrente.platform.hosts', 'names') | zip(lookup('novacorrente.platform.hosts', 'names') | map('extract', hostvars, 'recovery_tiers') | map('default', []))) }}"
+        recovery_hosts: "{{ lookup('novacorrente.platform.hosts', 'names') }}"
+        recovery_running: "{{ dict(recovery_hosts | zip(recovery_hosts | map('extract', hostvars, 'recovery_tiers') | map('default', []))) }}"
 
 - name: Build the platform, empty
   import_playbook: site.yml
@@ -111,13 +118,15 @@
   tasks:
     - name: Make sure that no host has failed
       ansible.builtin.assert:
-        that: lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) | length == 0
+        that: recovery_missing | length == 0
         fail_msg: >-
-          Building the platform failed, see above ({{ lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) | join(', ') }}). Nothing was restored. Run this again.
+          Building the platform failed, see above ({{ recovery_missing | join(', ') }}). Nothing was restored. Run this again.
         quiet: true
+      vars:
+        recovery_missing: "{{ lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) }}"
       run_once: true
 
-- name: Prepare the way back
+- name: Prepare the repositories for the restore
   hosts: backup
   gather_facts: false
   become: true
@@ -131,7 +140,7 @@
         group: restic-rest-server
         recurse: true
 
-- name: Bring back the data
+- name: Restore the data
   import_playbook: restore.yml
   vars:
     restore_tier: "{{ lookup('novacorrente.platform.backups') | dict2items | rejectattr('value.follows') | map(attribute='key') | join(',') }}"

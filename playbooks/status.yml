@@ -1,7 +1,11 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# How the platform is: one table for a person, the same as JSON, and an exit code other than 0 where something is not well. Changes nothing.
-#   ansible-playbook playbooks/status.yml -i inventories/prod -e status_file=/var/lib/monitoring/platform.json
+# Shows the health of all members and clusters as a table. It changes nothing, and fails if anything is unhealthy.
+#   ansible-playbook playbooks/status.yml -i inventories/prod
+# It refuses `--limit` and `tier`. To check one tier, use `gate.yml`.
+#
+# Options:
+# - `status_file`: also write the report to this file on the controller, as JSON.
 - name: Check the options
   import_playbook: internal/options.yml
   vars: {options_whole: true, options_no_tier: "the status is about all tiers, and gate.yml checks one"}
@@ -34,7 +38,8 @@
       wait: false
       required: false
   vars: &views
-    status_members: "{{ dict(lookup('novacorrente.platform.hosts', 'names') | zip(lookup('novacorrente.platform.hosts', 'names') | map('extract', hostvars, ['platform_members', 'tiers']) | map('default', none))) }}"
+    status_hosts: "{{ lookup('novacorrente.platform.hosts', 'names') }}"
+    status_members: "{{ dict(status_hosts | zip(status_hosts | map('extract', hostvars, ['platform_members', 'tiers']) | map('default', none))) }}"
     status_observers: "{{ status_members | novacorrente.platform.observers }}"
   tasks:
     - name: Ask the gate of the cluster
@@ -77,7 +82,7 @@
       ansible.builtin.debug:
         msg: "{{ status_report.text.splitlines() }}"
 
-    - name: End with an error where something is not well
+    - name: Fail if anything is unhealthy
       ansible.builtin.fail:
         msg: "{{ status_report.text.splitlines() | last }}"
       when: not status_report.ok

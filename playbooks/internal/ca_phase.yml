@@ -12,7 +12,8 @@
       ansible.builtin.assert:
         that: lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) | length == 0
         fail_msg: >-
-          {{ lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) | join(', ') }}: not part of this run, or failed in it. A phase must be complete on all hosts
+          {{ lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) | join(', ') }}: not part of this run, or failed in it.
+          A phase must be complete on all hosts
           before the next begins. Bring them back, or take them out of the inventory, and run this again.
         quiet: true
       run_once: true

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The releases of a member as they lie on its host, and which of them is staged, current, proven, or the way back.
 
-docs/architecture.md shows the directory. Private to this collection.
+docs/design/releases.md shows the directory. Private to this collection.
 """
 
 from __future__ import annotations

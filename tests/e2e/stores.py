@@ -52,7 +52,7 @@ def back_up() -> str:
     """Back up all stores; a second, as restore.yml takes it, that has all that was written before the call."""
     time.sleep(4)  # a backup takes what was there two seconds before it
     code, said = program("run")
-    assert code == 0, said
+    assert code == 0 and "deferred" not in said, said
     # MongoDB is restored to a second that a backup covers, the others to their last backup before it.
     moment = int(time.time()) + 1
     time.sleep(4)
