@@ -40,9 +40,6 @@ STANDARD_WORDS = {
     "expires": r"certificates? (that )?(has |have )?(end|ends|ended)",
     "the architecture": r"the house",
 }
-# Edited separately. Remove an entry once the file has standard words.
-NOT_YET = {"roles/worker/README.md"}
-
 
 def files(*patterns: str) -> list[pathlib.Path]:
     return sorted(path for pattern in patterns for path in ROOT.glob(pattern))
@@ -150,7 +147,7 @@ def test_pages_options_and_task_names_use_standard_words() -> None:
     ):
         texts += [(path, " | ".join(texts_of(load(path.read_text(encoding="utf-8")), keys))) for path in files(*patterns)]
     named = [(str(path.relative_to(ROOT)), text) for path, text in texts]
-    assert [f"{name}: {word}" for name, text in named if name not in NOT_YET for word in private_words(text)] == []
+    assert [f"{name}: {word}" for name, text in named for word in private_words(text)] == []
 
 
 def test_private_words_are_found_in_prose_only() -> None:
