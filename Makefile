@@ -87,16 +87,16 @@ $(areas:%=test-%): test-%: setup-test
 	@$(call heading,End to end: $*)
 	@$(env); pytest -v -rP --durations=12 -m "$(if $(shell grep -l 'mark\.long' tests/e2e/$*/test_*.py),long)" $(if $(K),-k '$(K)') tests/e2e/$*
 
-# One processor checks the sources while the other makes hosts and images, much of which is waiting for downloads.
+# One processor checks the sources while the other makes hosts and images, and tests the apps.
 sources:
 	@$(MAKE) --no-print-directory TOGETHER= lint unit
 
 machines:
-	@$(MAKE) --no-print-directory TOGETHER= lab images
+	@$(MAKE) --no-print-directory TOGETHER= lab images apps
 
-test: setup-test ## Everything that fits into 50 minutes: lint, unit, apps, Molecule, end to end
+test: setup-test ## A representative set: lint, unit, apps, Molecule, end to end
 	@$(MAKE) --no-print-directory -j2 TOGETHER=yes sources machines
-	@$(MAKE) --no-print-directory apps molecule e2e
+	@$(MAKE) --no-print-directory molecule e2e
 
 # Hours: each part that has passed is left out when the same sources are tested again.
 test-all: setup-test ## test, servers, every role's own Molecule scenario, the long end-to-end tests, other versions of Python and ansible-core, sanity, bench

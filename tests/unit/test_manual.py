@@ -41,6 +41,7 @@ STANDARD_WORDS = {
     "the architecture": r"the house",
 }
 
+
 def files(*patterns: str) -> list[pathlib.Path]:
     return sorted(path for pattern in patterns for path in ROOT.glob(pattern))
 

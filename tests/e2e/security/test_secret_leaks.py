@@ -74,7 +74,7 @@ def test_the_search_finds_a_planted_secret():
 
 
 # All tiers are staged, where their secrets are; one is changed, too, or every one.
-@pytest.fixture(scope="module", params=["scheduler", pytest.param(" ".join(CHANGES), marks=pytest.mark.long, id="every_tier")])
+@pytest.fixture(scope="module", params=["scheduler", pytest.param(" ".join(CHANGES), id="every_tier")])
 def converged_under_watch(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
     """A converge at -vvv that changes tiers, with the process lists of all hosts and of this one meanwhile.
 
@@ -85,6 +85,7 @@ def converged_under_watch(request: pytest.FixtureRequest, tmp_path_factory: pyte
     before = support.releases()
     assert {tier for _host, tier in before} <= set(CHANGES), "CHANGES has to name a variable of each tier"
     changes = {name: value for tier in tiers for name, value in CHANGES[tier].items()}
+    changes["platform_fast_path"] = "false"
     commands = {"this machine": ["sh", "-c", WATCH], **{host: support.ssh_command(host, WATCH) for host in support.hosts()}}
     watchers = {}
     with contextlib.ExitStack() as stack:
@@ -104,6 +105,7 @@ def converged_under_watch(request: pytest.FixtureRequest, tmp_path_factory: pyte
     return {"log": run.text, **seen}
 
 
+@pytest.mark.long
 def test_no_secret_in_the_log_or_in_a_process_list(converged_under_watch):
     found = {where: leaks(text) for where, text in converged_under_watch.items()}
     assert {where: names for where, names in found.items() if names} == {}
