@@ -211,8 +211,9 @@ class Questions(Inputs):
         return self.run.ending(report)
 
     def ask_rollback(self) -> dict[str, t.Any]:
-        named = {**self.variables["rollout"], "back_to": rollback.rollback_set(self.reported).get("set", "")}
-        return {**rollback.rollback_facts(self.tiers, self.reported, self.host), "rollout": named}
+        failed_only = self.flag("rollback_failed_only", False)
+        named = {**self.variables["rollout"], "back_to": rollback.target(self.reported, failed_only).get("set", "")}
+        return {**rollback.rollback_facts(self.tiers, self.reported, self.host, failed_only), "rollout": named}
 
     def ask_restarts(self) -> dict[str, Values]:
         return maintenance.restart_facts(self.run, self.host)

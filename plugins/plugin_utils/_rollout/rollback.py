@@ -40,6 +40,17 @@ def rollback_set(reported: Reported, tiers: t.Iterable[str] | None = None) -> di
     return {}
 
 
+def has_unproven(reported: Reported) -> bool:
+    """Whether a member that has a last known good release runs one that never passed a final gate."""
+    members = [member for tier in reported.values() for member in tier.values() if member and member.get("current") and member.get("proven")]
+    return any(member["current"] not in [each["release"] for each in member["proven"]] for member in members)
+
+
+def target(reported: Reported, failed_only: bool = False) -> dict[str, t.Any]:
+    """With ``failed_only`` there is no set where a rollout changed nothing or rolled itself back: the next one would be older than the last known good."""
+    return {} if failed_only and not has_unproven(reported) else rollback_set(reported)
+
+
 def wanted_release(entry: Values, told: Values, release: str, name: str) -> dict[str, t.Any]:
     """A member's report as if `release` of the set `name` had been staged. Without a release it keeps what it runs."""
     if not release:
@@ -51,9 +62,9 @@ def wanted_release(entry: Values, told: Values, release: str, name: str) -> dict
     return {**told, "state": NEW if told["state"] == NEW else CHANGED, "release": release, "version": version, "reasons": [f"back to release set {name}"]}
 
 
-def rollback_facts(catalog: t.Mapping[str, Values], reported: Reported, host: str) -> dict[str, t.Any]:
+def rollback_facts(catalog: t.Mapping[str, Values], reported: Reported, host: str, failed_only: bool = False) -> dict[str, t.Any]:
     """The facts that make a rollout of `host` a rollback. ``rollout_younger`` has its members that were added or recreated after the set."""
-    chosen = rollback_set(reported)
+    chosen = target(reported, failed_only)
     name = chosen.get("set", "")
     mine = {tier: told for tier, members in reported.items() if (told := members.get(host))}
     younger = [
@@ -68,6 +79,8 @@ def rollback_facts(catalog: t.Mapping[str, Values], reported: Reported, host: st
     problems = [
         f"{tier} on {host} keeps its release: it has none of set {name} or before. Only site.yml can bring it to what the others run." for tier in younger
     ]
-    if not chosen:
+    if not chosen and failed_only:
+        problems = ["Nothing was rolled back: no member was left on a release that has not passed its final gate."]
+    elif not chosen:
         problems = [f"No release set of {', '.join(catalog)} that passed its final gate differs from what runs."]
     return {**releases, "rollout_younger": younger, "rollout_problems": problems}

@@ -413,3 +413,20 @@ def test_a_limit_cannot_split_members_that_restart_together():
 def test_the_plan_refuses_a_version_that_is_not_supported_before_any_turn():
     run = run_of({"redis": dict.fromkeys("abc", {**CHANGED, "version": "6.2.1"})})
     assert "6.2.1" in run.plan["refused"][0] and turns.forward(run) == []
+
+
+@pytest.mark.parametrize(
+    ("current", "wanted"),
+    [(("good", "good"), None), (("bad", "good"), {"a": "good"}), (("bad", "bad"), {"a": "good", "b": "good"}), (("old", "old"), None), (("", "good"), None)],
+    ids=["rolled itself back", "stopped halfway", "stopped at the end", "rolled back by hand", "nothing runs"],
+)
+def test_after_a_failed_rollout_only_what_it_left_is_rolled_back(current, wanted):
+    proven = [{"set": "s2", "release": "good"}, {"set": "s1", "release": "old"}]
+    staged = {host: {"state": "current", "release": release, "current": release, "proven": proven} for host, release in zip("ab", current, strict=True)}
+    # A member that has never passed a gate has nothing to roll back to.
+    run = run_of({"redis": {**staged, "c": {"state": "current", "release": "bad", "current": "bad", "proven": []}}})
+    reported = members.collected(run.catalog, run.facts)
+    assert rollback.target(reported, failed_only=True) == ({"set": "s2", "tiers": {"redis": wanted}} if wanted else {})
+    facts = rollback.rollback_facts(run.catalog, reported, "a", failed_only=True)
+    assert facts["redis_release"]["state"] == ("changed" if wanted else "current")
+    assert [text.partition(":")[0] for text in facts["rollout_problems"]] == ([] if wanted else ["Nothing was rolled back"])
