@@ -1,0 +1,63 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: awx_objects
+short_description: Work out the objects that the role awx creates
+version_added: 0.2.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Checks the settings of the role C(novacorrente.platform.awx), and turns them into arguments for the modules of awx.awx. Does not contact AWX.
+positional: templates, questions
+options:
+  _input:
+    description: The role's variables by name, after Ansible has checked them against its argument specs.
+    type: dict
+    required: true
+  templates:
+    description: The job templates by name, as in the role's C(vars/main.yml).
+    type: dict
+    required: true
+  questions:
+    description: The questions of their surveys by variable, as in the same file.
+    type: dict
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Show what is wrong with the settings
+  ansible.builtin.debug:
+    msg: "{{ (settings | novacorrente.platform.awx_objects(templates, questions)).problems }}"
+"""
+
+RETURN = r"""
+_value:
+  description:
+    - C(problems) has a sentence for each setting that cannot work.
+    - Without problems there is also the C(url) of AWX, and a list for each kind of object. C(credentials) and C(notifications) hold secrets.
+  type: dict
+  sample: {problems: ["awx_environments is empty; it has to have at least one environment."]}
+"""
+
+import os
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.objects import objects
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import ROLES
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.roles import options_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
+
+
+def awx_objects(given: t.Mapping[str, t.Any], templates: t.Mapping[str, t.Any], questions: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    return objects(plain(given), options_of(os.path.join(ROLES, "awx")), plain(templates), plain(questions))
+
+
+class FilterModule:
+    """See DOCUMENTATION."""
+
+    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+        return {"awx_objects": awx_objects}

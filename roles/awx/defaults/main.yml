@@ -1,0 +1,29 @@
+---
+awx_url: "{{ lookup('ansible.builtin.env', 'CONTROLLER_HOST') }}"
+awx_token: "{{ lookup('ansible.builtin.env', 'CONTROLLER_OAUTH_TOKEN') }}"
+awx_validate_certs: true
+awx_organization: Default
+awx_name: Platform
+awx_update_secrets: false
+
+awx_image_pull: missing
+awx_registry_username: ""
+awx_registry_password: ""
+
+awx_project_branch: main
+awx_project_username: ""
+awx_project_password: ""
+awx_project_ssh_key: ""
+awx_playbook_directory: playbooks
+awx_ask_variables: false
+
+awx_time_zone: UTC
+awx_schedules:
+  - {template: certificates, every: day, at: "04:15"}
+  - {template: drift, every: day, at: "06:00"}
+  - {template: restore_drill, every: sunday, at: "07:00"}
+
+awx_notifications: []
+
+awx_workflow: [staging, prod]
+awx_approval_timeout: 86400

@@ -1,0 +1,54 @@
+---
+- name: Work out the objects
+  ansible.builtin.set_fact:
+    __awx: "{{ dict(__awx_option_names | zip(query('ansible.builtin.vars', *__awx_option_names)))
+      | novacorrente.platform.awx_objects(__awx_templates, __awx_questions) }}"
+  no_log: "{{ __awx_no_log }}"
+
+- name: Refuse settings that cannot work
+  ansible.builtin.fail:
+    msg: "{{ ['Nothing was changed.'] + __awx.problems }}"
+  when: __awx.problems | length > 0
+
+- name: Check that the collection awx.awx is installed
+  ansible.builtin.fail:
+    msg: "Nothing was changed. This playbook needs the collection awx.awx. Install it: ansible-galaxy collection install awx.awx:==24.6.1"
+  when: query('community.general.collection_version', 'awx.awx') == [none]
+
+- name: Read the organization and its notifications
+  ansible.builtin.uri:
+    url: "{{ __awx.url }}/api/v2/{{ item.path }}/?{{ item.query | urlencode }}"
+    headers: {Authorization: "Bearer {{ awx_token }}"}
+    validate_certs: "{{ awx_validate_certs }}"
+    follow_redirects: none
+    use_netrc: false
+  loop:
+    - {path: organizations, query: {name: "{{ awx_organization }}"}}
+    - {path: notification_templates, query: {organization__name: "{{ awx_organization }}", name__startswith: "{{ awx_name }}", page_size: 200}}
+  register: __awx_read
+  check_mode: false
+  failed_when: false
+  no_log: "{{ __awx_no_log }}"
+
+- name: Check that AWX accepts the token
+  ansible.builtin.fail:
+    msg: >-
+      Nothing was changed. {{ __awx.url }} did not answer as the API of AWX does. Check awx_url and awx_token.
+      {{ __awx_refused[0].msg | default('') | replace(awx_token, '********') }}
+  when: __awx_refused | length > 0
+  vars:
+    __awx_refused: "{{ __awx_read.results | rejectattr('json.results', 'defined') }}"
+
+- name: Check that the organization exists
+  ansible.builtin.fail:
+    msg: Nothing was changed. awx_organization is {{ awx_organization }}; AWX has no such organization, or the token's user may not see it.
+  when: __awx_read.results[0].json.results | length == 0
+
+# Included, so that Ansible looks for awx.awx only after the check above.
+- name: Create the objects
+  ansible.builtin.include_tasks: objects.yml
+
+- name: Report what check mode left out
+  ansible.builtin.debug:
+    msg: Some objects do not exist yet. The objects that follow them were not compared, and may be created or changed too.
+  when: __awx_incomplete

@@ -1,0 +1,119 @@
+---
+# The questions of the surveys, by variable. A question is text unless it has `choices`, or a number as its default.
+# AWX sends a blank answer as empty text. A question whose playbook does not take that for "not given" is required, or has choices.
+__awx_questions:
+  tier: {title: Tier, help: A tier or an application of the inventory., required: true}
+  platform_restart: {title: Restart, help: A tier or application to restart even if nothing changed. Blank for none.}
+  rollout_policy:
+    title: Gate policy
+    help: no_worse tolerates findings that were there before. forced needs a reason.
+    choices: [strict, no_worse, forced]
+    default: strict
+  rollout_forced_because: {title: Reason for forcing, help: Needed with the policy forced. It goes into the journal.}
+  rollback_tier: {title: Tier, help: The tier or application to roll back. Blank for the whole platform.}
+  rollback_failed_only:
+    title: Only after a failed rollout
+    help: With true, nothing is rolled back unless a member runs a release that has not passed its final gate.
+    choices: &boolean ["true", "false"]
+    default: "false"
+  validate_online: {title: Ask the hosts, help: "With false, only the inventory is checked.", choices: *boolean, default: "true"}
+  repair_lock: {title: Run, help: The name of the run whose lock is released. That run stops at its next step., required: true}
+  maintenance_hosts: {title: Hosts, help: A pattern of hosts. Blank for all.}
+  maintenance_packages: {title: Packages, help: Which packages are upgraded., choices: [none, docker, all], default: none}
+  maintenance_reboot: {title: Reboot, help: Whether the hosts are rebooted., choices: [if_needed, "true", "false"], default: if_needed}
+  ca_rotation_pause:
+    title: Pause after phase 1
+    help: Gives you time to hand both CA certificates to clients outside the platform.
+    choices: *boolean
+    default: "false"
+  gate_phase: {title: Phase, help: before and after need a member., choices: [preflight, before, after, final], default: preflight}
+  gate_target: {title: Member, help: The host that the question is about. Blank for the whole cluster.}
+  gate_from: {title: Ask from, help: The host that asks. Blank for another member.}
+  gate_wait: {title: Wait, help: "With false, the gate checks once.", choices: *boolean, default: "true"}
+  gate_healthy_deadline: {title: Timeout, help: Seconds to wait for a healthy cluster., default: 300, min: 1, max: 86400}
+  backup_tier: {title: Tiers, help: "Tiers to back up, separated by commas. Blank for all."}
+  restore_tier: {title: Tiers, help: "Tiers to restore, separated by commas.", required: true}
+  restore_to: {title: Point in time, help: "A time in UTC such as 2026-12-17T14:30:00Z, or newest.", required: true}
+  restore_only: {title: Only, help: "Collections (database.collection), one bucket, or a pattern of keys. Blank for everything."}
+  restore_safety_copy: {title: Safety copy, help: Whether the data are backed up before they are replaced., choices: *boolean, default: "true"}
+  restore_hours: {title: Hours, help: How long the restored servers stay., default: 8, min: 1, max: 720}
+  restore_end: {title: Remove, help: "With true, the restored servers are removed now.", choices: *boolean, default: "false"}
+  restore_confirm: &confirm {title: Confirmation, help: This cannot be undone. Type the inventory's platform_name., required: true}
+  contract_confirm: *confirm
+  mongodb_finalize_confirm: *confirm
+  mongodb_finalize_burn_in: {title: Burn-in, help: Seconds that the new version must have been in use., default: 604800, min: 0, max: 31536000}
+  neo4j_rebuild_member: {title: Member, help: The host whose graph is emptied and rebuilt., required: true}
+  neo4j_rebuild_from: {title: Copy from, help: The host that gives a dump. Blank to replay the whole outbox.}
+  neo4j_rebuild_outage: {title: Accept an outage, help: Whether reads of the graph may fail during the dump., choices: *boolean, default: "false"}
+  run_tables: {title: Tables, help: 'A JSON list such as ["weather"]. Blank for all.'}
+  run_timeout: {title: Timeout, help: Seconds to wait for the end of the run., default: 300, min: 1, max: 86400}
+
+# The job templates. `playbook` is the template's name unless given. `changes` overrides parts of its questions. With `check` a dry run is offered at launch.
+__awx_templates:
+  site:
+    description: Converge the whole platform.
+    survey: [platform_restart, rollout_policy, rollout_forced_because]
+    check: true
+  rolling_update:
+    description: Validate, then roll out one tier.
+    survey: [tier, platform_restart, rollout_policy, rollout_forced_because]
+    check: true
+  tier:
+    description: Roll out one tier without validation.
+    survey: [tier, platform_restart, rollout_policy, rollout_forced_because]
+    check: true
+  rollback:
+    description: Roll back to the last known good release set that differs from what runs.
+    survey: [rollback_tier, rollback_failed_only, rollout_policy, rollout_forced_because]
+  maintenance:
+    description: Upgrade packages and reboot, one host at a time.
+    survey: [maintenance_hosts, maintenance_packages, maintenance_reboot, rollout_policy, rollout_forced_because]
+    check: true
+  validate: {description: Check the inventory and the hosts., survey: [validate_online]}
+  # plan.yml refuses an empty tier, and repair.yml takes an empty repair_lock for a name. So each has a template with and one without the question.
+  plan: {description: Show what a rollout would do.}
+  plan_tier: {description: Show what a rollout of one tier would do., playbook: plan, survey: [tier]}
+  repair: {description: Undo what a dead rollout left open.}
+  repair_lock: {description: "Release the lock of a run that seems to be alive, and undo what it left open.", playbook: repair, survey: [repair_lock]}
+  drift: {description: Fail if a member does not run what the inventory asks for.}
+  status: {description: Report the health of the platform.}
+  gate: {description: Ask the gate of one tier., survey: [tier, gate_phase, gate_target, gate_from, gate_wait, gate_healthy_deadline]}
+  certificates: {description: Renew the certificates that are due., survey: [rollout_policy, rollout_forced_because]}
+  ca_rotation: {description: Replace the private CA., survey: [ca_rotation_pause]}
+  backup: {description: Back up now., survey: [backup_tier]}
+  restore_drill:
+    description: Verify the backups by a restore beside the platform.
+    survey: [restore_to]
+    changes:
+      restore_to: {required: false, help: "A time in UTC such as 2026-12-17T14:30:00Z. Blank for the newest backups."}
+  restore_beside:
+    description: Restore a backup into temporary servers on the backup host.
+    survey: [restore_tier, restore_to, restore_hours, restore_end]
+    changes:
+      restore_tier: {required: false, help: "Tiers to restore, separated by commas. Blank only to remove the servers."}
+      restore_to: {required: false, default: newest}
+  restore:
+    description: Replace the platform's data by those of a backup.
+    survey: [restore_tier, restore_to, restore_only, restore_safety_copy, restore_confirm]
+  # An empty restore_tier would override the playbook's own list of all tiers.
+  disaster_recovery:
+    description: Rebuild the platform on empty hosts and restore all data.
+    survey: [restore_to, restore_confirm]
+    changes:
+      restore_to: {default: newest}
+  contract: {description: Remove the data that only older releases of the API need., survey: [contract_confirm]}
+  mongodb_finalize: {description: Finalize an upgrade of MongoDB., survey: [mongodb_finalize_burn_in, mongodb_finalize_confirm]}
+  neo4j_rebuild: {description: Rebuild a member of Neo4j., survey: [neo4j_rebuild_member, neo4j_rebuild_from, neo4j_rebuild_outage]}
+  run_pipeline: {description: Run the data pipeline now., survey: [run_tables, run_timeout]}
+  host: {description: Prepare the hosts. A step of site., check: true}
+  tls: {description: Issue certificates of the private CA. A step of site., check: true}
+  docker: {description: Prepare the container engine. A step of site., check: true}
+  registry: {description: Set up the image registry. A step of site., check: true}
+  prometheus: {description: Set up the monitoring. A step of site., check: true}
+  backup_host: {description: Set up the backups. A step of site., check: true}
+
+__awx_option_names: "{{ (lookup('ansible.builtin.file', role_path ~ '/meta/argument_specs.yml') | from_yaml).argument_specs.main.options | list }}"
+__awx_no_log: "{{ platform_secure_logging | default(true) | bool }}"
+# In check mode an object that would be created has no ID, and AWX cannot be asked about the objects that refer to it.
+__awx_incomplete: "{{ ansible_check_mode and query('ansible.builtin.vars', *query('ansible.builtin.varnames', '^__awx_made_'))
+  | map(attribute='results', default=[]) | flatten | select('changed') | rejectattr('id', 'defined') | length > 0 }}"
