@@ -1,0 +1,198 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The job templates of the role awx against the playbooks that they start, and the checks of its settings."""
+
+from __future__ import annotations
+
+import functools
+import json
+import pathlib
+import re
+import typing as t
+
+import pytest
+import yaml
+from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric import ed25519
+from plays import REPOSITORY
+
+from ansible_collections.novacorrente.platform.plugins.doc_fragments.gate import ModuleDocFragment
+from ansible_collections.novacorrente.platform.plugins.filter.awx_objects import awx_objects
+from ansible_collections.novacorrente.platform.plugins.plugin_utils import _options
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.objects import HIDDEN, notification_differs, survey
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.roles import read_yaml
+
+PLAYBOOKS = REPOSITORY / "playbooks"
+DATA = read_yaml(str(REPOSITORY / "roles/awx/vars/main.yml"))
+TEMPLATES, QUESTIONS = DATA["__awx_templates"], DATA["__awx_questions"]
+SURVEYS = {name: {each["variable"]: each for each in survey(template, QUESTIONS)} for name, template in TEMPLATES.items()}
+OPTIONS = read_yaml(str(PLAYBOOKS / "internal/options.yml"))[0]["vars"]
+# They need no inventory, or write into its directory, which a job does not keep.
+NOT_FOR_JOBS = {"awx", "lab", "secrets"}
+# Variables that a role or a plugin reads: the file that does, and the text by which a playbook gets there.
+READ_ELSEWHERE = {
+    "platform_restart": ("roles/rollout/tasks/stage.yml", "tasks_from: stage.yml"),
+    "rollout_policy": ("roles/rollout/vars/main.yml", "tasks_from: turn.yml"),
+    "rollout_forced_because": ("roles/rollout/vars/main.yml", "tasks_from: turn.yml"),
+    "rollback_failed_only": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
+    "neo4j_rebuild_from": ("roles/neo4j/vars/main.yml", "tasks_from: rebuild.yml"),
+    "neo4j_rebuild_outage": ("roles/neo4j/tasks/rebuild.yml", "tasks_from: rebuild.yml"),
+}
+PRIVATE = ed25519.Ed25519PrivateKey.generate()
+KEY = PRIVATE.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption()).decode()
+LOCKED = PRIVATE.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.BestAvailableEncryption(b"Zq7")).decode()
+PROD = {"name": "prod", "ssh_key": KEY}
+GIVEN = {
+    "awx_url": "https://awx.example.org/",
+    "awx_token": "Zq7",
+    "awx_image": "registry.example.org:5000/ee:1",
+    "awx_project_url": "git@git.example.org:team/platform.git",
+    "awx_environments": [{"name": "staging", "ssh_key": KEY}, PROD],
+}
+HOOK = {"name": "hook", "type": "webhook", "url": "https://example.org/Zq7"}
+
+
+def playbook_of(template: str) -> pathlib.Path:
+    return PLAYBOOKS / f"{TEMPLATES[template].get('playbook', template)}.yml"
+
+
+@functools.cache
+def code_of(path: pathlib.Path) -> str:
+    """A playbook with its imports and its files of variables, without comments, and without options.yml, which names the options of all playbooks."""
+    plays = read_yaml(str(path))
+    imported = [code_of(path.parent / play["import_playbook"]) for play in plays if not play.get("import_playbook", "options.yml").endswith("options.yml")]
+    files = [path, *(PLAYBOOKS / "vars" / name for play in plays for name in play.get("vars_files", ()) if "/" not in name)]
+    return "\n".join([*(re.sub(r"(?m)^\s*#.*|-e \w+=", "", file.read_text(encoding="utf-8")) for file in files), *imported])
+
+
+def objects(**changes: t.Any) -> dict[str, t.Any]:
+    return awx_objects({**GIVEN, **changes}, TEMPLATES, QUESTIONS)
+
+
+def test_every_operator_playbook_has_a_template() -> None:
+    assert {playbook_of(name) for name in TEMPLATES} == {path for path in PLAYBOOKS.glob("*.yml") if path.stem not in NOT_FOR_JOBS}
+    assert {variable for questions in SURVEYS.values() for variable in questions} == set(QUESTIONS)
+
+
+@pytest.mark.parametrize("template", TEMPLATES)
+def test_the_playbook_reads_every_variable_of_its_survey(template: str) -> None:
+    code = code_of(playbook_of(template))
+    for variable in SURVEYS[template]:
+        file, way = READ_ELSEWHERE.get(variable, ("", ""))
+        assert way in code and re.search(rf"\b{variable}\b", (REPOSITORY / file).read_text(encoding="utf-8") if file else code), variable
+
+
+@pytest.mark.parametrize("template", TEMPLATES)
+def test_a_survey_asks_for_what_its_playbook_needs(template: str) -> None:
+    code = code_of(playbook_of(template))
+    needed = {*re.findall(r"options_needed: \[(\w+)\]", code), *re.findall(r"- (\w+_confirm) \|", code)}
+    assert needed <= {variable for variable, each in SURVEYS[template].items() if each["required"]}
+    assert "options_no_tier" not in code or "tier" not in SURVEYS[template]
+
+
+def test_the_choices_are_those_that_the_playbooks_accept() -> None:
+    accepted = {name: values for name, values in OPTIONS["options_accepted"].items() if isinstance(values, list)}
+    accepted["gate_phase"] = yaml.safe_load(ModuleDocFragment.DOCUMENTATION)["options"]["phase"]["choices"]
+    assert {name: each["choices"] for name, each in QUESTIONS.items() if each.get("choices", ["true", "false"]) != ["true", "false"]} == accepted
+    assert all(each["default"] in each["choices"] for each in QUESTIONS.values() if "choices" in each)
+
+
+@pytest.mark.parametrize("template", TEMPLATES)
+def test_a_survey_with_only_the_required_answers_is_accepted(template: str) -> None:
+    answers = {variable: "redis" if each["required"] else each["default"] for variable, each in SURVEYS[template].items()}
+    accepted = {name: values if isinstance(values, list) else ["redis"] for name, values in OPTIONS["options_accepted"].items()}
+    assert _options.problems(answers, accepted, OPTIONS["options_hosts"], OPTIONS["options_clear"], [], [], lambda _pattern: True) == []
+    code = code_of(playbook_of(template))
+    assert [variable for variable, answer in answers.items() if answer == "" and f"when: {variable} is defined" in code] == []
+
+
+@pytest.mark.parametrize("template", [name for name in TEMPLATES if "novacorrente.platform.validate" in code_of(playbook_of(name))])
+def test_validation_knows_every_answer_that_has_the_prefix_of_a_role(template: str) -> None:
+    roles = all_roles({})
+    known = {name for role in roles.values() for name in role.options}
+    assert [name for name in SURVEYS[template] if name.startswith(tuple(f"{role}_" for role in roles)) and name not in known] == []
+
+
+def test_validation_and_the_vault_know_nothing_of_awx() -> None:
+    """Validation refuses unknown variables with the prefix of one of these roles, and AWX passes awx_job_id and others to every job."""
+    roles = all_roles({})
+    assert "awx" not in roles and [name for name in all_secrets(roles) if name.startswith("awx_")] == []
+
+
+@pytest.mark.parametrize(
+    ("changes", "says"),
+    [
+        ({"awx_url": ""}, "awx_url is empty; it has to be a URL"),
+        ({"awx_url": "https://admin:Zq7@awx.example.org"}, "awx_url is not accepted"),
+        ({"awx_token": "Zq7\n"}, "awx_token is not accepted"),
+        ({"awx_name": "2026"}, "awx_name is 2026; it has to be a name"),
+        ({"awx_name": "C++"}, "awx_name is C++; it has to be a name"),
+        ({"awx_image": "platform-ee"}, "awx_image is platform-ee; it has to be an image"),
+        ({"awx_project_url": "https://me:Zq7@git.example.org/a.git"}, "awx_project_url is not accepted; it has to be a Git URL without a login"),
+        ({"awx_project_branch": 1.1}, "awx_project_branch is not text; put it in quotes."),
+        ({"awx_project_password": "Zq7"}, "awx_project_username is empty"),
+        ({"awx_project_ssh_key": LOCKED}, "awx_project_ssh_key cannot be read"),
+        ({"awx_registry_password": "Zq7"}, "set both or none"),
+        ({"awx_playbook_directory": "../playbooks"}, "it has to be a path inside the repository"),
+        ({"awx_environments": []}, "awx_environments is empty"),
+        ({"awx_environments": [PROD, PROD]}, "awx_environments has prod twice"),
+        ({"awx_environments": [PROD]}, "awx_workflow is staging, prod; it has to be two different names from awx_environments (prod), or []"),
+        ({"awx_environments": [{**PROD, "ssh_key": "~/.ssh/Zq7"}]}, "awx_environments[0].ssh_key cannot be read"),
+        ({"awx_environments": [{**PROD, "ssh_key": None}]}, "awx_environments[0].ssh_key is empty"),
+        ({"awx_environments": [{**PROD, "ssh_key": LOCKED}]}, "ssh_passphrase has to be set only if the key has one"),
+        ({"awx_environments": [{**PROD, "ssh_key": LOCKED, "ssh_passphrase": "Zq7x"}]}, "awx_environments[0].ssh_key cannot be read"),
+        ({"awx_environments": [{**PROD, "vault_password": 123}]}, "awx_environments[0].vault_password is not text"),
+        ({"awx_environments": [{**PROD, "inventory": "/srv/hosts.yml"}]}, "awx_environments[0].inventory is /srv/hosts.yml"),
+        ({"awx_environments": [{**PROD, "templates": ["secrets"]}]}, "awx_environments[0].templates has secrets; accepted are site, "),
+        ({"awx_workflow": ["prod", "prod"]}, "awx_workflow is prod, prod"),
+        ({"awx_approval_timeout": "-1"}, "awx_approval_timeout is -1"),
+        ({"awx_time_zone": "Sao Paulo"}, "awx_time_zone is Sao Paulo"),
+        ({"awx_schedules": [{"template": "drift", "at": 870}]}, "awx_schedules[0].at is not text"),
+        ({"awx_schedules": [{"template": "drift", "at": "24:00"}]}, "awx_schedules[0].at is 24:00"),
+        ({"awx_schedules": [{"template": "restore", "at": "01:00"}]}, "awx_schedules[0].template is restore; it has to be a template without required"),
+        ({"awx_schedules": [{"template": "drift", "at": "01:00", "environments": ["prd"]}]}, "environments has prd; accepted are staging, prod."),
+        ({"awx_schedules": [{"template": "drift", "at": "01:00"}] * 2}, "awx_schedules has drift in prod twice"),
+        ({"awx_notifications": [HOOK, HOOK]}, "awx_notifications has hook twice"),
+        ({"awx_notifications": [{**HOOK, "url": "example.org/Zq7"}]}, "awx_notifications[0].url is not accepted"),
+        ({"awx_notifications": [{"name": "chat", "type": "slack", "password": "Zq7"}]}, "awx_notifications[0].to is empty; the type slack needs it."),
+    ],
+)
+def test_bad_settings_are_refused_and_no_secret_is_shown(changes: dict[str, t.Any], says: str) -> None:
+    found = objects(**changes)
+    assert list(found) == ["problems"] and says in " ".join(found["problems"]) and "Zq7" not in json.dumps(found)
+
+
+def test_only_credentials_and_notifications_hold_secrets() -> None:
+    environment = {"name": "prod", "ssh_key": LOCKED, "ssh_passphrase": "Zq7", "become_password": "Zq7", "vault_password": "Zq7"}
+    logins = {f"awx_{kind}_{key}": value for kind in ("registry", "project") for key, value in (("username", "me"), ("password", "Zq7"))}
+    found = objects(awx_environments=[environment], awx_workflow=[], awx_notifications=[HOOK], **logins)
+    assert [kind for kind, content in found.items() if re.search("Zq7|PRIVATE KEY", json.dumps(content))] == ["credentials", "notifications"]
+    assert found["credentials"][0]["inputs"]["host"] == "registry.example.org:5000" and found["nodes"] == found["workflows"] == []
+
+
+@pytest.mark.parametrize(
+    ("every", "rule"), [("day", "DAILY;INTERVAL=1"), ("thursday", "WEEKLY;INTERVAL=1;BYDAY=TH"), ("month", "MONTHLY;INTERVAL=1;BYMONTHDAY=1")]
+)
+def test_a_schedule_becomes_a_rule(every: str, rule: str) -> None:
+    schedule = {"template": "status", "every": every, "at": "4:05", "environments": "prod", "enabled": "no"}
+    (found,) = objects(awx_schedules=[schedule], awx_time_zone="America/Sao_Paulo")["schedules"]
+    assert (found["rrule"], found["enabled"]) == (f"DTSTART;TZID=America/Sao_Paulo:20260101T040500 RRULE:FREQ={rule}", False)
+
+
+def test_templates_that_a_schedule_or_the_workflow_needs_are_always_there() -> None:
+    found = objects(awx_environments=[{**each, "templates": []} for each in GIVEN["awx_environments"]], awx_playbook_directory=".")
+    playbooks = {each["playbook"] for each in found["job_templates"] if each["inventory"] == "Platform prod"}
+    assert playbooks == {"site.yml", "rollback.yml", "certificates.yml", "drift.yml", "restore_drill.yml"}
+
+
+@pytest.mark.parametrize(("stored", "differs"), [({}, False), ({"password": HIDDEN}, False), ({"url": "https://example.org/other"}, True)])
+def test_a_hidden_secret_is_no_difference(stored: dict[str, str], differs: bool) -> None:
+    (wanted,) = objects(awx_notifications=[HOOK])["notifications"]
+    assert notification_differs(wanted, [{**wanted, "notification_configuration": {**wanted["notification_configuration"], **stored}}]) is differs
+    assert notification_differs(wanted, [])
+
+
+def test_the_example_in_the_documentation_is_accepted() -> None:
+    (example,) = re.findall(r"(?s)```yaml\n(awx_url.*?)```", (REPOSITORY / "docs/awx.md").read_text(encoding="utf-8"))
+    settings = yaml.safe_load(re.sub(r'ssh_key: ".*"', lambda _match: f"ssh_key: {json.dumps(KEY)}", example))
+    assert objects(**settings)["problems"] == []
