@@ -77,6 +77,8 @@ def ordinary(tmp_path_factory):
         "group_vars/all/zz_case.yml": {
             "prometheus_memory_max": "512m",
             "registry_memory_max": "1GB",
+            "awx_job_id": 7,
+            "awx_token": "x",
             "platform_alert_smtp_host": "smtp.example.org",
             "platform_alert_email_to": ["data@example.org"],
             "platform_alert_smtp_username": "CORP\\nagios$1",
