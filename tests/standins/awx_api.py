@@ -130,7 +130,7 @@ class Awx:
         return found
 
     def create(self, kind: str, body: Object) -> Object:
-        blank = {**dict.fromkeys(FIELDS[kind].split()), **{name: [] for name in RELATIONS.get(kind, ())}}
+        blank: Object = {**dict.fromkeys(FIELDS[kind].split()), **{name: [] for name in RELATIONS.get(kind, ())}}
         return self.store({**blank, "id": len(self.objects) + 1, "kind_": kind, "survey_": {}}, body)
 
     def store(self, old: Object, body: Object) -> Object:
