@@ -429,3 +429,19 @@ def test_the_report_is_headed_by_the_outcome(end, back_to, title):
     problems = [] if end == "done" else ["redis on a: it crashed\na line of its log"]
     verdict = run_of({"redis": {"a": CHANGED}}, {"a": {**ended(redis=end), "rollout_problems": problems}}, back_to).verdict()
     assert verdict == {"title": title, "good": end == "done", "causes": ["redis on a: it crashed"] * len(problems), "changes": ["redis: a"]}
+
+
+    ("current", "wanted"),
+    [(("good", "good"), None), (("bad", "good"), {"a": "good"}), (("bad", "bad"), {"a": "good", "b": "good"}), (("old", "old"), None), (("", "good"), None)],
+    ids=["rolled itself back", "stopped halfway", "stopped at the end", "rolled back by hand", "nothing runs"],
+)
+def test_after_a_failed_rollout_only_what_it_left_is_rolled_back(current, wanted):
+    proven = [{"set": "s2", "release": "good"}, {"set": "s1", "release": "old"}]
+    staged = {host: {"state": "current", "release": release, "current": release, "proven": proven} for host, release in zip("ab", current, strict=True)}
+    # A member that has never passed a gate has nothing to roll back to.
+    run = run_of({"redis": {**staged, "c": {"state": "current", "release": "bad", "current": "bad", "proven": []}}})
+    reported = members.collected(run.catalog, run.facts)
+    assert rollback.target(reported, failed_only=True) == ({"set": "s2", "tiers": {"redis": wanted}} if wanted else {})
+    facts = rollback.rollback_facts(run.catalog, reported, "a", failed_only=True)
+    assert facts["redis_release"]["state"] == ("changed" if wanted else "current")
+    assert [text.partition(":")[0] for text in facts["rollout_problems"]] == ([] if wanted else ["Nothing was rolled back"])
