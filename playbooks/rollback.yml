@@ -6,9 +6,9 @@
 #
 # Options:
 # - `rollback_tier`: a tier or an application. Default: the whole platform.
+# - `rollback_failed_only`: with `true`, roll back only if a failed rollout has left a member on a release that has not passed its final gate.
 #
 # The `rollout_*` variables of the role rollout apply, such as `rollout_policy` and `rollout_probe`.
-# After a rollout that failed, -e rollback_failed_only=true rolls back only if a member was left on a release that has not passed its final gate.
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml
   vars: {options_no_tier: "the tier to roll back is named by rollback_tier, or none for the whole platform"}

@@ -431,6 +431,7 @@ def test_the_report_is_headed_by_the_outcome(end, back_to, title):
     assert verdict == {"title": title, "good": end == "done", "causes": ["redis on a: it crashed"] * len(problems), "changes": ["redis: a"]}
 
 
+@pytest.mark.parametrize(
     ("current", "wanted"),
     [(("good", "good"), None), (("bad", "good"), {"a": "good"}), (("bad", "bad"), {"a": "good", "b": "good"}), (("old", "old"), None), (("", "good"), None)],
     ids=["rolled itself back", "stopped halfway", "stopped at the end", "rolled back by hand", "nothing runs"],
