@@ -22,7 +22,7 @@ OTHER_TYPE = re.compile(r"[0-9][0-9_]*(\.[0-9_]*)?([eE][-+]?[0-9]+)?|0[oOxXbB][0
 def yaml_text(value: t.Any, quoted: bool = False) -> str:
     """Simple words are not quoted unless the caller asks for it: files that stay the same keep their release."""
     text = str(value)
-    is_text = yaml.resolver.Resolver().resolve(yaml.ScalarNode, text, (True, False)).endswith(":str")  # type: ignore[no-untyped-call]
+    is_text = yaml.resolver.Resolver().resolve(yaml.ScalarNode, text, (True, False)).endswith(":str")
     if not quoted and PLAIN.fullmatch(text) and is_text and not OTHER_TYPE.fullmatch(text):
         return text
     return re.sub("[\x7f-\x9f\u2028\u2029\ufeff]", lambda match: f"\\u{ord(match[0]):04x}", json.dumps(text, ensure_ascii=False))
