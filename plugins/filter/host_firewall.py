@@ -61,7 +61,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.filter.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import fact_of, with_leftovers
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.firewall import Network, host_rules, vrrp_peers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.firewall import Network, check_source, host_rules, vrrp_peers
 
 
 def host_firewall(
@@ -75,7 +75,10 @@ def host_firewall(
 
     facts = {name: fact_of(variables_of(name)) for name in groups["all"]}
     network = Network(with_leftovers(catalog, facts), groups, functools.cache(address), lambda name: facts[name].get("tiers", ()), operations)
-    return {"rules": host_rules(network, host, variables or {}, extra), "vrrp": vrrp_peers(network, host)}
+    rules, peers = host_rules(network, host, variables or {}, extra), vrrp_peers(network, host)
+    for source in {*peers, *(source for rule in rules for source in rule["sources"])}:
+        check_source(source, f"A source in the firewall of {host}")
+    return {"rules": rules, "vrrp": peers}
 
 
 class FilterModule:

@@ -45,11 +45,10 @@ class Network:
         return sorted(found | {self.address(host) for hosts in named for host in hosts})
 
 
-def check_source(source: str, what: str) -> str:
+def check_source(source: str, what: str) -> None:
     """nftables would resolve a name when it loads the rules. At boot there is no DNS yet, and the host would have no firewall."""
     if not FORMATS["network4"].accepts(source):
         raise ValueError(f"{what} is {source!r}. Accepted is an IPv4 address or network, or a host whose DNS name has one address.")
-    return source
 
 
 def rule_of(tier: str, given: t.Mapping[str, t.Any], sources: list[str]) -> Rule:
@@ -89,13 +88,9 @@ def host_rules(network: Network, host: str, variables: t.Mapping[str, t.Any], ex
             sources = sorted({*network.sources(given.get("from") or (), network.group_hosts), *(given.get("networks") or ())})
             rules.append({**rule_of(given["tier"], given, sources), "ports": list(given["ports"])})
     opening = [rule for rule in rules if rule["any"] or rule["containers"] or rule["sources"]]
-    for rule in opening:
-        for source in rule["sources"]:
-            check_source(source, f"A source of the firewall rule for {rule['name']}")
     return [{**rule, "name": f"{rule['name']}_{number}"} for number, rule in enumerate(opening, 1)]
 
 
 def vrrp_peers(network: Network, host: str) -> list[str]:
     """Addresses of the hosts that share the virtual address, if this host is one of them."""
-    peers = [peer for entry in on_host(network.catalog, host).values() if entry["kind"] == "edge" for peer in entry["hosts"]]
-    return [check_source(network.address(peer), f"The address of {peer}") for peer in peers]
+    return [network.address(peer) for entry in on_host(network.catalog, host).values() if entry["kind"] == "edge" for peer in entry["hosts"]]

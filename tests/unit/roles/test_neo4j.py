@@ -25,7 +25,7 @@ def test_a_clusters_graph_is_replaced_without_a_password_among_the_arguments(tmp
     shell.write_text('#!/bin/sh\nprintf \'%s\\n\' "$NEO4J_PASSWORD" "$@"\n', encoding="utf-8")
     shell.chmod(0o700)
     environment = {**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}"}
-    command = [text.replace("{{ platform_address }}", "192.0.2.35") for text in task["argv"][task["argv"].index("bash") :]]
+    command = [text.replace("{{ __platform_ip }}", "192.0.2.35") for text in task["argv"][task["argv"].index("bash") :]]
     done = subprocess.run(command, env=environment, input='it\'s $a "secret"\n', capture_output=True, text=True, check=True)
     password, *arguments = done.stdout.splitlines()
     assert password == 'it\'s $a "secret"'

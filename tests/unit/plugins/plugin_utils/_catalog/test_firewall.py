@@ -23,7 +23,7 @@ def opened(host, variables=None, extra=(), installed=None):
 
 def test_an_application_is_opened_on_its_hosts_and_not_on_a_group_of_its_name():
     assert opened("a1") == {8101: ["a1", "e1", "e2"], 8102: ["a1", "e1", "e2"], 9110: ["o1"]}
-    assert opened("x1") == {9110: ["o1"]}
+    assert opened("x1") == {}
     assert [rule["name"] for rule in firewall.host_rules(network(), "a1", {})] == ["web_shop_1", "exporter_2"]
 
 
@@ -39,7 +39,7 @@ def test_a_host_that_is_leaving_keeps_its_rule_and_its_access():
 
 @pytest.mark.parametrize(("value", "port"), [("192.0.2.1:5443", 5443), (5001, 5001), ("registry.example.org", 5000), ("", 5000)])
 def test_a_variable_replaces_a_port(value, port):
-    assert opened("o1", {"platform_registry": value})[port] == ["198.51.100.0/24", *GROUPS["all"]]
+    assert opened("o1", {"platform_registry": value})[port] == ["198.51.100.0/24", "a1", "d1", "e1", "e2", "o1"], "hosts in no tier are not admitted"
 
 
 @pytest.mark.parametrize(("tier", "hosts"), [("all", GROUPS["all"]), ("app", ["a1"]), ("web-shop", ["x1"]), ("nobody", [])])

@@ -8,7 +8,9 @@ import socket
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.filter.addresses import addresses
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.firewall import check_source
+from ansible_collections.novacorrente.platform.plugins.filter.host_firewall import host_firewall
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import build
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.resolver import ipv4
 
 ZONE = {"one.test": ["192.0.2.7"], "moves.test": ["192.0.2.8"], "two.test": ["192.0.2.1", "192.0.2.2"]}
@@ -38,5 +40,6 @@ def test_another_task_of_the_run_gets_the_first_answer(monkeypatch):
 
 @pytest.mark.parametrize("name", ["two.test", "none.test", "192.0.2.1 }"])
 def test_a_name_without_exactly_one_address_reaches_no_firewall(name):
+    groups = {"all": ["a"], "redis": ["a"]}
     with pytest.raises(ValueError, match="Accepted is an IPv4 address"):
-        check_source(ipv4(name), "The address")
+        host_firewall(build(own_sources(), groups), host="a", groups=groups, hostvars={"a": {"ansible_host": name}})

@@ -27,7 +27,7 @@ from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._
         ("all", {"api_secret_key": "Kd8TzV4mQw6RnX2pLj9HcYb5"}, "SECRET_WEAK", "32 or more"),
         ("all", {"redis_api_password": "Xn9PzR4sLd2VhK8tWg6MqJb5\n"}, "SECRET_FORMAT", "white space"),
         ("all", {"redis_api_password": "Xn9PzR4sLd 2VhK8tWg6MqJb5"}, "SECRET_FORMAT", "white space"),
-        ("all", {"redis_api_password": 'Xn9PzR4sLd"2VhK8tWg6MqJb5'}, "SECRET_FORMAT", 'the character " in it'),
+        ("all", {"redis_api_password": 'Xn9PzR4sLd"2VhK8tWg6MqJb5'}, "SECRET_FORMAT", "a double quote or a backslash in it"),
         ("all", {"minio_api_secret_key": "Xn9PzR4sLd2VhK8tWg6MqJb5Yw3CfH7uQe1DaZxN0"}, "SECRET_FORMAT", "at most 40"),
         ("all", {"redis_api_password": GOOD_SECRETS["redis_admin_password"]}, "SECRET_REUSED", "redis_admin_password and redis_api_password"),
     ],
