@@ -8,7 +8,7 @@ import re
 
 import pytest
 import yaml
-from templates import REPOSITORY, evaluate
+from templates import REPOSITORY, evaluate, inventory
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.formats import FORMATS, format_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.options import KEYS, SCALARS, role_options
@@ -44,7 +44,8 @@ def name_of(path):
 
 def render(path, values):
     role = path.relative_to(ROLES).parts[0]
-    return str(evaluate(role, path.read_text(), **{**RUN, "role_path": str(ROLES / role), **values}))
+    hostvars = {host: {**given, "neo4j_password": "a-secret"} for host, given in inventory()[1].items()}
+    return str(evaluate(role, path.read_text(), **{**RUN, "role_path": str(ROLES / role), "hostvars": hostvars, **values}))
 
 
 def test_formats_name_options_that_exist():
