@@ -1,5 +1,6 @@
 ---
 minor_changes:
+  - redis - ``redis_modules`` loads modules, such as those that Redis 8 bundles, also in drills and restores.
   - rollout - the plan refuses a version of Redis, MongoDB or Neo4j that is not supported, unless the tier runs it already (``docs/reference/versions.md``).
   - docker - ``docker_credential_helpers`` names credential helpers for registries whose tokens expire, such as Amazon ECR.
   - preflight - the warning ``KERNEL_BREAKS_MONGODB`` reports a kernel on which MongoDB 8 does not start.

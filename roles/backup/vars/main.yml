@@ -49,6 +49,7 @@ __backup_drivers:
     image: "{{ platform_images.redis }}"
     sentinels: "{{ __backup_tiers.redis.hosts | novacorrente.platform.members(hostvars, 26379) | map(attribute='address') | list }}"
     master: queue
+    modules: "{{ hostvars[__backup_tiers.redis.hosts[0]].redis_modules | default([]) }}"
     username: backup
     password: "{{ backup_redis_password }}"
   neo4j:

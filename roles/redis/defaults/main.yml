@@ -15,6 +15,7 @@ redis_queue_min_replicas: "{{ 1 if redis_members | length > 1 else 0 }}"
 redis_backlog_size: 16mb
 redis_max_clients: 4096
 
+redis_modules: []
 redis_sentinel_quorum: "{{ redis_members | length // 2 + 1 }}"
 redis_down_after_ms: 5000
 redis_failover_timeout_ms: 10000

@@ -63,6 +63,13 @@ argument_specs:
         type: int
         default: 4096
         description: Connections that each server accepts.
+      redis_modules:
+        type: list
+        elements: path
+        default: []
+        description: >-
+          Modules that the cache and the queue load, by their paths in the image, such as V(/usr/local/lib/redis/modules/rejson.so). Drills and restores
+          load them too. Keep a module listed for as long as data or backups use its types.
       redis_sentinel_quorum:
         type: int
         description: Sentinels that must find a master down before one of them starts a failover.

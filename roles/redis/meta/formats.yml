@@ -10,6 +10,7 @@ redis_queue_memory_limit: compose_size
 redis_sentinel_memory_limit: compose_size
 redis_backlog_size: redis_size
 redis_max_clients: [1, 10000000]
+redis_modules: path
 redis_sentinel_quorum: [1, 1000]
 redis_acl: line
 redis_acl.<key>: name

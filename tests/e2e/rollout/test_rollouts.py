@@ -176,3 +176,11 @@ def test_a_new_image_of_the_api_restarts_no_database(tmp_path: pathlib.Path):
     support.succeed("plan-new-api", "-e", asked, playbook="playbooks/plan.yml")
     rolled = {tier for tier, plan in json.loads(file.read_text())["tiers"].items() if plan["roll"]}
     assert "api" in rolled and not rolled & {"minio", "mongodb", "neo4j", "redis"}
+
+
+@pytest.mark.long
+def test_a_limit_rolls_the_named_host_only():
+    before = rollouts.running()
+    run = support.succeed("limit", "--limit", "data2", "-e", rollouts.extra(platform_restart="redis", rollout_probe=False))
+    assert rollouts.restarted_since(before) == [("redis", "data2")]
+    assert "Ask the gate" in run.text and rollouts.lock_holder() == ""

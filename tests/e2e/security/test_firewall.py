@@ -139,3 +139,17 @@ def test_rules_that_were_flushed_by_hand_come_back():
     assert (run.code, list(run.changed())) == (0, ["data1"]), run.text[-3000:]
     assert "policy drop" in support.ssh("data1", "nft list table inet platform")
     assert support.playbook("firewall-flushed-again", "--limit", "data1", playbook="playbooks/host.yml").changed() == {}
+
+
+@pytest.mark.long
+def test_the_engine_does_not_start_where_the_firewall_cannot_be_loaded():
+    """As after a boot with a file that nftables refuses. The host runs no container."""
+    file = "/etc/nftables.d/platform.nft"
+    support.ssh("ops1", f"cp -p {file} /run/platform.nft && echo 'not a rule' >> {file} && nft delete table inet platform")
+    try:
+        assert "refused" in support.ssh("ops1", "systemctl restart docker.service || echo refused")
+    finally:
+        support.ssh(
+            "ops1", f"cp -p /run/platform.nft {file}; systemctl stop docker.service; systemctl reset-failed; systemctl start docker.socket docker.service"
+        )
+    assert "policy drop" in support.ssh("ops1", "nft list table inet platform")

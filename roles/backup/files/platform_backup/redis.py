@@ -104,9 +104,14 @@ def check(home: pathlib.Path, manifest: Json) -> None:
         raise Failure("TRUNCATED", f"{FILE} is not there.")
 
 
+def scratch_settings(config: Json, password: str) -> str:
+    """A dump with the types of a module opens only with that module."""
+    return f"requirepass {password}\n" + "".join(f"loadmodule {module}\n" for module in config.get("modules", ()))
+
+
 def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _moment: float | None) -> Revived:
     keys = examine(config, home, FILE)
-    write(home / "redis.conf", f"requirepass {scratch.password}\n")
+    write(home / "redis.conf", scratch_settings(config, scratch.password))
     arguments = ["/set/redis.conf", "--dir", "/set", "--dbfilename", FILE, "--save", ""]
     address = scratch.start("redis", config["image"], *arguments, options=[f"--volume={home}:/set", "--memory=1g"], entrypoint="redis-server")
     server = Redis(address, password=scratch.password, socket_timeout=10)

@@ -11,6 +11,7 @@ import urllib.error
 
 import pytest
 from backup_program import NOW, Failure, code, part
+from templates import render
 
 
 def test_a_bucket_that_is_younger_than_the_backup_is_left_as_it_is(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -78,3 +79,10 @@ def test_buckets_are_read_where_all_drives_can_be_read(monkeypatch: pytest.Monke
     monkeypatch.setattr(minio.ssl, "create_default_context", lambda **_options: None)
     assert code(lambda: found.append(minio.reach({"members": ["a", "b"]}, "")[0]["endpoint"])) == expected
     assert {endpoint.removeprefix("https://") for endpoint in found} <= able
+
+
+def test_a_restored_redis_loads_the_modules_of_the_servers():
+    modules = ["/modules/rejson.so"]
+    assert "loadmodule" not in render("redis", "config/data.conf") + part("redis").scratch_settings({}, "x")
+    for text in (render("redis", "config/data.conf", redis_modules=modules), part("redis").scratch_settings({"modules": modules}, "x")):
+        assert "loadmodule /modules/rejson.so" in text.splitlines()
