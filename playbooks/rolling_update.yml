@@ -10,6 +10,7 @@
 # The `rollout_*` variables of the role rollout apply, such as `rollout_policy` and `rollout_probe`.
 - name: Validate the inventory and the hosts
   import_playbook: validate.yml
+  vars: {rollout_only: "{{ tier | default('') }}"}
 
 - name: Roll the tier
   import_playbook: tier.yml

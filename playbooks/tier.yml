@@ -4,7 +4,7 @@
 #   ansible-playbook playbooks/tier.yml -i inventories/prod -e tier=redis
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml
-  vars: {options_needed: [tier]}
+  vars: {options_needed: [tier], rollout_only: "{{ tier | default('') }}"}
 
 - name: Prepare the members and plan the rollout
   import_playbook: internal/prepare.yml
@@ -15,3 +15,4 @@
 
 - name: Report and release the lock
   import_playbook: internal/close.yml
+  vars: {rollout_only: "{{ tier | default('') }}"}

@@ -35,7 +35,9 @@
         connection: "{{ __validate_me.connection | default(omit) }}"
       become: true
       register: validate_asked
-      when: validate_online | default(true) | bool
+      when:
+        - validate_online | default(true) | bool
+        - not rollout_only | default('') or validate_checked.error_count > 0 or inventory_hostname in lookup('novacorrente.platform.rollout', 'concerned')
 
     - name: Report what was found
       novacorrente.platform.validate:

@@ -36,6 +36,7 @@
             cd {{ close_root | quote }} && tar -cz journal/journal.jsonl */current */proven.json */releases/*/.record
             */releases/*/compose.yml 2>/dev/null | base64 --wrap=0
           register: rollout_records
+          when: inventory_hostname in lookup('novacorrente.platform.rollout', 'concerned')
           changed_when: false
           failed_when: false
           no_log: "{{ platform_secure_logging | default(true) }}"

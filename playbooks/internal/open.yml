@@ -64,7 +64,7 @@
       # Where a member of the tiers in question is silent, the plan refuses. Others are no reason to leave a bad release where it is.
       ignore_unreachable: true
       # playbooks/validate.yml has asked the hosts.
-      when: validate_asked.left_open is not defined
+      when: validate_asked.left_open is not defined and inventory_hostname in lookup('novacorrente.platform.rollout', 'concerned')
 
     # Each task that follows is a process a host, also where it has nothing to do.
     - name: Go on where nothing was left open

@@ -51,7 +51,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.loa
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import left_out
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import maintenance, members, outcome, plan, rollback, steps, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import CERTIFICATE, Values
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, concerned, selected
 
 
 class Variables(t.Mapping[str, t.Any]):
@@ -114,7 +114,7 @@ class Inputs:
 
     def failure(self, silent: t.Sequence[str] = ()) -> outcome.Failure:
         told = self.variables
-        unreachable = outcome.is_unreachable(self.turn["steps"], told)
+        unreachable = outcome.is_unreachable(self.turn["steps"], told, self.turn.get("prefix", ""))
         return outcome.Failure(told["ansible_failed_result"], told["rollout_switched"], unreachable, bool(told["rollout_renewed"].get("failed")), silent)
 
     def noted(self, decision: outcome.Decision) -> dict[str, t.Any]:
@@ -138,6 +138,9 @@ class Questions(Inputs):
         """The run's tiers on this host."""
         return [steps.step("", entry) for entry in on_host(self.tiers, self.host).values()]
 
+    def ask_concerned(self) -> list[str]:
+        return concerned(self.catalog, self.variables.raw.get("groups") or {}, self.variables.get("rollout_only") or "")
+
     def ask_preflight(self) -> list[dict[str, t.Any]]:
         """The hooks that the plan needs answers from, each with its host. Leaders matter before a reload too."""
         found = []
@@ -160,7 +163,7 @@ class Questions(Inputs):
     def ask_turns(self, of: str) -> list[turns.Turn]:
         if of == "forward":
             # New certificates are no reason to bring users and indexes to what the inventory asks for.
-            return turns.forward(self.run, configures=not self.flag("rollout_renews"))
+            return turns.forward(self.run, configures=not self.flag("rollout_renews"), in_parallel=self.flag("rollout_parallel", True))
         return {"backward": turns.backward, "rehearsals": turns.rehearsals, "hosts": maintenance.host_turns}[of](self.run) if self.run.facts else []
 
     def ask_hosts(self, of: str) -> str:
@@ -171,7 +174,7 @@ class Questions(Inputs):
         return turns.is_due(self.run, self.variables["rollout_planned"])
 
     def ask_unreachable(self) -> bool:
-        return outcome.is_unreachable([self.variables["rollout_do"]], self.variables)
+        return outcome.is_unreachable([self.variables["rollout_do"]], self.variables, self.turn.get("prefix", ""))
 
     def ask_done(self) -> dict[str, t.Any]:
         return self.noted(outcome.after_success(self.turn, self.host, self.variables))

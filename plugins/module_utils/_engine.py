@@ -17,7 +17,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._redaction import advice, shown
+from ansible_collections.novacorrente.platform.plugins.module_utils import _starts
+from ansible_collections.novacorrente.platform.plugins.module_utils._redaction import advice, excerpt, shown
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import (
     LABEL_TIER,
     SLOTS,
@@ -33,6 +34,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._tree import
 
 PULL_TRIES = 3
 LOG_LINES = 30
+POLL_SECONDS = 0.4
 
 # Exit code, output and errors of a command.
 Answer = t.Tuple[int, str, str]
@@ -90,14 +92,32 @@ class Engine:
             self.docker(["rm", *left_over])
         if recreate:
             self.compose(place, ["rm", "--force", "--stop", *recreate])
-        code, out, err = self.compose(place, ["up", "--detach", "--wait", "--wait-timeout", str(timeout), "--remove-orphans"])
-        if code != 0:
-            _code, logs, _err = self.compose(place, ["logs", "--no-color", "--tail", str(LOG_LINES)])
-            logs = shown(logs, self.releases.root).strip()[-4000:]
-            raise TreeError(
-                f"tier {self.tier}: release {place.release} did not become healthy within {timeout} s:{self.advice(place.release, logs)} "
-                f"{(err or out).strip()[-1500:]}\nLast lines of its logs:\n{logs}"
-            )
+        deadline = time.monotonic() + timeout
+        code, out, err = self.compose(place, ["up", "--detach", "--remove-orphans"])
+        names = [c.name for c in self.containers() if c.slot == place.slot]
+        first = now = self.starting(names)
+        while True:
+            failed = _starts.failure(now, first, timeout if time.monotonic() >= deadline else None)
+            if failed:
+                raise self.refusal(place, f"{failed.container} {failed.cause}", failed.container)
+            if code != 0 or len(now) < max(1, len(names)):
+                said = (err or out).strip().splitlines() if code != 0 else []
+                raise self.refusal(place, said[-1][:1000] if said else "a container is missing")
+            if all(each.healthy for each in now):
+                return
+            time.sleep(POLL_SECONDS)
+            now = self.starting(names)
+
+    def starting(self, names: list[str]) -> list[_starts.Starting]:
+        return _starts.parse(self.docker(["inspect", "--type", "container", "--format", _starts.TEMPLATE, *names])[1]) if names else []
+
+    def refusal(self, place: Place, cause: str, container: str = "") -> TreeError:
+        """The first line has the cause and what may help. The log is that of one container, or of all."""
+        tail = ["--tail", str(LOG_LINES)]
+        _code, out, err = self.docker(["logs", *tail, container]) if container else self.compose(place, ["logs", "--no-color", *tail])
+        log = shown(out + err, self.releases.root).strip()
+        first = f"tier {self.tier}: release {place.release} did not become healthy: {shown(cause, self.releases.root).rstrip('.')}."
+        return TreeError(first + self.advice(place.release, log) + (f"\nLast lines of its log:\n{excerpt(log)}" if log else ""))
 
     def advice(self, release: str, log: str) -> str:
         return advice(log, self.releases.recorded(release).get("hints", {}))

@@ -70,6 +70,14 @@ def shown(log: str, root: str) -> str:
     return cleaned(ESCAPES.sub("", log), secrets_below(root)) if log else ""
 
 
+def excerpt(log: str, lines: int = 12) -> str:
+    """The last different lines of a log. A crash loop repeats itself, at other times."""
+    latest: dict[str, str] = {}
+    for line in filter(str.strip, reversed(log.splitlines())):
+        latest.setdefault(re.sub(r"\d+", "0", line), line[:300])
+    return "\n".join(list(latest.values())[:lines][::-1])
+
+
 def advice(log: str, hints: t.Mapping[str, str]) -> str:
     """The hints whose patterns are found in a log, each after a blank. They inform a person and decide nothing."""
     return "".join(f" {hint}" for pattern, hint in hints.items() if re.search(pattern, log, re.IGNORECASE))

@@ -61,6 +61,7 @@ KEYS: dict[str, Key] = {
     "timeout_seconds": Key(v.number(1, 7 * DAY), shapes=True),
     "stop_seconds": Key(v.number(1, DAY)),
     "strategy": Key(v.one_of("start_first", "stop_first"), "start_first", shapes=True),
+    "order": Key(v.number(0, 9), 0, shapes=True),
     "replicas": Key(v.number(1, 32), 1, shapes=True),
     "memory_mib": Key(v.number(8, 1048576), 512, shapes=True),
     "cpus": Key(v.number(0.01, 1024, float), 1.0),

@@ -71,7 +71,7 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
     proxied = app["kind"] == "web" or bool(services.proxied(app, providers))
     descriptor: dict[str, t.Any] = {
         "kind": "application",
-        "order": 50,
+        "order": 50 + app["order"],
         "group": app["hosts"],
         "images": ["haproxy"] if proxied else [],
         "memory_mib": app["replicas"] * app["memory_mib"] + (PROXY_MEMORY_MIB if proxied else 0),

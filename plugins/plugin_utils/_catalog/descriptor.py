@@ -235,7 +235,7 @@ DESCRIPTOR: Spec = {
         "A `service` runs under systemd and is not rolled. The other kinds have releases.", "data", choices=["data", "application", "edge", "service"]
     ),
     "example": flag("Part of the example application. An entry of platform_apps with the same name replaces it."),
-    "order": whole("Position in a rollout. The data tiers have 10 to 40, applications 50, the edge 60.", 45),
+    "order": whole("Position in a rollout. The data tiers have 10 to 40, applications 50 to 59, the edge 60.", 45),
     "group": text("Inventory group of its hosts. By default the tier's name."),
     "enabled": optional("A variable decides on which hosts of the group the tier runs. By default it runs on all.", ENABLED),
     "part_of": text("Tier that includes this one: a rollout or rollback of that tier alone covers this one, too."),

@@ -54,9 +54,9 @@ class Decision:
     revert: bool = False
 
 
-def is_unreachable(tasks: t.Iterable[Values], facts: Values) -> bool:
-    """Whether the host was lost in one of these steps. The play ignores that, so only the registered results tell."""
-    names = {f"{each['prefix']}_{hook}" for each in tasks if "prefix" in each for hook in ("gate", "drain", "trial")}
+def is_unreachable(tasks: t.Iterable[Values], facts: Values, prefix: str = "") -> bool:
+    """Whether the host was lost in one of these steps. The play ignores that, so only the registered results tell. ``prefix`` is that of their turn."""
+    names = {f"{each.get('prefix', prefix)}_{hook}" for each in tasks for hook in ("gate", "drain", "trial")}
     results = [facts.get(name) or {} for name in (*names, "rollout_switched", "rollout_retired", "host_maintained", "host_reboot")]
     return any(result.get("unreachable") for result in results) or bool((facts.get("host_reboot") or {}).get("failed"))
 
@@ -132,4 +132,4 @@ def missed(failure: Failure) -> list[str]:
 
 
 def diagnoses(turn: Values) -> list[Values]:
-    return [{"do": "diagnose", "tier": tier, "step": ""} for tier in dict.fromkeys(each["tier"] for each in turn["steps"]) if tier]
+    return [{"do": "diagnose", "tier": tier, "step": ""} for tier in dict.fromkeys(each.get("tier", turn["tier"]) for each in turn["steps"]) if tier]

@@ -46,7 +46,7 @@ def plan(
     if apart:
         refused, left = left, refused
         tiers = [tier for tier in tiers if not against[tier.name]]
-    planned = {tier.name: planned_tier(tier, zones) for tier in tiers}
+    planned = {tier.name: planned_tier(tier, zones, stagger(tier, tiers)) for tier in tiers}
     changes = sum(len(tier["new"]) + len(tier["roll"]) for tier in planned.values())
     return {"changes": changes, "refused": refused, "left": left, "tiers": planned, "text": text_of(tiers, planned, refused, left, changes, dry)}
 
@@ -80,8 +80,15 @@ def order(members: t.Sequence[Member], zones: Values) -> list[Member]:
     return sorted(members, key=lambda each: (cost(each), SYSTEM in each.leads, len(each.leads), sequence.index(zones.get(each.host))))
 
 
-def planned_tier(tier: Tier, zones: Values) -> dict[str, t.Any]:
-    rolled = order(tier.rolled, zones)
+def stagger(tier: Tier, tiers: t.Sequence[Tier]) -> int:
+    """How many members further a tier begins. Applications that share their hosts can then be updated in parallel, each on another host."""
+    equals = [each.name for each in tiers if each.starts_first and each.rolled and each.descriptor["order"] == tier.descriptor["order"]]
+    return equals.index(tier.name) % len(tier.rolled) if tier.name in equals and len(set(map(cost, tier.rolled))) == 1 else 0
+
+
+def planned_tier(tier: Tier, zones: Values, further: int) -> dict[str, t.Any]:
+    ordered = order(tier.rolled, zones)
+    rolled = ordered[further:] + ordered[:further]
     watched = tier.descriptor["update"]["canary"] and not tier.together
     if watched:
         # A canary whose run was killed is watched again, before the others go.

@@ -12,7 +12,7 @@ import dataclasses
 import functools
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, rolled
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Groups, managed_hosts, rolled
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, SILENT, Values
 
 # How a turn ended. BACK: on an older release again. FAILED: and not back either. LOST: a host cannot be reached. UNCLEAR: a gate cannot tell, or the
@@ -26,6 +26,15 @@ HOST, PROBE = "the host", "the probe"
 def selected(catalog: Catalog, name: str = "") -> Catalog:
     """The tiers that a run is about: one with its parts, or all that have releases."""
     return {tier: entry for tier, entry in rolled(catalog).items() if name in ("", tier, entry.get("part_of"))}
+
+
+def concerned(catalog: Catalog, groups: Groups, name: str = "") -> list[str]:
+    """The hosts that a run connects to. For one application they are its own, and the edge's where that has routes to it."""
+    tiers, managed = list(selected(catalog, name).values()), managed_hosts(catalog, groups)
+    if not name or not tiers or any(entry["kind"] != "application" for entry in tiers):
+        return managed
+    tiers += [entry for entry in catalog.values() if entry["kind"] == "edge" and any(each["routes"] for each in tiers)]
+    return [host for host in managed if any(host in entry["hosts"] for entry in tiers)]
 
 
 @dataclasses.dataclass

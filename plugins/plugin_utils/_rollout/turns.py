@@ -14,7 +14,9 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import FINAL
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT, NEW, RELOAD
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import parallel
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.parallel import Turn
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import DONE, FAILED, UNCLEAR, WHOLE, Run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import (
     BACK,
@@ -29,8 +31,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.ste
     replaces_slot,
     step,
 )
-
-Turn = dict[str, t.Any]
 
 # The kinds of turns. They differ in what a failure means (outcome.py).
 CHORE, REHEARSAL, START, MEMBER, CLUSTER, MIGRATION, MAINTENANCE = "chore", "rehearsal", "start", "member", "cluster", "migration", "maintenance"
@@ -55,6 +55,7 @@ def member_turn(run: Run, tier: str, staged: t.Mapping[str, Values], steps: list
             host: {"release": told["release"], "current": told.get("current") or "", "stays": planned["members"][host]["stays"]}
             for host, told in staged.items()
         },
+        "prefix": entry["prefix"],
         "peers": entry["hosts"],
         "seen": list(seen),
         "unrelated": [rule["code"] for rule in entry["gate"]["findings"] if rule["unrelated"]],
@@ -128,11 +129,13 @@ def cluster_turns(run: Run, tier: str, configures: bool) -> list[Turn]:
     return [final, turn(MIGRATION, tier, answering[:1], migrates, **about)] if migrates else [final]
 
 
-def forward(run: Run, configures: bool = True) -> list[Turn]:
+def forward(run: Run, configures: bool = True, in_parallel: bool = True) -> list[Turn]:
     """All turns of the plan. A dry run only shows what it would configure."""
     if run.stopped() and not (run.apart or run.dry):
         return []
-    return [each for tier in run.plan["tiers"] for each in ([] if run.dry else change_turns(run, tier)) + cluster_turns(run, tier, configures)]
+    own = {tier: ([] if run.dry else change_turns(run, tier)) + cluster_turns(run, tier, configures) for tier in run.plan["tiers"]}
+    groups = parallel.independent(run.catalog[tier] for tier in own) if in_parallel and not run.apart else [[tier] for tier in own]
+    return [each for group in groups for each in parallel.interleaved(own[tier] for tier in group)]
 
 
 def to_roll_back(run: Run, tier: str) -> dict[str, Values]:

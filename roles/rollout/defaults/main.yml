@@ -7,5 +7,6 @@ rollout_gate_healthy_time: 30.0
 rollout_gate_deadline: 300.0
 rollout_start_deadline: 900
 rollout_probe: true
+rollout_parallel: true
 rollout_reports: "{{ probe_reports | default(inventory_dir ~ '/reports/' ~ rollout.run) }}"
 rollout_smtp_ca_file: ""

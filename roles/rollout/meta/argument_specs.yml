@@ -42,6 +42,10 @@ argument_specs:
         description: Whether a client outside of the platform counts during a rollout what users would notice. What it counts beyond its budget is an error.
         type: bool
         default: true
+      rollout_parallel:
+        description: Whether applications with the same C(order) are updated at the same time, each on another host. A canary is always alone.
+        type: bool
+        default: true
       rollout_reports:
         description: Directory on the controller for the diagnostics of a failure. Beside the probe's reports, if the inventory says where these are.
         type: path

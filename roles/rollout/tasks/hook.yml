@@ -8,7 +8,7 @@
     # A server that is lost does not come up, and must not keep the rollout from its end.
     novacorrente.platform.haproxy_server: "{{ {'wait_up': false} if rollout_do.hurried | default(false) else {} }}"
   block:
-    - name: "Run the hook {{ rollout_do.hook ~ ' of ' ~ rollout_do.tier }}"
+    - name: "Run the hook {{ rollout_do.hook ~ ' of ' ~ rollout_do.tier | default('each tier') }}"
       ansible.builtin.include_role: {name: "{{ rollout_do.role }}", tasks_from: "{{ rollout_do.hook }}.yml", rolespec_validate: false}
 
 - name: Stop if the host was lost

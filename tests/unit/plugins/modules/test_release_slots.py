@@ -13,6 +13,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.novacorrente.platform.plugins.module_utils import _starts
 from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeError, TreeFile, encode_payload
 from ansible_collections.novacorrente.platform.plugins.modules.release import Release
 
@@ -69,6 +70,11 @@ class Host:
         return answer
 
     def engine(self, words: list[str]) -> tuple[int, str, str]:
+        if words[1] == "logs":
+            return 0, "\x1b[31m10:00:01 no such table\x1b[0m\n10:00:02 no such table\n", ""
+        if _starts.TEMPLATE in words:
+            health = {name: {"Status": "healthy" if self.containers[name]["well"] else "unhealthy"} for name in words[6:]}
+            return 0, "\n".join(json.dumps([f"/{name}", 0, {"Status": "running", "Health": each}]) for name, each in health.items()), ""
         if words[1] == "inspect":
             rows = [f"/{name} {time.strftime('%Y-%m-%dT%H:%M:%S', time.gmtime(c['started']))}.0Z" for name, c in self.containers.items() if c["started"]]
             return 0, "\n".join(rows), ""
@@ -113,7 +119,6 @@ class Host:
                     self.step()
                     del self.containers[REPLACES + project]
                 self.containers[project] = {"release": release, "well": well, "port": environment.get("SLOT_PORT"), "started": self.now()}
-            return (0, "", "") if self.containers[project]["well"] else (1, "", "unhealthy")
         if command == "exec":
             live = (self.root / "api/live/tls.crt").read_text()
             if words[-1] == "check":
@@ -237,8 +242,9 @@ def test_a_rollback_that_was_refused_leaves_the_member_as_it_is(host: Host):
 def test_a_release_that_never_gets_healthy_disturbs_nobody(host: Host):
     host.roll("one")
     before = running(host)
-    with pytest.raises(TreeError, match="did not become healthy"):
+    with pytest.raises(TreeError, match="did not become healthy: api-b is unhealthy") as refused:
         host.roll("bad")
+    assert str(refused.value).splitlines()[1:] == ["Last lines of its log:", "10:00:02 no such table"]
     assert running(host) == before
     assert host.roll("one") == "current"
 

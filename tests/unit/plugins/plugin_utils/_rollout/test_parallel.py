@@ -1,0 +1,55 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which applications are updated at the same time, and which hosts a run of one of them needs."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import members, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, concerned
+
+
+def rounds(apps, in_parallel=True):
+    """`apps` has hosts, descriptor and whether it starts first. Each member's turn as tier@host, those that share their time joined by +."""
+    sources = [
+        Source(name, "any.role", "", {"order": 50, "update": {"canary": True}, **keys}, ("gate",), name) for name, (_hosts, keys, _first) in apps.items()
+    ]
+    catalog = build(sources, {name: list(hosts) for name, (hosts, _keys, _first) in apps.items()})
+    facts = {}
+    for name, (hosts, _keys, first) in apps.items():
+        for host in hosts:
+            facts.setdefault(host, {})[f"{name}_release"] = {"state": "changed", "release": "new", "current": "old", "starts_first": first}
+    planned = plan(catalog, members.collected(catalog, facts), {name: {"verdict": "pass", "margin": 1} for name in apps}, {}, {})
+    run = Run(catalog, {host: {**told, "rollout": {"plan": planned}} for host, told in facts.items()})
+    groups = [list(each.get("parallel", {"": each}).values()) for each in turns.forward(run, in_parallel=in_parallel)]
+    return " ".join("+".join(f"{each['tier']}@{each['hosts'][0]}" for each in group) for group in groups if group[0]["kind"] == turns.MEMBER)
+
+
+@pytest.mark.parametrize(
+    ("apps", "expected"),
+    [
+        ({"a": ("12", {}, True), "b": ("12", {}, True)}, "a@1 b@2 a@2+b@1"),
+        ({"a": ("123", {}, True), "b": ("123", {}, True), "c": ("123", {}, True)}, "a@1 b@2 c@3 a@2+b@3+c@1 a@3+b@1+c@2"),
+        ({"a": ("12", {}, True), "b": ("12", {}, True), "c": ("12", {}, True)}, "a@1 b@2 c@1 a@2+b@1 c@2"),
+        ({"a": ("1", {}, True), "b": ("2", {}, True)}, "a@1+b@2"),
+        ({"a": ("1", {}, True), "b": ("1", {}, True)}, "a@1 b@1"),
+        ({"a": ("12", {"order": 51}, True), "b": ("12", {}, True)}, "b@1 b@2 a@1 a@2"),
+        ({"a": ("1", {}, True), "b": ("2", {"uses": ["a"]}, True)}, "a@1 b@2"),
+        ({"a": ("12", {}, False), "b": ("34", {}, False)}, "a@1 a@2 b@3 b@4"),
+    ],
+)
+def test_independent_members_that_start_first_share_their_time(apps, expected):
+    assert rounds(apps) == expected
+
+
+def test_it_can_be_turned_off():
+    assert rounds({"a": ("1", {}, True), "b": ("2", {}, True)}, in_parallel=False) == "a@1 b@2"
+
+
+@pytest.mark.parametrize(("tier", "hosts"), [("api", "ea"), ("worker", "w"), ("redis", "eawro"), ("", "eawro"), ("unknown", "eawro")])
+def test_a_run_of_one_application_needs_its_hosts_and_the_edge(tier, hosts):
+    groups = {"all": list("eawrox"), "edge": ["e"], "api": ["a"], "worker": ["w"], "redis": ["r"], "ops": ["o"]}
+    assert "".join(concerned(build(own_sources(), groups), groups, tier)) == hosts
