@@ -1,63 +1,76 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measure what a converge that has nothing to do costs: seconds and module executions, by role, and the slope over hosts.
+"""Measure everyday runs beside their floors: site.yml with nothing to do and plan.yml beside a ping, an API release beside its starts and waits.
 
-Run by `make bench` on a converged lab; `tools/bench.py TRIALS` takes another number of trials than three.
+    tools/bench.py [--trials N] [--checkout FOLDER]
+
+Needs the converged lab. With --checkout the playbooks and the inventory are those of another checkout, which must have converged it.
 Prints Markdown (docs/measurements.md holds the figures of a run).
 """
 
 from __future__ import annotations
 
+import argparse
 import json
-import os
 import pathlib
 import statistics
 import subprocess
 import sys
-import tempfile
+import time
 import typing as t
+
+import yaml
 
 REPO = pathlib.Path(__file__).resolve().parents[1]
 BIN = pathlib.Path(sys.executable).parent
-TRIALS = int(sys.argv[1]) if len(sys.argv) > 1 else 3
-SIZES = {3: "data1,app1,edge1", 6: "data1,data2,app1,app2,edge1,edge2", 9: "all"}
 
 
-def converge(limit: str, playbook: str = "site.yml") -> dict[str, t.Any]:
-    """One run; the report of the `executions` callback."""
-    with tempfile.TemporaryDirectory() as folder:
-        path = os.path.join(folder, "report.json")
-        environment = {**os.environ, "ANSIBLE_CALLBACKS_ENABLED": "novacorrente.platform.executions", "PLATFORM_EXECUTIONS_PATH": path}
-        subprocess.run(
-            [str(BIN / "ansible-playbook"), playbook, "-i", "inventories/lab", "--limit", f"{limit},localhost"],
-            cwd=REPO,
-            env=environment,
-            check=True,
-            stdout=subprocess.DEVNULL,
-            stdin=subprocess.DEVNULL,
-        )
-        with open(path, encoding="utf-8") as stream:
-            return dict(json.load(stream))
+class Run(t.NamedTuple):
+    seconds: float
+    text: str
+
+
+def run(checkout: pathlib.Path, program: str, *arguments: str) -> Run:
+    begin = time.monotonic()
+    done = subprocess.run([str(BIN / program), *arguments, "-i", "inventories/lab"], cwd=checkout, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    if done.returncode:
+        sys.exit(f"{program} {' '.join(arguments)} has failed:\n{done.stdout[-3000:]}{done.stderr[-1000:]}")
+    return Run(time.monotonic() - begin, done.stdout)
+
+
+def median(trials: int, checkout: pathlib.Path, program: str, *arguments: str) -> Run:
+    runs = [run(checkout, program, *arguments) for _trial in range(trials)]
+    return Run(statistics.median(each.seconds for each in runs), runs[-1].text)
+
+
+def floor_of_release(checkout: pathlib.Path, since: float) -> float:
+    """The starts and stops of the API's members, as their hosts have timed them, and the waits that the inventory asks for."""
+    lab = yaml.safe_load((checkout / "inventories/lab/group_vars/all/lab.yml").read_text())
+    journals = run(checkout, "ansible", "api", "-m", "raw", "-a", "tail -n 50 /srv/platform/journal/journal.jsonl").text
+    events = [event for event in (json.loads(line) for line in journals.splitlines() if line.startswith("{")) if event["time"] >= since]
+    starts, stops = ([event["seconds"] for event in events if event["event"] == name] for name in ("activated", "retired"))
+    return float(sum(starts) + sum(stops) + lab["platform_canary_seconds"] + len(starts) * lab["rollout_gate_healthy_time"])
 
 
 def main() -> None:
-    reports = {size: [converge(limit) for _trial in range(TRIALS)] for size, limit in SIZES.items()}
-    print(f"| hosts | seconds (median of {TRIALS}) | module executions, all hosts | most on one host |\n|--:|--:|--:|--:|")
-    medians = {}
-    for size, rows in reports.items():
-        total = {host: count for host, count in rows[-1]["total"].items() if host != "localhost"}
-        medians[size] = statistics.median(row["seconds"] for row in rows)
-        print(f"| {size} | {medians[size]:.1f} | {sum(total.values())} | {max(total.values())} |")
-    small, large = min(medians), max(medians)
-    print(f"\nslope: {(medians[large] - medians[small]) / (large - small):.2f} s a host\n")
-    plan = statistics.median(converge("all", "playbooks/plan.yml")["seconds"] for _trial in range(TRIALS))
-    print(f"plan of the unchanged platform: {plan:.1f} s\n")
-    last = reports[large][-1]
-    roles = sorted({role for rows in last["hosts"].values() for role in rows})
-    print("| role | executions, all hosts | seconds |\n|--|--:|--:|")
-    for role in roles:
-        count = sum(rows.get(role, 0) for rows in last["hosts"].values())
-        print(f"| {role} | {count} | {last['seconds_by_role'].get(role, 0):.1f} |")
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--trials", type=int, default=3)
+    parser.add_argument("--checkout", type=pathlib.Path, default=REPO)
+    given = parser.parse_args()
+    print("| run | seconds | floor | above it | ratio | lines |\n|---|--:|--:|--:|--:|--:|")
+
+    def row(name: str, measured: Run, floor: float) -> None:
+        times = f"{measured.seconds:.1f} | {floor:.1f} | {measured.seconds - floor:.1f} | {measured.seconds / floor:.2f}"
+        print(f"| {name} | {times} | {len(measured.text.splitlines())} |", flush=True)
+
+    ping = median(3, given.checkout, "ansible", "all", "-m", "ping").seconds
+    for playbook in ("site.yml", "playbooks/plan.yml"):
+        row(f"`{playbook}`, nothing to do", median(given.trials, given.checkout, "ansible-playbook", playbook), ping)
+    # The second one returns to what the inventory says.
+    for settings in ({"api_version": "bench"}, {}):
+        begin = time.time()
+        released = run(given.checkout, "ansible-playbook", "playbooks/rolling_update.yml", "-e", json.dumps({"tier": "api", **settings}))
+        row("a release of the API", released, floor_of_release(given.checkout, begin))
 
 
 if __name__ == "__main__":
