@@ -30,11 +30,11 @@ class Run(t.NamedTuple):
     text: str
 
 
-def run(checkout: pathlib.Path, program: str, *arguments: str) -> Run:
+def run(checkout: pathlib.Path, program: str, *arguments: str, fails: bool = False) -> Run:
     begin = time.monotonic()
     done = subprocess.run([str(BIN / program), *arguments, "-i", "inventories/lab"], cwd=checkout, stdin=subprocess.DEVNULL, capture_output=True, text=True)
-    if done.returncode:
-        sys.exit(f"{program} {' '.join(arguments)} has failed:\n{done.stdout[-3000:]}{done.stderr[-1000:]}")
+    if bool(done.returncode) != fails:
+        sys.exit(f"{program} {' '.join(arguments)} has ended with {done.returncode}:\n{done.stdout[-3000:]}{done.stderr[-1000:]}")
     return Run(time.monotonic() - begin, done.stdout)
 
 
@@ -43,11 +43,15 @@ def median(trials: int, checkout: pathlib.Path, program: str, *arguments: str) -
     return Run(statistics.median(each.seconds for each in runs), runs[-1].text)
 
 
+def events_since(checkout: pathlib.Path, since: float) -> list[dict[str, t.Any]]:
+    """From the journals of the API's hosts."""
+    journals = run(checkout, "ansible", "api", "-m", "raw", "-a", "tail -n 50 /srv/platform/journal/journal.jsonl").text
+    return [event for event in (json.loads(line) for line in journals.splitlines() if line.startswith("{")) if event["time"] >= since]
+
+
 def floor_of_release(checkout: pathlib.Path, since: float) -> float:
     """The starts and stops of the API's members, as their hosts have timed them, and the waits that the inventory asks for."""
-    lab = yaml.safe_load((checkout / "inventories/lab/group_vars/all/lab.yml").read_text())
-    journals = run(checkout, "ansible", "api", "-m", "raw", "-a", "tail -n 50 /srv/platform/journal/journal.jsonl").text
-    events = [event for event in (json.loads(line) for line in journals.splitlines() if line.startswith("{")) if event["time"] >= since]
+    lab, events = yaml.safe_load((checkout / "inventories/lab/group_vars/all/lab.yml").read_text()), events_since(checkout, since)
     starts, stops = ([event["seconds"] for event in events if event["event"] == name] for name in ("activated", "retired"))
     return float(sum(starts) + sum(stops) + lab["platform_canary_seconds"] + len(starts) * lab["rollout_gate_healthy_time"])
 
@@ -71,6 +75,11 @@ def main() -> None:
         begin = time.time()
         released = run(given.checkout, "ansible-playbook", "playbooks/rolling_update.yml", "-e", json.dumps({"tier": "api", **settings}))
         row("a release of the API", released, floor_of_release(given.checkout, begin))
+    # The API ends at its start with this level. tier.yml does not validate it.
+    begin = time.time()
+    crashed = run(given.checkout, "ansible-playbook", "playbooks/tier.yml", "-e", "tier=api api_log_level=none", fails=True)
+    times = {event["event"]: event["time"] for event in events_since(given.checkout, begin)}
+    print(f"\nA release that crashes is rolled back {times['reverted'] - times['activating']:.1f} s after its start. The run takes {crashed.seconds:.1f} s.")
 
 
 if __name__ == "__main__":

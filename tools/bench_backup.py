@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measure a backup of a bucket, and its way back, beside restic alone on the same files; and the memory that a backup takes.
+"""Measure a backup of a bucket, and its way back, beside the same job by hand (rclone, then restic); and the memory that a backup takes.
 
     tools/bench_backup.py [MIB]     a bucket of 2048 MiB by default, in objects of 16 MiB that cannot be compressed
 
@@ -52,10 +52,11 @@ def timed(name, work):
     seconds.setdefault(name, []).append(time.monotonic() - began)
     stolen.setdefault(name, []).append((processors()[1] - away) / max(processors()[0] - busy, 0.01))
 
-def alone(name, source):
-    there, restored = repository.Repository(bench, name, bench.repositories[0]), home / name
+def alone(name, earlier):
+    there, source, restored = repository.Repository(bench, name, bench.repositories[0]), home / "by-hand", home / name
     there.restic("init")
-    timed("backup alone", lambda: there.add(source, 0, 0))
+    shutil.rmtree(earlier)
+    timed("backup alone", lambda: (minio.rclone(root, bench.ca_file, "sync", "p:bench", str(source)), there.add(source, 0, 0)))
     shutil.rmtree(source)
     timed("restore alone", lambda: there.restore(there.snapshots()[0], restored))
     shutil.rmtree(restored)
@@ -105,11 +106,11 @@ def main() -> None:
         sys.exit(done.stderr[-3000:])
     found = json.loads(done.stdout.splitlines()[-1])
     seconds = {name: statistics.mean(times) for name, times in found["seconds"].items()}
-    print(f"| of {MIB} MiB | restic alone | platform-backup | ratio of throughput |\n|---|--:|--:|--:|")
+    print(f"| of {MIB} MiB | by hand | platform-backup | ratio of throughput |\n|---|--:|--:|--:|")
     for name, alone, ours in (("backup", "backup alone", "fetch"), ("restore", "restore alone", "restore")):
         print(f"| {name} | {seconds[alone]:.1f} s | {seconds[ours]:.1f} s | {seconds[alone] / seconds[ours]:.2f} |")
     times = ", ".join(f"{first:.1f} and {last:.1f} s" for first, last in (found["seconds"]["backup alone"], found["seconds"]["restore alone"]))
-    print(f"\nrestic alone took {times}, before and after: where these differ much, the ratio says little.")
+    print(f"\nThe job by hand took {times}, before and after: where these differ much, the ratio says little.")
     shares = ", ".join(f"{name} {' and '.join(f'{share:.0%}' for share in found['stolen'][name])}" for name in found["stolen"])
     print(f"Processor time that other machines took meanwhile: {shares}.")
     print(f"Again, with nothing changed: {seconds['again']:.1f} s. Memory of the backup with its largest child: {max(found['memory']) / 1e6:.0f} MB.")
