@@ -35,7 +35,7 @@
       ansible.builtin.set_fact: {rollout: "{{ rollout | default({}) | combine({'plan': lookup('novacorrente.platform.rollout', 'plan')}) }}"}
 
     - name: Show who changes, in which order, and why
-      ansible.builtin.debug: {msg: "{{ rollout.plan.text.splitlines() }}"}
+      ansible.builtin.debug: {msg: "{{ rollout.plan.table }}"}
 
     - name: Write the plan as JSON
       ansible.builtin.copy: {content: "{{ rollout.plan | to_nice_json }}\n", dest: "{{ plan_file }}", mode: "0644"}

@@ -97,6 +97,11 @@ _value:
       description: The same for a person.
       type: str
       sample: "mongodb: data2, data3, then data1 (primary), 1 election, about 1 s without writes"
+    table:
+      description: The same as the lines of an aligned table.
+      type: list
+      elements: str
+      version_added: 0.3.0
 """
 
 import typing as t

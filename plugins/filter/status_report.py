@@ -63,6 +63,7 @@ _value:
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._tables import aligned
 
 Values = t.Mapping[str, t.Any]
 
@@ -124,10 +125,7 @@ def cluster(result: Values) -> dict[str, t.Any]:
 
 
 def text_of(members: t.Sequence[Values], tiers: t.Mapping[str, t.Mapping[str, Values]], ok: bool) -> str:
-    rows = [COLUMNS, *(row_of(item) for item in members)]
-    widths = [max(len(row[column]) for row in rows) for column in range(len(COLUMNS))]
-    lines = ["  ".join(word.ljust(width) for word, width in zip(row, widths, strict=True)).rstrip() for row in rows]
-    lines.append("")
+    lines = [*aligned([COLUMNS, *(row_of(item) for item in members)]), ""]
     for tier, clusters in tiers.items():
         for name, gate in clusters.items():
             title = tier if name == tier else f"{tier} {name}"

@@ -12,9 +12,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import POLICIES, STRICT, WAIT
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import POLICIES, STRICT
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import plan_text
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, Member, Reported, Tier, Values, tier_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.refusals import refusals, shortage, unsupported
 
@@ -48,7 +49,9 @@ def plan(
         tiers = [tier for tier in tiers if not against[tier.name]]
     planned = {tier.name: planned_tier(tier, zones, stagger(tier, tiers)) for tier in tiers}
     changes = sum(len(tier["new"]) + len(tier["roll"]) for tier in planned.values())
-    return {"changes": changes, "refused": refused, "left": left, "tiers": planned, "text": text_of(tiers, planned, refused, left, changes, dry)}
+    ending = plan_text.ending(tiers, refused, left, changes)
+    shown = {"text": "\n".join([*plan_text.sentences(tiers, planned, dry), *ending]), "table": [*plan_text.table(tiers, planned, dry), *ending]}
+    return {"changes": changes, "refused": refused, "left": left, "tiers": planned, **shown}
 
 
 def split_by_limit(tier: Tier) -> list[str]:
@@ -131,51 +134,3 @@ def outage_of(tier: Tier, elections: int) -> str:
     if any(announced):
         return "; ".join(filter(None, announced))
     return f"about {elections} s without writes" if elections else ""
-
-
-# For a person
-
-
-def text_of(tiers: t.Sequence[Tier], planned: t.Mapping[str, Values], refused: t.Sequence[str], left: t.Sequence[str], changes: int, dry: bool) -> str:
-    lines = [line for tier in tiers for line in lines_of(tier, planned[tier.name], dry)]
-    if left:
-        lines += ["Refused, these tiers are left as they are:", *(f"    {sentence}" for sentence in left)]
-    if refused:
-        lines += ["Refused, nothing is changed:", *(f"    {sentence}" for sentence in refused)]
-    states = [member.state for tier in tiers for member in tier.members]
-    outside = states.count(OUTSIDE)
-    if not refused and not changes:
-        lines.append(f"Nothing to change: {len(states) - outside} members run what they should.")
-    if outside:
-        lines.append(f"Outside --limit, and left as they are: {outside} members.")
-    return "\n".join(lines)
-
-
-def lines_of(tier: Tier, planned: Values, dry: bool) -> t.Iterator[str]:
-    """One line for the tier, one for each member that something is done to, and what is waited for before."""
-    members = {member.host: member for member in tier.members}
-    new, rolled = planned["new"], [members[host] for host in planned["roll"]]
-    if not new and not rolled:
-        return
-    names = [f"{each.named} as canary" if each.host == planned["canary"] else each.named for each in rolled]
-    steps = [f"start {', '.join(new)}{' together' if len(new) > 1 else ''}"] if new else []
-    if tier.together and len(names) > 1:
-        steps.append(f"{', '.join(names)} together")
-    elif names:
-        steps.append(", then ".join(filter(None, [", ".join(names[:-1]), names[-1]])))
-    elections = planned["elections"]
-    notes = [f"{elections} election{'s' if elections > 1 else ''}"] if elections else []
-    notes += [planned["outage"]] if planned["outage"] else []
-    yield f"{tier.name}: {', '.join(['; '.join(steps), *notes])}"
-    for member in [*tier.new, *rolled]:
-        yield f"    {member.host}: {member.why or member.state}"
-        if member.stays:
-            yield f"    {member.host} cannot be rolled back: {member.stays}"
-    # Members that go together are not asked before.
-    waits = "not waited for" if tier.together else "waits first"
-    for result in tier.gates.values() if tier.stopping else ():
-        for reason in result.get("reasons") or ():
-            if reason["verdict"] == WAIT:
-                yield f"    {waits}: {' '.join(filter(None, [reason.get('subject'), reason['text']]))}"
-    if dry and tier.descriptor["update"]["checks_data"] and any(member.other_release for member in rolled):
-        yield "    not checked: migrations. Whether the new release fits the data is asked by the rollout itself, before its first change."

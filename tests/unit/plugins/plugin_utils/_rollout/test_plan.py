@@ -369,3 +369,15 @@ def test_a_rollback_that_was_interrupted_is_finished_and_takes_nobody_forward():
 
 def test_without_another_set_there_is_nothing_to_go_back_to():
     assert rollback_set({"api": {"app1": reported("r1", s1="r1"), "app2": reported("r1")}}) == {}
+
+
+def test_the_plan_is_an_aligned_table_too():
+    found, _tier = plan_of("mongodb", {**THREE, "data2": staged("changed", "slowms 100 -> 150")}, replica_set())
+    assert found["table"] == [
+        "tier     step  host   role     change",
+        "mongodb  1     data2           slowms 100 -> 150",
+        "mongodb  2     data3           changed",
+        "mongodb  3     data1  primary  changed",
+        "mongodb: 1 election, about 1 s without writes",
+    ]
+    assert plan_of("mongodb", {"data1": staged("current")})[0]["table"] == ["Nothing to change: 1 members run what they should."]
