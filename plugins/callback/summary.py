@@ -57,6 +57,12 @@ def causes_of(result: t.Mapping[str, t.Any]) -> list[str]:
     return [*lines_of(result.get("msg") or result.get("censored") or "No reason is known."), *lines_of(result.get("stderr") or [])[-10:]]
 
 
+def is_step(task: t.Any) -> bool:
+    """The callback `progress` shows the steps of a rollout. Their dry run before it is of no interest."""
+    step = task.get_vars().get("rollout_do", {})
+    return bool(step.get("step") or step.get("dry"))
+
+
 class CallbackModule(Default):
     """See DOCUMENTATION."""
 
@@ -87,14 +93,15 @@ class CallbackModule(Default):
             for each in result.result.get("results") or [result.result]:
                 if "msg" in each:
                     self.say(lines_of(each["msg"]))
-        elif result.is_changed() and not task.get_vars().get("rollout_do", {}).get("step"):
-            # The callback `progress` shows the steps of a rollout.
-            self.say([f"{'would change' if task.check_mode else 'changed'}: {result.host.name}: {task.name or action}"], "COLOR_CHANGED")
+        elif result.is_changed() and not is_step(task):
+            dry = context.CLIARGS.get("check") or task.check_mode is True or task.get_vars().get("plan_only") is True
+            self.say([f"{'would change' if dry else 'changed'}: {result.host.name}: {task.name or action}"], "COLOR_CHANGED")
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
         if not self.brief:
             super().v2_runner_on_failed(result, ignore_errors)
-        elif not ignore_errors:
+        # The cause of a step that hides its result comes at the end of the rollout.
+        elif not ignore_errors and not (is_step(result.task) and "censored" in result.result):
             self.failure("failed", result)
 
     def v2_runner_on_unreachable(self, result: t.Any) -> None:
