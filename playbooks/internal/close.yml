@@ -22,7 +22,7 @@
     - name: Read the journals of the hosts
       ansible.builtin.raw: "cd {{ close_root | quote }}/journal && cat journal.jsonl.1 journal.jsonl 2>/dev/null | tail -n 1000"
       register: rollout_journal
-      when: rollout.watched | default(false) and inventory_hostname in lookup('novacorrente.platform.rollout', 'witnesses')
+      when: inventory_hostname in lookup('novacorrente.platform.rollout', 'witnesses')
       changed_when: false
       ignore_unreachable: true
       failed_when: false

@@ -44,22 +44,37 @@
       delegate_to: localhost
       vars: {ansible_become: false, ansible_python_interpreter: "{{ ansible_playbook_python }}"}
 
-- name: Make a dry run of what the members will have to do
-  hosts: "{{ lookup('novacorrente.platform.rollout', 'hosts', of='rehearsals') }}"
+- name: Make a dry run of what the members will have to do, and start the probe
+  hosts: "{{ [lookup('novacorrente.platform.rollout', 'hosts', of='rehearsals'), lookup('novacorrente.platform.rollout', 'prober')] | select | join(',') }}"
   gather_facts: false
   become: true
   ignore_unreachable: true
   strategy: ansible.builtin.free
+  vars_files: [../../roles/rollout/vars/main.yml]
   tasks:
     - name: Make a dry run of the member's turn
       ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: turn.yml}
       loop: "{{ lookup('novacorrente.platform.rollout', 'turns', of='rehearsals') | selectattr('hosts', 'contains', inventory_hostname) }}"
       loop_control: {loop_var: rollout_planned, label: "{{ rollout_planned.title }}"}
 
+    - name: Watch the platform from outside
+      when: inventory_hostname == lookup('novacorrente.platform.rollout', 'prober')
+      block:
+        - name: Record that the rollout is watched
+          ansible.builtin.set_fact: {rollout_watches: true}
+
+        - name: Start the probe
+          ansible.builtin.include_role: {name: novacorrente.platform.probe, tasks_from: start.yml, rolespec_validate: false}
+      rescue:
+        - name: Abort the rollout if the probe did not start
+          ansible.builtin.set_fact:
+            rollout_outcomes: "{{ rollout_outcomes | combine({'the probe': 'unclear'}) }}"
+            rollout_problems: "{{ rollout_problems + ['The probe did not start, so nothing was rolled: ' ~ __rollout_cause
+              ~ '\nFix that, or do without the probe by -e rollout_probe=false.'] }}"
+
 - name: Begin the rollout
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
-  vars_files: [../../roles/rollout/vars/main.yml]
   tasks:
     # A real run goes on to close.yml, which releases the lock.
     - name: End with an error where something speaks against the plan
@@ -75,25 +90,3 @@
       ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: notify.yml}
       run_once: true
       vars: {notify_event: started, notify_text: "{{ rollout.plan.text }}"}
-
-    # Nobody can miss what does not run yet.
-    - name: End the play if no probe is needed
-      ansible.builtin.meta: end_play
-      when: not rollout_probe | default(true) | bool or rollout.plan.tiers.values() | selectattr('roll') | length == 0
-
-    # Not by `run_once`: if such a task fails, all other hosts are missing in the plays that follow.
-    - name: Watch the platform from outside
-      when: inventory_hostname == ansible_play_hosts | first
-      block:
-        - name: Start the probe
-          ansible.builtin.include_role: {name: novacorrente.platform.probe, tasks_from: start.yml, rolespec_validate: false}
-      rescue:
-        - name: Abort the rollout if the probe did not start
-          ansible.builtin.set_fact:
-            rollout_outcomes: "{{ rollout_outcomes | combine({'the probe': 'unclear'}) }}"
-            rollout_problems: "{{ rollout_problems + ['The probe did not start, so nothing was rolled: ' ~ __rollout_cause
-              ~ '\nFix that, or do without the probe by -e rollout_probe=false.'] }}"
-
-    - name: Record that the rollout is watched
-      ansible.builtin.set_fact: {rollout: "{{ rollout | combine({'watched': true}) }}"}
-      run_once: true

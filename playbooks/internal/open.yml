@@ -52,6 +52,7 @@
         rollout_outcomes: {}
         rollout_problems: []
         rollout_open: ""
+        rollout_watches: false
       run_once: true
 
     # By the shell, as an execution of the module costs each host a second.

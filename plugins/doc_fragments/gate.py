@@ -86,6 +86,11 @@ options:
   min_healthy_time:
     description: Seconds for which the verdict must be V(pass) without a break. By default 30 in phase V(after), else 0.
     type: float
+  min_watch_time:
+    description: Seconds from the gate's beginning before which it does not pass. It may fail earlier.
+    type: float
+    default: 0.0
+    version_added: 0.3.0
   healthy_deadline:
     description: Seconds within which the system must have become healthy. What is V(unknown) then stays so, what waits has failed.
     type: float

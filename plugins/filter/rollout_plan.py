@@ -89,6 +89,7 @@ _value:
         - By tier C(new), the hosts that start together; C(roll), those that are changed, in this order; C(together), whether these are restarted at once;
           C(at_once), whether members of this tier need the same release; C(canary), the host that is watched before the others follow, or nothing;
           C(compared), the hosts that it is compared with; C(elections), how many are expected; C(outage), what clients notice;
+          C(starts_first), whether a new release starts beside the old one;
           C(baseline), the keys of what the gate found, which policy V(no_worse) tolerates later.
         - C(members) has by host its C(state) (V(silent) where it did not answer), whether it is a C(leader), C(why) something is done to it,
           and in C(stays) why it cannot go back to its last proven release, or nothing.

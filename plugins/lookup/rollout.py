@@ -109,6 +109,10 @@ class Inputs:
         return set(left_out(self.variables.raw))
 
     @property
+    def managed(self) -> list[str]:
+        return [host for host in managed_hosts(self.catalog, self.variables.raw.get("groups") or {}) if host not in self.left_out]
+
+    @property
     def turn(self) -> Values:
         return t.cast(Values, self.variables["rollout_turn"])
 
@@ -167,8 +171,15 @@ class Questions(Inputs):
         return {"backward": turns.backward, "rehearsals": turns.rehearsals, "hosts": maintenance.host_turns}[of](self.run) if self.run.facts else []
 
     def ask_hosts(self, of: str) -> str:
-        managed = [host for host in managed_hosts(self.catalog, self.variables.raw.get("groups") or {}) if host not in self.left_out]
-        return ",".join(turns.hosts_of(self.ask_turns(of), managed)) or "nobody"
+        return ",".join(turns.hosts_of(self.ask_turns(of), self.managed)) or "nobody"
+
+    def ask_prober(self) -> str:
+        # A host that has left the run has no plan.
+        present = [host for host in self.managed if "plan" in self.run.facts.get(host, {}).get("rollout", {})]
+        return turns.prober(self.run, present) if self.flag("rollout_probe", True) else ""
+
+    def ask_probed(self) -> bool:
+        return self.run.probed
 
     def ask_due(self) -> bool:
         return turns.is_due(self.run, self.variables["rollout_planned"])
@@ -208,7 +219,7 @@ class Questions(Inputs):
         return self.run.passed(self.host)
 
     def ask_witnesses(self) -> list[str]:
-        return self.run.witnesses()
+        return self.run.witnesses() if self.run.probed else []
 
     def ask_verdict(self) -> dict[str, t.Any]:
         return self.run.verdict()

@@ -55,6 +55,10 @@ options:
     description: Seconds to wait, for sessions to end or for servers to be healthy.
     type: int
     default: 30
+  sessions_timeout:
+    description: Seconds to wait for the sessions of drained servers to end, where that is not O(timeout).
+    type: float
+    version_added: 0.3.0
   wait_up:
     description: Whether V(ready) waits until HAProxy finds the servers healthy, and fails where it does not.
     type: bool
@@ -142,15 +146,16 @@ def drain(haproxy: Haproxy, params: dict[str, t.Any], check: bool) -> dict[str, 
     known = haproxy.servers()
     servers = [server for server in params["servers"] if server in known]
     todo = sorted(set(servers) - haproxy.drained())
+    timeout = params["timeout"] if params.get("sessions_timeout") is None else params["sessions_timeout"]
     if not check:
         if any(known[server].up for server in todo):
             # An edge that does not reach the members anyway loses nothing.
             require_up(haproxy, params["instead"], params["timeout"])
         if todo:
             haproxy.drain(todo, params["why"])
-        known = haproxy.wait(lambda now: not any(now[server].sessions for server in servers if server in now), params["timeout"])
+        known = haproxy.wait(lambda now: not any(now[server].sessions for server in servers if server in now), timeout)
     sessions = {server: known[server].sessions for server in servers if server in known}
-    left = ", ".join(f"{server} has {count} sessions left after {params['timeout']} s" for server, count in sessions.items() if count)
+    left = ", ".join(f"{server} has {count} sessions left after {timeout:g} s" for server, count in sessions.items() if count)
     return {"changed": bool(todo), "sessions": sessions, "msg": left or f"{', '.join(servers) or 'nothing'} is drained"}
 
 
@@ -172,6 +177,7 @@ def main() -> None:
             "servers": {"type": "list", "elements": "str", "required": True},
             "instead": {"type": "list", "elements": "str", "default": []},
             "timeout": {"type": "int", "default": 30},
+            "sessions_timeout": {"type": "float"},
             "wait_up": {"type": "bool", "default": True},
             "why": {"type": "str", "default": "a rollout"},
             "root": {"type": "path", "default": "/srv/platform"},

@@ -136,7 +136,8 @@ class Question:
 class Dials:
     """How long a gate waits; all in seconds but the counts. They mean what Nomad's update block means by them.
 
-    The verdict must be pass ``successes`` times in a row and for ``min_healthy_time``. A verdict fail must be seen ``failures`` times in a row.
+    The verdict must be pass ``successes`` times in a row and for ``min_healthy_time``, and the gate must have run for ``min_watch_time``.
+    A verdict fail must be seen ``failures`` times in a row.
     A member has ``healthy_deadline`` to become healthy; while its recovery advances it has ``progress_deadline`` from the last advance on instead.
     ``hard_deadline`` ends the wait whatever happens. ``interval`` lies between looks at a system that is healthy, ``eager_interval`` between
     looks at one that is not yet. Source: https://developer.hashicorp.com/nomad/docs/job-specification/update
@@ -147,6 +148,7 @@ class Dials:
     interval: float = 2.0
     eager_interval: float = 0.2
     min_healthy_time: float = 30.0
+    min_watch_time: float = 0.0
     healthy_deadline: float = 300.0
     progress_deadline: float = 600.0
     hard_deadline: float = 3600.0
@@ -262,7 +264,8 @@ def wait_for(
         else:
             successes = 0
 
-        if verdict == PASS and successes >= dials.successes and now - healthy_since >= dials.min_healthy_time:
+        unproven = max(dials.min_healthy_time - (now - healthy_since), dials.min_watch_time - (now - begin))
+        if verdict == PASS and successes >= dials.successes and unproven <= 0:
             return Outcome(PASS, seen, now - begin, polls, tuple(history))
         if failures >= dials.failures:
             return Outcome(FAIL, seen, now - begin, polls, tuple(history))
@@ -277,7 +280,7 @@ def wait_for(
         # A little chance, so that gates that began together do not ask together.
         pause = (dials.interval if verdict == PASS else dials.eager_interval) * random.uniform(0.9, 1.0)
         if verdict == PASS and successes >= dials.successes:
-            pause = min(pause, dials.min_healthy_time - (now - healthy_since))
+            pause = min(pause, unproven)
         sleep(max(0.01, min(pause, deadline - now)))
 
 

@@ -30,6 +30,7 @@ OPTIONS: dict[str, dict[str, t.Any]] = {
     "failures": {"type": "int", "default": 2},
     "interval": {"type": "float", "default": 2.0},
     "min_healthy_time": {"type": "float"},
+    "min_watch_time": {"type": "float", "default": 0.0},
     "healthy_deadline": {"type": "float", "default": 300.0},
     "progress_deadline": {"type": "float"},
     "hard_deadline": {"type": "float"},
@@ -73,7 +74,7 @@ def dials_of(params: t.Mapping[str, t.Any]) -> contract.Dials:
         progress = max(contract.Dials.progress_deadline, params["healthy_deadline"])
     if hard is None:
         hard = max(contract.Dials.hard_deadline, progress + healthy_time)
-    names = ("successes", "failures", "interval", "healthy_deadline")
+    names = ("successes", "failures", "interval", "min_watch_time", "healthy_deadline")
     dials = contract.Dials(min_healthy_time=healthy_time, progress_deadline=progress, hard_deadline=hard, **{name: params[name] for name in names})
     if dials.problems():
         raise GateError(" ".join(dials.problems()))

@@ -104,6 +104,7 @@ def planned_tier(tier: Tier, zones: Values, further: int) -> dict[str, t.Any]:
         "new": [member.host for member in tier.new],
         "roll": [member.host for member in rolled],
         "together": tier.together,
+        "starts_first": tier.starts_first,
         "at_once": tier.descriptor["update"]["together"],
         "canary": changing[0] if compared else "",
         "compared": compared,

@@ -104,6 +104,11 @@ class Run:
         younger = self.facts[host].get("rollout_younger") or ()
         return [tier for tier in self.plan["tiers"] if tier in good and host in self.answering(tier) and tier not in younger]
 
+    @property
+    def probed(self) -> bool:
+        """Whether a host has started the probe, or tried to."""
+        return any(facts.get("rollout_watches") for facts in self.facts.values())
+
     def witnesses(self) -> list[str]:
         """Hosts whose journals belong in the report: the members that changed, and the edge, which drains them."""
         changed = [host for planned in self.plan["tiers"].values() for host in (*planned["new"], *planned["roll"])]

@@ -15,7 +15,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import FINAL
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT, NEW, RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import parallel
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import SILENT, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.parallel import Turn
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import DONE, FAILED, UNCLEAR, WHOLE, Run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import (
@@ -185,6 +185,15 @@ def rehearsals(run: Run) -> list[Turn]:
                 steps += hook(entry, "migrate", migrate="plan", unchecked=True)
             found += [turn(REHEARSAL, tier, [host], steps)] if steps else []
     return found
+
+
+def prober(run: Run, everybody: t.Sequence[str]) -> str:
+    """The host in whose name the probe starts during the dry runs: one that has none, if possible. Nobody can miss what does not run yet."""
+    if run.dry or run.plan.get("refused") or not any(planned["roll"] for planned in run.plan["tiers"].values()):
+        return ""
+    busy = {host for each in rehearsals(run) for host in each["hosts"]}
+    silent = {host for planned in run.plan["tiers"].values() for host, member in planned["members"].items() if member["state"] == SILENT}
+    return min(everybody, key=lambda host: (host in silent, host in busy), default="")
 
 
 def is_due(run: Run, planned: Values) -> bool:

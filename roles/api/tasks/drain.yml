@@ -6,8 +6,9 @@
     state: drained
     servers: "{{ ['api/' ~ inventory_hostname ~ '-'] | product(__api_drained) | map('join') }}"
     instead: "{{ ['api/' ~ inventory_hostname ~ '-'] | product(__api_slots | difference(__api_drained)) | map('join') }}"
-    # Requests are answered in this time. WebSockets stay until the old one stops: it tells them to connect anew, and then ends them.
     timeout: 3
+    # The API finishes its requests when it is stopped. WebSockets stay until then: it tells them to reconnect, and then ends them.
+    sessions_timeout: 0.2
     why: a rollout of {{ inventory_hostname }}
     root: "{{ platform_root }}"
   delegate_to: "{{ item }}"

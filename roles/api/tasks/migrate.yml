@@ -8,8 +8,11 @@
 - name: Run a phase of the app's migrations
   become: true
   # Another login is one that MongoDB gets later in the same run. What the plan would have been told then, the phase `expand` is.
-  when: migrate_phase != 'plan' or platform_release.reasons | default([]) | select('search', 'MONGODB_USERNAME') | length == 0
+  when:
+    - migrate_phase != 'plan' or platform_release.reasons | default([]) | select('search', 'MONGODB_USERNAME') | length == 0
+    - migrate_phase != 'expand' or __api_nothing_to_expand | default([]) != __api_migrate_about
   vars:
+    __api_migrate_about: "{{ [rollout.run | default(''), platform_release.release] }}"
     # The answer is the last line; without one Docker tells why.
     __api_migrate_ran: "{{ __api_migrate_older if __api_migrate_older is not skipped else __api_migrate }}"
     __api_migrate_answer: "{{ __api_migrate_ran.stdout_lines | default([]) | select('match', '[{]') | map('from_json') | last | default({}) }}"
@@ -55,3 +58,9 @@
         success_msg: "{{ migrate_phase }}: {{ __api_migrate_answer.msg | default('this release has no migrations.') }}"
         fail_msg: "{{ migrate_phase }}: {{ __api_migrate_answer.msg | default(__api_migrate_ran.stderr | default(__api_migrate_ran.msg), true) }}"
       when: __api_migrate is not skipped
+
+    - name: Note that the plan has found nothing to expand
+      ansible.builtin.set_fact: {__api_nothing_to_expand: "{{ __api_migrate_about }}"}
+      when:
+        - migrate_phase == 'plan' and __api_migrate_older is skipped and 'steps' in __api_migrate_answer
+        - __api_migrate_answer.steps | selectattr('due') | selectattr('phase', 'eq', 'expand') | length == 0

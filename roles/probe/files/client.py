@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Asks the platform at a constant rate, as its users do, and writes down what came of each request.
 
-    client.py start < config.json   goes on in the background once every kind of request has succeeded often enough, and says which never have
-    client.py stop DIRECTORY        ends it; what it has seen is in DIRECTORY/samples.jsonl
+    client.py start < config.json   goes on in the background once every kind of request has succeeded, and says which never have
+
+stop.py ends it. What it has seen is then in samples.jsonl of its directory.
 
 A line of samples.jsonl is a request, ``[kind, time it was due, seconds until its answer, error or ""]``, or an event, ``{"time", "event", ...}``. Times are in
 seconds since the epoch. The configuration comes by standard input, so that its secrets are in no file, argument or environment.
@@ -35,9 +36,6 @@ LATE = 0.25  # seconds of delay from which the probe itself, not the platform, s
 RECONNECT = 2.0  # seconds that a WebSocket may be without a connection
 ORPHANED = 60.0  # seconds that the probe outlives the playbook that started it
 OBJECTS = 32  # different insights, documents, keys and objects that are written
-BASELINE = 20  # successes of a kind with which `measures` knows how slow it was before the first change
-OPENING = 2.0  # seconds after its first success in which a kind opens its connections, and is slow by itself; as in `measures`
-SELDOM = 7.0  # seconds that they are waited for once each kind has succeeded
 PAUSE = 5.0  # seconds between two tries to log in, or to find something to read
 WARM = 8  # requests after which each member of the API has fetched a table
 CONNECTIONS = 16  # that the requests for one application may have; the edge limits those of a client
@@ -257,8 +255,10 @@ class Web:
     async def tidy(self) -> None:
         """Remove the insights that were written."""
         if self.headers and self.api["insights"]:
-            names = [name for number in range(OBJECTS) for name in (number, f"graph-{number}")]
-            await asyncio.gather(*(self.insight("DELETE", name) for name in names), return_exceptions=True)
+            # One after the other: all at once would open a TLS connection each.
+            for name in (name for number in range(OBJECTS) for name in (number, f"graph-{number}")):
+                with contextlib.suppress(*FAILURES):
+                    await self.insight("DELETE", name)
 
 
 def mongodb(config: Config, ca_file: str) -> Request:
@@ -343,8 +343,6 @@ class Probe:
         self.out = out
         self.epoch = time.time() - time.monotonic()
         self.waiting = dict.fromkeys(self.rates, "no answer")  # kinds that have not succeeded yet, and why
-        self.successes = dict.fromkeys(self.rates, 0)
-        self.first: dict[str, float] = {}  # when the first request that succeeded was due
         self.leaders: dict[str, str] = {}
         self.running: dict[str, set[asyncio.Task[None]]] = {kind: set() for kind in self.rates}
 
@@ -354,18 +352,14 @@ class Probe:
     def record(self, kind: str, due: float, error: str) -> None:
         self.out.write(f'["{kind}",{due + self.epoch:.3f},{time.monotonic() - due:.4f},{json.dumps(error)}]\n')
         if not error:
-            self.successes[kind] += due >= self.first.setdefault(kind, due) + OPENING
             self.waiting.pop(kind, None)
         elif kind in self.waiting:
             self.waiting[kind] = error
 
     async def ready(self) -> None:
-        """Ends once each kind has succeeded, and so often that a later p99 can be compared. Kinds that are seldom asked are not waited for that long."""
+        """Ends once each kind has succeeded."""
         while self.waiting:
-            await asyncio.sleep(0.1)
-        end = time.monotonic() + SELDOM
-        while min(self.successes.values(), default=BASELINE) < BASELINE and time.monotonic() < end:
-            await asyncio.sleep(0.1)
+            await asyncio.sleep(0.05)
 
     async def one(self, kind: str, request: Request, number: int, due: float) -> None:
         error = "timeout"
@@ -531,28 +525,7 @@ def start(config: Config) -> None:
         asyncio.run(main(out))
 
 
-def end(home: str) -> None:
-    """Ask the probe to end, and wait until all that it saw is written."""
-    try:
-        mine = open(os.path.join(home, "pid"), encoding="utf-8")  # noqa: SIM115 - closed by the end of this process
-    except OSError:
-        return
-    for attempt in range(400):
-        try:
-            fcntl.flock(mine, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except OSError:
-            if attempt == 0:
-                os.kill(int(mine.read()), signal.SIGTERM)
-            time.sleep(0.1)
-        else:
-            return
-    sys.exit("The probe did not end within 40 s.")
-
-
 if __name__ == "__main__":
-    if sys.argv[1:] == ["start"]:
-        start(json.load(sys.stdin))
-    elif len(sys.argv) == 3 and sys.argv[1] == "stop":
-        end(sys.argv[2])
-    else:
+    if sys.argv[1:] != ["start"]:
         sys.exit(__doc__)
+    start(json.load(sys.stdin))

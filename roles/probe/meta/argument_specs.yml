@@ -38,13 +38,11 @@ argument_specs:
       probe_patience:
         type: int
         default: 15
-        description: >-
-          Seconds that the start waits at most until each kind of request has succeeded, and then, for no longer than 5, until each has 20 answers that later
-          ones are compared with.
+        description: Seconds that the start waits at most until each kind of request has succeeded. One that has not is measured from its first success on.
       probe_baseline_seconds:
         type: int
         default: 0
-        description: Seconds that the probe watches beyond that before the first change. A p99 to compare with takes some hundred answers.
+        description: Seconds that the probe watches before the first change; at least 7 where members stop. A p99 to compare with takes some hundred answers.
       probe_max_seconds:
         type: int
         default: 86400

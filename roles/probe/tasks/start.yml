@@ -11,15 +11,16 @@
   block:
     - name: Bring the client to its host
       ansible.builtin.copy:
-        src: client.py
+        src: "{{ item }}"
         dest: "{{ __probe_directory }}/"
         mode: "0644"
+      loop: [client.py, stop.py]
       when: probe_host != 'localhost'
 
     # Passwords go by standard input, to no file.
     - name: Start the client
       ansible.builtin.command:
-        argv: ["{{ probe_python }}", "{{ __probe_client }}", start]
+        argv: ["{{ probe_python }}", "{{ __probe_programs }}/client.py", start]
         stdin: "{{ __probe_config | to_json }}"
       register: __probe_started
       changed_when: true
@@ -46,5 +47,5 @@
 
     - name: Watch the platform as it is
       ansible.builtin.wait_for:
-        timeout: "{{ probe_baseline_seconds }}"
-      when: probe_baseline_seconds | int > 0
+        timeout: "{{ __probe_baseline }}"
+      when: __probe_baseline | int > 0

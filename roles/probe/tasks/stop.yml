@@ -10,7 +10,7 @@
   block:
     - name: End the client
       ansible.builtin.command:
-        argv: ["{{ probe_python }}", "{{ __probe_client }}", stop, "{{ __probe_directory }}"]
+        argv: ["{{ probe_python }}", "{{ __probe_programs }}/stop.py", "{{ __probe_directory }}"]
       delegate_to: "{{ probe_host }}"
       register: __probe_ended
       changed_when: true

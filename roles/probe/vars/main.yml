@@ -3,8 +3,12 @@ __probe_plan: "{{ __platform_catalog | novacorrente.platform.probe_plan(rates=pr
 
 # Where the client writes. On another machine than the controller that is a directory of the user's own, from which the samples are fetched.
 __probe_directory: "{{ probe_reports if probe_host == 'localhost' else '.novacorrente-probe/' ~ rollout.run }}"
-__probe_client: "{{ role_path ~ '/files' if probe_host == 'localhost' else __probe_directory }}/client.py"
+__probe_programs: "{{ role_path ~ '/files' if probe_host == 'localhost' else __probe_directory }}"
 
 # How the client reaches each system. The role of a tier says so in templates/probe.yml.j2.
 __probe_systems: "{{ query('ansible.builtin.template', *(__probe_plan.roles | map('regex_replace', '$', '/templates/probe.yml.j2')))
   | map('from_yaml') | combine }}"
+
+# Where members stop, the report compares the latency with that before. A release that starts beside the old one has its canary for that.
+__probe_stopping: "{{ rollout.plan.tiers | default({}) | dict2items | selectattr('value.roll') | rejectattr('value.starts_first') | list }}"
+__probe_baseline: "{{ [probe_baseline_seconds | int, 7 if __probe_stopping else 0] | max }}"

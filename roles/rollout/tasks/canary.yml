@@ -25,14 +25,15 @@
       up: up{job="{{ rollout_tier }}"}
       members: "{{ lookup('novacorrente.platform.rollout', 'watched', compared=rollout_steps.compared, prefix=rollout_do.prefix) }}"
       metrics: "{{ platform_canary_metrics[rollout_tier] }}"
-      # The first look is two scrapes after the start, the others are one apart: a second less, or the last comes a scrape late.
-      min_healthy_time: "{{ [0, platform_canary_seconds | int - 2 * platform_scrape_seconds | int - 1] | max }}"
+      # The first poll is two scrapes after the start, and may have too few requests yet. A second less, or the last poll comes a scrape late.
+      min_healthy_time: "{{ [0, platform_canary_seconds | int - 3 * platform_scrape_seconds | int - 1] | max }}"
       successes: 2
   block:
     - name: Watch the canary
       novacorrente.platform.prometheus_gate:
         # Caches that are cold at the start have three scrapes to get warm.
         failures: 3
+        min_watch_time: "{{ [0, platform_canary_seconds | int - 1] | max }}"
         healthy_deadline: "{{ platform_canary_seconds | int + 2 * platform_scrape_seconds | int }}"
         required: false
       register: rollout_canary

@@ -11,7 +11,7 @@
   ignore_unreachable: true
 
 - name: Stop the probe and evaluate what it saw
-  when: rollout.watched | default(false)
+  when: lookup('novacorrente.platform.rollout', 'probed')
   block:
     - name: Stop the probe and write its report
       ansible.builtin.include_role: {name: novacorrente.platform.probe, tasks_from: stop.yml, rolespec_validate: false}

@@ -282,7 +282,7 @@ def platform(tmp_path: pathlib.Path) -> tuple[Server, dict[str, t.Any]]:
 
 
 def client(*args: str, config: dict[str, t.Any] | None = None) -> str:
-    command = [sys.executable, str(FILES / "client.py"), *args]
+    command = [sys.executable, *([FILES / "stop.py", *args[1:]] if args[0] == "stop" else [FILES / "client.py", *args])]
     return subprocess.run(command, input=json.dumps(config), text=True, capture_output=True, check=True, timeout=60).stdout
 
 
@@ -414,8 +414,7 @@ def test_killed_it_leaves_its_samples_and_stopping_it_again_does_no_harm(platfor
     with open(pathlib.Path(config["directory"]) / "samples.jsonl", encoding="utf-8") as lines:
         found, _events = measures.read(lines)
     for kind in ("api_read", "api_write"):
-        # Enough for a p99 from before the first change.
-        assert sum(not sample.error and sample.answered <= begun for sample in found[kind]) >= measures.ENOUGH
+        assert {sample.answered <= begun for sample in found[kind] if not sample.error} == {True, False}
 
 
 def visit(asked: t.Callable[[str, str], t.Any], tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> tuple[dict[str, str], set[tuple[str, str]]]:

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
@@ -78,6 +80,12 @@ def test_a_break_begins_the_healthy_time_anew():
     outcome = world.ask()
     assert outcome.verdict == "pass"
     assert outcome.elapsed >= 4 + 5
+
+
+@pytest.mark.parametrize("healthy_from", [0, 4])
+def test_a_gate_watches_for_its_whole_time_and_a_slow_beginning_does_not_add_to_it(healthy_from):
+    outcome = World(lambda now: finding("wait" if now < healthy_from else "pass")).ask(dataclasses.replace(DIALS, min_watch_time=12))
+    assert (outcome.verdict, round(outcome.elapsed)) == ("pass", 12)
 
 
 def test_the_history_has_each_change_and_no_more_than_its_end():

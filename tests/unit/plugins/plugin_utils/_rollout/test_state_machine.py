@@ -446,3 +446,11 @@ def test_after_a_failed_rollout_only_what_it_left_is_rolled_back(current, wanted
     facts = rollback.rollback_facts(run.catalog, reported, "a", failed_only=True)
     assert facts["redis_release"]["state"] == ("changed" if wanted else "current")
     assert [text.partition(":")[0] for text in facts["rollout_problems"]] == ([] if wanted else ["Nothing was rolled back"])
+
+
+@pytest.mark.parametrize(
+    ("staged", "options", "host"),
+    [({"a": FIRST}, {}, "c"), ({"a": FIRST, "c": FIRST}, {}, "a"), ({"a": FIRST}, {"dry": True}, ""), ({"a": NEW}, {}, ""), ({"a": CURRENT}, {}, "")],
+)
+def test_the_probe_starts_where_a_running_member_changes_and_beside_the_dry_runs(staged, options, host):
+    assert turns.prober(run_of({"api": staged}, **options), ["a", "c"]) == host
