@@ -210,6 +210,21 @@ def test_an_upgrade_fails_no_request_and_restarts_nothing_else(name, alone):
     rollouts.assert_unnoticed()
 
 
+def test_two_applications_are_upgraded_in_parallel_and_fail_no_request(tmp_path, monkeypatch):
+    apps = deployment.current()
+    for name, web in WEB.items():
+        (new,) = set(web.versions) - {version_of(name)}
+        apps[name] = {**apps[name], "image": app_images.reference(f"{web.image}:{new}")}
+    monkeypatch.setenv("PLATFORM_PROGRESS_PATH", str(tmp_path / "progress"))
+    with visitors.traffic(lambda number: list(WEB.values())[number % 2].ask()) as traffic:
+        deployment.deploy("upgrade-both", apps)
+    traffic.assert_none_failed("both web applications")
+    assert [version_of(name) in web.ask()[1] for name, web in WEB.items()] == [True, True]
+    ends = [step for step in map(json.loads, (tmp_path / "progress").read_text().splitlines()) if step["event"] == "end" and step["step"] == "switch"]
+    first, second = sorted(ends, key=lambda step: step["time"])[-2:]
+    assert {first["tier"], second["tier"]} == set(WEB) and second["time"] - second["seconds"] < first["time"]
+
+
 @pytest.mark.parametrize(
     ("name", "tag", "probe"),
     [
