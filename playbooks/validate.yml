@@ -33,6 +33,7 @@
         memory_limits: "{{ __validate_me.memory | default(omit) }}"
         clock_tolerance: "{{ __validate_me.clock_tolerance | default(omit) }}"
         connection: "{{ __validate_me.connection | default(omit) }}"
+        drift: "{{ rollout_only is not defined }}"
       become: true
       register: validate_asked
       when:

@@ -75,9 +75,9 @@ def main() -> None:
         begin = time.time()
         released = run(given.checkout, "ansible-playbook", "playbooks/rolling_update.yml", "-e", json.dumps({"tier": "api", **settings}))
         row("a release of the API", released, floor_of_release(given.checkout, begin))
-    # The API ends at its start with this level. tier.yml does not validate it.
+    # The API ends at its start with this value. tier.yml does not validate it.
     begin = time.time()
-    crashed = run(given.checkout, "ansible-playbook", "playbooks/tier.yml", "-e", "tier=api api_log_level=none", fails=True)
+    crashed = run(given.checkout, "ansible-playbook", "playbooks/tier.yml", "-e", "tier=api api_token_ttl=never", fails=True)
     times = {event["event"]: event["time"] for event in events_since(given.checkout, begin)}
     print(f"\nA release that crashes is rolled back {times['reverted'] - times['activating']:.1f} s after its start. The run takes {crashed.seconds:.1f} s.")
 

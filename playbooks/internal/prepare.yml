@@ -23,8 +23,7 @@
       when: __prepare_lock is failed
 
 - name: Prepare the members
-  # All hosts: a play that loses each of its hosts ends the run before close.yml.
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform.rollout', 'staging') }}"
   gather_facts: false
   become: true
   strategy: ansible.builtin.free

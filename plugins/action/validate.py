@@ -48,6 +48,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import accept_risks, check_risks, risks_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secret_templates import check_secret_templates, origin, reached, templates_in
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import SECRET_NAME, check_secrets, missing_secret
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.shared_values import SharedValues
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.sources import check_host_names, check_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import tiers_of
@@ -202,7 +203,8 @@ class ActionModule(ActionBase):
         check_edge_certificate(findings, hosts, datetime.datetime.now(datetime.UTC))
         check_risks(findings, hosts, tiers_of({**self._known, **catalog}))
 
-        if online and not asked:
+        # A run of one tier has no fast path.
+        if online and not asked and "rollout_only" not in task_vars:
             self._inputs = fingerprints.inputs(catalog, groups, {view.name: self._all_values(view) for view in views})
         shown = {view.name: self._summary(view, tiers) for view in views}
         hidden = {str(text) for view in views for name in view.values if name in secrets or SECRET_NAME.search(name) for text in texts(view.values[name])}
@@ -245,6 +247,7 @@ class ActionModule(ActionBase):
 
     def _views(self, catalog: Catalog, variables: dict[str, dict[str, t.Any]], managed: list[str]) -> list[HostView]:
         trees = {role: self._role_files(role) for role in self._roles}
+        self._shared = SharedValues()
         views = []
         for name in dict.fromkeys([*(host for entry in catalog.values() for host in entry["hosts"]), *managed]):
             raw = variables[name]
@@ -293,7 +296,7 @@ class ActionModule(ActionBase):
             if name not in variables or name in view.values or name in view.problems:
                 continue
             try:
-                view.values[name] = plain(templar.template(variables[name]))
+                view.values[name] = self._shared.resolve(name, variables, lambda value: plain(templar.template(value)))
             except Exception as error:  # filters and lookups raise anything; each becomes a finding
                 later = [*LATER, *([str(view.values["platform_pki_dir"])] if view.values.get("platform_pki_dir") else [])]
                 view.problems[name] = problem_from_error(str(error), later, str(variables[name]))

@@ -145,6 +145,11 @@ class Questions(Inputs):
     def ask_concerned(self) -> list[str]:
         return concerned(self.catalog, self.variables.raw.get("groups") or {}, self.variables.get("rollout_only") or "")
 
+    def ask_staging(self) -> str:
+        """The hosts of the run's tiers, and another one: a play that loses each of its hosts ends the run before it is closed."""
+        own = {host for entry in self.tiers.values() for host in entry["hosts"]}
+        return ",".join([host for host in self.managed if host in own] + [host for host in self.managed if host not in own][:1]) or "nobody"
+
     def ask_preflight(self) -> list[dict[str, t.Any]]:
         """The hooks that the plan needs answers from, each with its host. Leaders matter before a reload too."""
         found = []

@@ -105,6 +105,11 @@ options:
     description: How the host is reached (C(ansible_host), C(ansible_user), C(ansible_port)), for the message when it cannot be.
     type: dict
     default: {}
+  drift:
+    description: Whether the host's files, services and releases are compared with what the last run has recorded.
+    type: bool
+    default: true
+    version_added: 0.3.0
   supported:
     description: Operating systems that are accepted.
     type: list
@@ -234,6 +239,7 @@ time:
   sample: 1795334400.5
 """
 
+import contextlib
 import time
 import traceback
 import typing as t
@@ -247,11 +253,11 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._preflight i
 
 def drift(module: AnsibleModule) -> dict[str, t.Any]:
     """Records that cannot be read only mean that the run checks everything itself."""
-    try:
-        converged = Converged(module, module.params["root"])
-        return {"trees": converged.trees, "unchanged": converged.unchanged()}
-    except (OSError, ValueError, KeyError, TypeError):
-        return {"trees": {}, "unchanged": {}}
+    if module.params["drift"]:
+        with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
+            converged = Converged(module, module.params["root"])
+            return {"trees": converged.trees, "unchanged": converged.unchanged()}
+    return {"trees": {}, "unchanged": {}}
 
 
 def main() -> None:
@@ -280,6 +286,7 @@ def main() -> None:
             "memory_limits": {"type": "dict", "default": {}},
             "clock_tolerance": {"type": "float", "default": 5},
             "connection": {"type": "dict", "default": {}},
+            "drift": {"type": "bool", "default": True},
             "supported": {
                 "type": "list",
                 "elements": "dict",

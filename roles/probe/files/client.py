@@ -36,6 +36,7 @@ LATE = 0.25  # seconds of delay from which the probe itself, not the platform, s
 RECONNECT = 2.0  # seconds that a WebSocket may be without a connection
 ORPHANED = 60.0  # seconds that the probe outlives the playbook that started it
 OBJECTS = 32  # different insights, documents, keys and objects that are written
+EAGER = 0.2  # seconds between the first requests of a kind that has not succeeded yet
 PAUSE = 5.0  # seconds between two tries to log in, or to find something to read
 WARM = 8  # requests after which each member of the API has fetched a table
 CONNECTIONS = 16  # that the requests for one application may have; the edge limits those of a client
@@ -383,6 +384,7 @@ class Probe:
     async def pace(self, kind: str, request: Request) -> None:
         rate, tasks, number = self.rates[kind], self.running[kind], 0
         begin = time.monotonic()
+        hurried = begin + PAUSE
         while True:
             due = begin + number / rate
             await asyncio.sleep(max(due - time.monotonic(), 0))
@@ -397,6 +399,9 @@ class Probe:
             else:
                 self.record(kind, due, "not sent")
             number += 1
+            # The rollout waits for the first success.
+            if kind in self.waiting and len(tasks) <= 1 and time.monotonic() < hurried and rate < 1 / EAGER:
+                begin = due + EAGER - number / rate
 
     async def watch(self, stop: asyncio.Event, parent: tuple[int, str], limit: float) -> None:
         """Write to disk each second, notice when this process stood still, and end where nobody wants it any more."""
