@@ -2,7 +2,7 @@
 # The end of every rollout. It releases the lock, notifies people, and fails the run if any host has `rollout_problems`.
 # With rollout_outlived the lock stays, as something that the run began may outlive it.
 - name: Close the rollout
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform.rollout', 'closing') }}"
   gather_facts: false
   become: true
   # open.yml has taken the lock, whichever tags were asked for.

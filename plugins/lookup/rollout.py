@@ -112,6 +112,11 @@ class Inputs:
     def managed(self) -> list[str]:
         return [host for host in managed_hosts(self.catalog, self.variables.raw.get("groups") or {}) if host not in self.left_out]
 
+    def with_standby(self, hosts: t.Container[str]) -> str:
+        """A pattern of these hosts and another one: a play that loses each of its hosts ends the run with the lock held."""
+        standby = [host for host in self.managed if host not in hosts][:1]
+        return ",".join(host for host in self.managed if host in hosts or host in standby) or "nobody"
+
     @property
     def turn(self) -> Values:
         return t.cast(Values, self.variables["rollout_turn"])
@@ -146,9 +151,12 @@ class Questions(Inputs):
         return concerned(self.catalog, self.variables.raw.get("groups") or {}, self.variables.get("rollout_only") or "")
 
     def ask_staging(self) -> str:
-        """The hosts of the run's tiers, and another one: a play that loses each of its hosts ends the run before it is closed."""
-        own = {host for entry in self.tiers.values() for host in entry["hosts"]}
-        return ",".join([host for host in self.managed if host in own] + [host for host in self.managed if host not in own][:1]) or "nobody"
+        return self.with_standby({host for entry in self.tiers.values() for host in entry["hosts"]})
+
+    def ask_closing(self) -> str:
+        """The hosts that have records to give or to keep."""
+        needed = {*self.ask_concerned(), *self.ask_witnesses(), *(self.variables.raw.get("groups") or {}).get("backup", ())}
+        return self.with_standby(needed)
 
     def ask_preflight(self) -> list[dict[str, t.Any]]:
         """The hooks that the plan needs answers from, each with its host. Leaders matter before a reload too."""

@@ -179,7 +179,9 @@ def rehearsals(run: Run) -> list[Turn]:
         entry = run.catalog[tier]
         for host in planned["roll"]:
             staged = run.staged(tier, host)
-            steps = [] if staged["state"] == RELOAD or planned["together"] else hook(entry, "drain", dry=True, unchecked=True)
+            # Members that start first are all drained by the same balancers, so one dry run shows it.
+            drains = staged["state"] != RELOAD and not planned["together"] and (host == planned["roll"][-1] or not planned["starts_first"])
+            steps = hook(entry, "drain", dry=True, unchecked=True) if drains else []
             # A dry run has not staged the release that would have to be asked.
             if host == planned["roll"][0] and is_other_release(staged) and not run.dry:
                 steps += hook(entry, "migrate", migrate="plan", unchecked=True)

@@ -20,13 +20,9 @@
     - name: Run the phase in the release's image
       ansible.builtin.shell:
         chdir: "{{ platform_root }}/api"
-        # A project of its own, so that nothing is taken for a part of the member; only its network would stay.
-        cmd: &phase |
-          compose() { docker compose --project-name api-migrate --file "releases/$release/compose.yml" "$@"; }
-          compose run --rm --no-deps -T --entrypoint python3 api -m app.migrations $phase
-          status=$?
-          compose down >/dev/null 2>&1
-          exit $status
+        # A project of its own, so that nothing is taken for a part of the member. Its network stays for the next time.
+        cmd: &phase docker compose --project-name api-migrate --file "releases/$release/compose.yml" run --rm --no-deps -T
+          --entrypoint python3 api -m app.migrations $phase
       environment:
         release: "{{ platform_release.release }}"
         phase: "{{ migrate_phase }}"

@@ -36,6 +36,7 @@ LATE = 0.25  # seconds of delay from which the probe itself, not the platform, s
 RECONNECT = 2.0  # seconds that a WebSocket may be without a connection
 ORPHANED = 60.0  # seconds that the probe outlives the playbook that started it
 OBJECTS = 32  # different insights, documents, keys and objects that are written
+AFTERWARDS = 2.0  # seconds from the end until what was written is removed
 EAGER = 0.2  # seconds between the first requests of a kind that has not succeeded yet
 PAUSE = 5.0  # seconds between two tries to log in, or to find something to read
 WARM = 8  # requests after which each member of the API has fetched a table
@@ -454,7 +455,8 @@ class Probe:
         self.note("stopped")
         self.out.flush()
         written()
-        # Nobody waits for this.
+        # Nobody waits for this, and the report comes first.
+        await asyncio.sleep(AFTERWARDS)
         with contextlib.suppress(asyncio.TimeoutError):
             await asyncio.wait_for(web.tidy(), TIMEOUT)
         os._exit(0)  # nobody waits for what is still open

@@ -192,7 +192,7 @@ def test_gates_and_hooks_get_what_they_need(runs):
     assert (gates["web", "after"]["not_before"], gates["web", "after"]["target"], gates["web", "after"]["min_healthy_time"]) == (17, "one", 30)
     assert "not_before" not in gates["store", "after"] and not {"target", "min_healthy_time"} & set(gates["store", "final"])
     drains = [(each["_ansible_check_mode"], each["slot"]) for each in calls if each.get("hook") == "drain" and each["tier"] == "web"]
-    assert drains == [(True, "a"), (True, "a"), (False, "a")]
+    assert drains == [(True, "a"), (False, "a")]
     assert [each["compared"] for each in calls if each.get("hook") == "canary"] == [["two"]]
 
 
