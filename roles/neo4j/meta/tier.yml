@@ -17,6 +17,8 @@ ports:
   - {port: 6363, purpose: backups and restores where applications write directly, from: [backup]}
 certificate: {usages: [serverAuth, clientAuth]}
 validation:
+  # It listens on port 6363, and starts the backup service for each connection.
+  processes: [systemd]
   rule: neo4j
 offers:
   name: neo4j
