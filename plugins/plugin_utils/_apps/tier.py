@@ -54,6 +54,7 @@ def source_of(app: App, path: str, groups: Groups, providers: services.Providers
         "undrain": bool(app["routes"]),
         "migrate": app["migrates"],
         "settle": app["kind"] == "job",
+        "restored": app["kind"] != "job",
     }
     return Source(
         app["name"],
@@ -79,6 +80,7 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
         "uses": [providers[name]["name"] for name in app["uses"] if name in providers],
         "update": {"slots": app["slots"], "canary": app["kind"] != "job"},
         "gate": {"scope": "member"},
+        "backup": {"after": [providers[name]["name"] for name in app["uses"] if name in providers and providers[name]["backup"]["restart_clients"]]},
         "alerts": job_alerts(app["name"]) if app["kind"] == "job" else [],
     }
     if app["kind"] == "web":

@@ -226,6 +226,7 @@ BACKUP: Spec = {
     "parts": text("What restore_only may name: nothing, full `names`, or `patterns`.", "none", choices=["none", "names", "patterns"]),
     "login": rows("The login that may write during a restore.", LOGIN),
     "follows": optional("Its data can be derived from another tier's. It is then neither backed up nor restored itself.", FOLLOWS),
+    "restart_clients": flag("Whether applications that use it are restarted after its restore, because their drivers remember its newer state."),
     "after": names("Tiers after whose restore its hook `restored` runs on its hosts, with restore_tiers and restore_only."),
 }
 

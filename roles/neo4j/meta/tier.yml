@@ -43,6 +43,8 @@ gate:
     - {code: NEO_VERSION_PATH, advice: "Name an image in the inventory that can follow, and run again, or try it by -e rollout_policy=no_worse."}
 backup:
   driver: neo4j
+  # A driver's bookmarks name transactions that the restored graph does not have, and its queries would wait for them.
+  restart_clients: true
   login: [{key: password, variable: neo4j_password}]
   # A restored insight would have no new record in the outbox, and a record no new document.
   follows: {tier: mongodb, when: __platform_outbox, log: outbox, together: [insights, outbox], backed_up_with: {neo4j_edition: enterprise}}

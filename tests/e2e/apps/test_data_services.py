@@ -156,11 +156,10 @@ def test_its_data_comes_back_in_a_restore():
         assert listed(store) == set()
     before = rollouts.running()
     stores.restore("own-restore", moment, "mongodb", "minio", "neo4j")
-    # Neo4j has been restarted. The application has not, and its driver connects again.
-    support.wait_for("the graph answers", lambda: visitors.ask("/notes/neo4j")[0] == 200, 120)
     assert {store: listed(store) for store in restored} == wanted
     assert [add(store, secrets.token_hex(6))[0] for store in STORES] == [201] * len(STORES)
-    assert "notes" not in {tier for tier, _host in rollouts.restarted_since(before)}
+    # The driver's bookmarks are newer than the restored graph, so the application is restarted too.
+    assert {tier for tier, _host in rollouts.restarted_since(before)} == {"neo4j", "notes"}
 
 
 def test_a_drill_restores_the_graph_too():
