@@ -156,6 +156,7 @@ AGENT: Spec = {
 METRICS: Spec = {
     "path": text("Path of the metrics.", "/metrics"),
     "port": whole("Port of the metrics. By default the ports of both slots, or else the tier's first port."),
+    "further_ports": {"type": "list", "elements": "int", "default": [], "description": "More ports with metrics. Their series have the label `port`."},
     "job": text("Name of the job in Prometheus. By default the tier's."),
 }
 
@@ -218,7 +219,7 @@ BACKUP: Spec = {
     "driver": text(
         "Driver of platform-backup. A driver reads the settings of the collection's tier of its name, so only that tier can name it. Backups wait while a "
         "rollout changes a tier that has one.",
-        choices=["", "minio", "mongodb", "neo4j", "redis"],
+        choices=["", "minio", "mongodb", "neo4j", "postgresql", "redis"],
     ),
     "schedule": text("When backups are made, as a calendar event of systemd. backup_schedules replaces it.", "*:0/15"),
     "warning_minutes": whole("Age of the newest backup at which Prometheus warns.", 45),

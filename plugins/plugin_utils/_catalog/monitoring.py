@@ -55,6 +55,10 @@ def scraped_of(entry: Entry, address: Address, variables: t.Mapping[str, t.Any])
         }
         for port, slot in ports.items()
         for host in entry["hosts"]
+    ] + [
+        {"targets": [f"{address(host)}:{port}"], "labels": {"tier": entry["name"], "member": host, "instance": host, "port": str(port)}}
+        for port in entry["metrics"]["further_ports"]
+        for host in entry["hosts"]
     ]
 
 

@@ -40,3 +40,8 @@ def test_a_tier_without_a_certificate_is_reached_without_tls():
     assert [(job["trust"], job["targets"][0]["targets"]) for job in found["jobs"]] == [("plain", ["192.0.2.1:9150"])]
     assert [(group["name"], group["rules"]) for group in found["rule_groups"]] == [("cache", [rule])]
     assert found["scraped_only"] == []
+
+
+def test_further_ports_are_told_apart_by_a_label():
+    (job,) = watched("cache", {"metrics": {"port": 9150, "further_ports": [9151]}})["jobs"]
+    assert [(*target["targets"], target["labels"].get("port")) for target in job["targets"]] == [("192.0.2.1:9150", None), ("192.0.2.1:9151", "9151")]
