@@ -1,0 +1,79 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+---
+name: postgresql_config
+short_description: The parameters of PostgreSQL and Patroni for a member of a given size
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Derives the memory and worker settings from the container's limits, and the replication settings from the number of members.
+options:
+  _input:
+    description: Parameters of PostgreSQL that replace the derived ones.
+    type: dict
+    required: true
+  members:
+    description: Number of members. With more than one, replication is synchronous.
+    type: int
+    required: true
+  memory:
+    description: Memory limit of the server, such as V(1g).
+    type: str
+    required: true
+  cpus:
+    description: CPU limit of the server.
+    type: float
+    required: true
+  connections:
+    description: Most connections to the server.
+    type: int
+    required: true
+  wal_limit:
+    description: Most write-ahead log that is kept for replicas and backups, such as V(4g).
+    type: str
+    required: true
+  ttl:
+    description: Seconds after which a silent primary is replaced.
+    type: int
+    required: true
+  backed_up:
+    description: Whether a replication slot keeps the write-ahead log for the backup host.
+    type: bool
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Show the parameters of a member with 8 GiB
+  ansible.builtin.debug:
+    msg: "{{ {} | novacorrente.platform.postgresql_config(members=3, memory='8g', cpus=4, connections=200, wal_limit='4g', ttl=20, backed_up=true) }}"
+"""
+
+RETURN = r"""
+_value:
+  description: C(local) has the parameters of a member. C(shared) is the configuration that Patroni stores in etcd.
+  type: dict
+"""
+
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.filter.size_in_bytes import size_in_bytes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql import config
+
+
+def postgresql_config(
+    parameters: t.Mapping[str, t.Any], members: int, memory: t.Any, cpus: float, connections: int, wal_limit: t.Any, ttl: int, backed_up: bool
+) -> dict[str, t.Any]:
+    return config(parameters, members, size_in_bytes(memory), cpus, connections, size_in_bytes(wal_limit), ttl, backed_up)
+
+
+class FilterModule:
+    """See DOCUMENTATION."""
+
+    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+        return {"postgresql_config": postgresql_config}

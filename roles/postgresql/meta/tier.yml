@@ -1,0 +1,138 @@
+---
+# Tier descriptor: docs/reference/tier-descriptor.md.
+title: PostgreSQL
+order: 35
+members: {minimum: 3, noun: MEMBERS, why: "after the loss of one, a commit needs a primary and a replica, and an election a majority"}
+images: [postgresql]
+memory: [postgresql_memory_limit]
+# etcd, two poolers, the router and the exporter.
+memory_mib: 704
+packages: [python3-psycopg2]
+ports:
+  # PostgreSQL and the poolers begin in plain text and then ask for TLS, so a handshake cannot check them.
+  - {port: 5432, purpose: PostgreSQL, from: [self, backup, ops, operations, prometheus], monitored: true}
+  - {port: 6432, purpose: transaction pooling, from: [clients, containers, ops, operations, prometheus], tls: true, monitored: true}
+  - {port: 6433, purpose: session pooling, from: [clients, containers, ops, operations], tls: true}
+  - {port: 6434, purpose: transaction pooler, from: [self]}
+  - {port: 6435, purpose: session pooler, from: [self]}
+  - {port: 6436, purpose: route to the primary}
+  - {port: 8008, purpose: Patroni, from: [self, ops, operations, prometheus], tls: true}
+  - {port: 8009, purpose: router status, from: [self, clients, containers]}
+  - {port: 2379, purpose: etcd, from: [self]}
+  - {port: 2380, purpose: etcd peers, from: [self]}
+  - {port: 2381, purpose: etcd health}
+  - {port: 9187, purpose: exporter, from: [prometheus]}
+certificate: {usages: [serverAuth, clientAuth]}
+validation: {rule: postgresql}
+offers:
+  name: postgresql
+  options:
+    database:
+      default: "{app}"
+      pattern: (?!(postgres|template0|template1|pgbouncer|ledger)$)[a-z][a-z0-9_]{0,47}
+      accepted: at most 48 small letters, digits and _, beginning with a letter, other than postgres, template0, template1, pgbouncer and ledger
+    extensions: {default: [], pattern: "[a-z][a-z0-9_-]{0,62}", accepted: "names of extensions that the image has, such as pg_trgm or vector"}
+    pooling:
+      default: session
+      pattern: session|transaction
+      accepted: session, which every application can use, or transaction, whose connections survive a switchover
+  choices:
+    port: {by: pooling, cases: {transaction: 6432, session: 6433}}
+  values:
+    url: postgresql://{username}:{password}@postgresql:5432/{database}
+    host: postgresql
+    port: "5432"
+    database: "{database}"
+    username: "{username}"
+    password: "{password}"
+  account: {name: "{username}", password: "{password}", database: "{database}", extensions: ["{extensions}"], state: "{state}"}
+  # Every member leads to the primary. One that is being drained answers 404, and keeps its connections.
+  proxy:
+    listen: 5432
+    check:
+      - option httpchk GET /ready
+      - http-check disable-on-404
+      - default-server port 8009 check-ssl
+gate:
+  start_time: true
+  findings:
+    - {code: PG_NO_PRIMARY, follows: self}
+    - {code: PG_NO_LEADER, follows: self}
+    - {code: PG_NO_SYNCHRONOUS_STANDBY, follows: self}
+    - {code: PG_ETCD_QUORUM, follows: self}
+    - {code: PG_ETCD_MEMBERS, fixed: true}
+    - {code: PG_ASYNCHRONOUS, fixed: true}
+    - {code: PG_PENDING_RESTART, fixed: true}
+    - {code: PG_PAUSED, refuses: true, advice: "Run `docker exec postgresql-server-1 patronictl resume` on a member, and run again."}
+    - {code: PG_TWO_PRIMARIES, refuses: true, advice: &recovery See docs/runbooks/postgresql-recovery.md.}
+    - {code: PG_FOREIGN_DATA, refuses: true, advice: *recovery}
+    - {code: PG_ETCD_SPLIT, refuses: true, advice: *recovery}
+metrics: {port: 9187, further_ports: [8008]}
+alerts:
+  - alert: PostgresqlNoPrimary
+    expr: max by (tier) (patroni_primary) == 0
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: PostgreSQL has no primary, so applications can neither read nor write.
+      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/PostgresqlNoPrimary.md
+  # Without a replica the primary acknowledges no commit.
+  - alert: PostgresqlReplicaMissing
+    expr: sum by (tier) (patroni_postgres_streaming) == 0 and count by (tier) (up{tier="postgresql", port="8008"}) > 1
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: No replica of PostgreSQL follows the primary, so writes wait.
+      runbook_url: &replica https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/PostgresqlReplicaMissing.md
+  - alert: PostgresqlReplicaMissing
+    expr: patroni_primary + patroni_postgres_streaming == 0
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: "PostgreSQL on {{ $labels.member }} does not follow the primary."
+      runbook_url: *replica
+  - alert: PostgresqlReplicaLagging
+    expr: scalar(max(patroni_xlog_location) > 0) - (patroni_xlog_replayed_location > 0) > 256 * 2^20
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "PostgreSQL on {{ $labels.member }} is {{ $value | humanize1024 }}B behind the primary."
+      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/PostgresqlReplicaLagging.md
+  - alert: PostgresqlFailoverDisabled
+    expr: max by (tier) (patroni_is_paused) == 1 or max by (tier) (patroni_failsafe_mode_is_active) == 1
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: Patroni is paused or cannot reach etcd, so a lost primary would not be replaced.
+      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/PostgresqlFailoverDisabled.md
+  # Fires at half of the limit, at which the server removes the log to protect its disk.
+  - alert: PostgresqlWalAccumulating
+    expr: >-
+      max by (tier, slot_name) (pg_replication_slots_pg_wal_lsn_diff / on (member) group_left pg_settings_max_slot_wal_keep_size_bytes) > 0.5
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: "The write-ahead log for {{ $labels.slot_name }} is not collected, and has reached {{ $value | humanizePercentage }} of its limit."
+      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/PostgresqlWalAccumulating.md
+  - alert: PostgresqlConnectionsFull
+    expr: sum by (tier, member) (pg_stat_database_numbackends) / max by (tier, member) (pg_settings_max_connections) > 0.85
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "PostgreSQL on {{ $labels.member }} uses {{ $value | humanizePercentage }} of its connections."
+      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/PostgresqlConnectionsFull.md
+  # The exporter's name says seconds. The value is a number of transactions, and the server stops at about 2.1e9.
+  - alert: PostgresqlWraparound
+    expr: max by (tier, datname) (pg_database_wraparound_age_datfrozenxid_seconds) > 1e9
+    for: 10m
+    labels: {severity: critical}
+    annotations:
+      summary: "The database {{ $labels.datname }} has used half of its transaction IDs without a complete vacuum."
+      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/PostgresqlWraparound.md
+backup:
+  driver: postgresql
+  schedule: "*:0/5"
+  warning_minutes: 20
+  critical_minutes: 40
+  parts: names
+  login: [{key: username, default: admin}, {key: password, variable: postgresql_admin_password}]

@@ -1,0 +1,24 @@
+---
+- name: Stage the release
+  novacorrente.platform.release:
+    state: staged
+    tier: postgresql
+    root: "{{ platform_root }}"
+    owner: "{{ __postgresql_uid }}"
+    directories:
+      - {path: "{{ __postgresql_root }}/data/server", mode: "0700"}
+      - {path: "{{ __postgresql_root }}/data/etcd", mode: "0700"}
+    images: ["{{ postgresql_image }}"]
+    validate:
+      - service: server
+        command: [python3, -B, /etc/platform/check_release.py]
+    # etcd and the exporter read their certificates for each connection.
+    reload:
+      - {service: server, signal: HUP}
+      - {service: transaction, signal: HUP}
+      - {service: session, signal: HUP}
+      - service: router
+        command: [python3, -B, /etc/platform/reload_router.py]
+    hints:
+      "Waiting for .* to answer": An empty member starts only when the others answer, see docs/runbooks/postgresql-recovery.md.
+  register: postgresql_release

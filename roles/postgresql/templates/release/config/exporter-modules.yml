@@ -1,0 +1,3 @@
+---
+# The exporter logs an error without this file.
+auth_modules: {}
