@@ -59,6 +59,10 @@ argument_specs:
             type: str
             default: "*:0/5"
             description: The job queue of Redis.
+          postgresql:
+            type: str
+            default: "*:0/5"
+            description: PostgreSQL. Between two backups its write-ahead log must stay below C(postgresql_wal_keep_limit).
           minio:
             type: str
             default: "*:0/15"
@@ -135,6 +139,10 @@ argument_specs:
         type: str
         no_log: true
         description: Secret key of the user C(backup) of MinIO, at most 40 characters. Required where there is a group C(minio).
+      backup_postgresql_password:
+        type: str
+        no_log: true
+        description: Password of the user C(backup) of PostgreSQL. Required where there is a group C(postgresql).
       backup_redis_password:
         type: str
         no_log: true

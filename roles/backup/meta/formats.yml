@@ -4,6 +4,7 @@ backup_directory: path
 backup_schedules.minio: calendar
 backup_schedules.mongodb: calendar
 backup_schedules.neo4j: calendar
+backup_schedules.postgresql: calendar
 backup_schedules.redis: calendar
 backup_prune_schedule: calendar
 backup_drill_schedule: calendar

@@ -15,4 +15,5 @@ validation:
   variables:
     - {name: backup_minio_secret_key, with: [minio]}
     - {name: backup_mongodb_password, with: [mongodb]}
+    - {name: backup_postgresql_password, with: [postgresql]}
     - {name: backup_redis_password, with: [redis]}

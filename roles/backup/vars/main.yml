@@ -2,7 +2,8 @@
 __backup_required_facts: [ansible_local]
 # What facts.d/platform.fact of the role host tells; nothing before its first run.
 __backup_local: "{{ ansible_facts.ansible_local.platform | default({}) }}"
-__backup_packages: [restic, restic-rest-server, rclone, python3-pymongo, python3-redis]
+__backup_packages: "{{ ['restic', 'restic-rest-server', 'rclone', 'python3-pymongo', 'python3-redis']
+  + (['python3-psycopg2'] if 'postgresql' in __backup_tiers else []) }}"
 
 # The packages in files/, as the module files takes them.
 __backup_sources: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/platform_backup/*.py', role_path ~ '/files/platform_neo4j/*.py') | sort }}"
@@ -60,6 +61,15 @@ __backup_drivers:
     direct: "{{ not __backup_tiers.neo4j.follows }}"
     members: "{{ __backup_tiers.neo4j.hosts | novacorrente.platform.members(hostvars, 6362) | map(attribute='address') | list }}"
     agents: "{{ __backup_members | novacorrente.platform.members(hostvars, __backup_member_port) | map(attribute='address') | list }}"
+    base_hours: 24
+  postgresql:
+    image: "{{ hostvars[__backup_tiers.postgresql.hosts[0]].postgresql_image | default(platform_images.postgresql) }}"
+    members: "{{ __backup_tiers.postgresql.hosts | novacorrente.platform.members(hostvars, 5432) | map(attribute='address') | list }}"
+    # Of the throw-away server, which needs the same libraries to read the data.
+    port: 5432
+    libraries: "{{ hostvars[__backup_tiers.postgresql.hosts[0]].postgresql_parameters.shared_preload_libraries | default('') }}"
+    username: backup
+    password: "{{ backup_postgresql_password }}"
     base_hours: 24
 # A drill starts the example API on the restored data.
 __backup_example: "{{ {'api': {'image': platform_images.api}} if __platform_catalog.api.example | default(false) else {} }}"

@@ -14,7 +14,7 @@ import shutil
 import time
 import typing as t
 
-from . import ledger, minio, mongodb, neo4j_community, neo4j_enterprise, redis
+from . import ledger, minio, mongodb, neo4j_community, neo4j_enterprise, postgresql, redis
 from .repository import Repository, Snapshot, iso
 from .settings import Failure, Json, Settings, locked, read, write
 
@@ -24,7 +24,7 @@ FORGED = 3600.0  # seconds by which a snapshot's time may differ from its file's
 MOST_REMOVED = 0.6  # part of all snapshots that one run may remove
 
 # Each system is a module with the same functions. The graph has no `enter`: entries of the ledger would show in the applications' queries.
-SYSTEMS: dict[str, t.Any] = {"mongodb": mongodb, "minio": minio, "redis": redis, "neo4j": neo4j_enterprise}
+SYSTEMS: dict[str, t.Any] = {"mongodb": mongodb, "minio": minio, "redis": redis, "neo4j": neo4j_enterprise, "postgresql": postgresql}
 
 
 def system_of(settings: Settings, tier: str) -> t.Any:
@@ -102,7 +102,9 @@ def back_up(settings: Settings, tier: str, defers: bool = False) -> Json:
                 except Failure as exc:
                     problems.append(str(exc))
                 else:
-                    state.update(kept=state["kept"] + 1, bytes=summary["total_bytes_processed"], added=summary["data_added_packed"])
+                    # A set that swings with its log tells the size of its data, or it would seem to change every day.
+                    held = manifest.get("data_bytes", summary["total_bytes_processed"])
+                    state.update(kept=state["kept"] + 1, bytes=held, added=summary["data_added_packed"])
             if state["kept"]:
                 state.update(success=now, recovery_point=manifest["to"], notes=manifest.get("notes", []))
         except Exception as exc:  # whatever a client raises is a backup that was not made, and has to be told
