@@ -1,0 +1,264 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An unchanged application on three members of PostgreSQL: migrations, a rolling restart, a power cut, a partition, restores and a drill.
+
+The platform is one of its own, on four more hosts. The fourth runs everything but the database, so faults of a member hit nothing else.
+"""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import datetime
+import json
+import secrets
+import shlex
+import shutil
+import subprocess
+import time
+import typing as t
+
+import app_images
+import lab_hosts
+import pytest
+import rollouts
+import stores
+import support
+import visitors
+import yaml
+
+pytestmark = pytest.mark.long
+
+# molecule/postgresql/molecule.yml names it too.
+INVENTORY = support.REPO / ".lab" / "e2e-postgresql"
+DEPLOYED = INVENTORY.with_suffix(".deployed")
+HOSTS = {"pg1": 61, "pg2": 62, "pg3": 63, "pg4": 64}
+MEMBERS = ["pg1", "pg2", "pg3"]
+GROUPS = {"postgresql": MEMBERS, **dict.fromkeys(["edge", "app", "registry", "backup", "prometheus", "ops"], ["pg4"])}
+SECRETS = ("postgresql_admin_password", "postgresql_member_password", "backup_postgresql_password", "vault_feeds_password")
+FEEDS = {
+    "hosts": "app",
+    "port": 8080,
+    "health": "/healthcheck",
+    "routes": ["/v1"],
+    "uses": {"postgresql": {"database": "feeds", "pooling": "transaction"}},
+    "env": {
+        "DATABASE_URL": "${postgresql.url}",
+        "LISTEN_ADDR": "0.0.0.0:8080",
+        "CREATE_ADMIN": "1",
+        "ADMIN_USERNAME": "reader",
+        "DISABLE_SCHEDULER_SERVICE": "1",
+    },
+    "secrets": {"ADMIN_PASSWORD": "{{ vault_feeds_password }}"},
+    "before_deploy": "miniflux -migrate",
+}
+
+
+def write_inventory() -> None:
+    shared, lab = INVENTORY / "group_vars" / "all", support.INVENTORY / "group_vars" / "all"
+    shared.mkdir(parents=True, exist_ok=True)
+    shutil.copy(lab / "vault.yml", shared)
+    if not (shared / "own.yml").exists():
+        (shared / "own.yml").write_text(yaml.safe_dump({name: secrets.token_urlsafe(32) for name in SECRETS}))
+    network = support.vip().rpartition(".")[0]
+    registry = f"{network}.{HOSTS['pg4']}:5000"
+    settings, built = (yaml.safe_load((lab / name).read_text()) for name in ("lab.yml", "images.yml"))
+    images = [image for image in built["registry_images"] if image["name"] in ("frontend", "haproxy", "keepalived")]
+    for name in ("postgresql", "miniflux"):
+        layout = app_images.layout(f"{name}:1")
+        digest = json.loads((layout / "index.json").read_text())["manifests"][0]["digest"]
+        images.append({"name": name, "tag": "1", "digest": digest, "source": f"oci:{layout}:image"})
+    references = {image["name"]: f"{registry}/{image['name']}@{image['digest']}" for image in images}
+    settings |= {
+        "platform_name": f"{support.LAB}-pg",
+        "platform_vip": f"{network}.102",
+        "platform_zones": [],
+        "platform_accept_risks": ["EDGE_TOO_FEW_HOSTS"],
+        "platform_apps": {"feeds": {"image": references.pop("miniflux"), **FEEDS}},
+        "platform_images": references,
+        "registry_images": images,
+        "postgresql_memory_limit": "512m",
+    }
+    (shared / "main.yml").write_text(yaml.safe_dump(settings))
+    children = {group: {"hosts": dict.fromkeys(hosts)} for group, hosts in GROUPS.items()}
+    (INVENTORY / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": children}}))
+
+
+def remove() -> None:
+    DEPLOYED.unlink(missing_ok=True)
+    lab_hosts.remove(HOSTS)
+    shutil.rmtree(INVENTORY, ignore_errors=True)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def converged_lab() -> t.Iterator[None]:
+    """The lab's own hosts are left alone."""
+    try:
+        if not (support.KEEP and INVENTORY.exists() and HOSTS.keys() <= lab_hosts.present().keys()):
+            remove()
+            write_inventory()
+            lab_hosts.add(HOSTS, INVENTORY)
+        write_inventory()
+        with support.using(INVENTORY):
+            if not DEPLOYED.exists():
+                support.succeed("postgresql-platform", timeout=rollouts.ALL_TIERS)
+                DEPLOYED.touch()
+            yield
+    finally:
+        if not support.KEEP:
+            remove()
+
+
+def psql(host: str, statement: str, seconds: int = 30) -> str:
+    """The answer of a member's own server; nothing where it fails, or does not answer in time."""
+    command = f"docker exec postgresql-server-1 timeout -s KILL {seconds} psql -h /tmp -U postgres -d feeds -Atc {shlex.quote(statement)}"
+    return support.ssh(host, command, check=False, timeout=seconds + 30).strip()
+
+
+def primaries(among: t.Iterable[str] = MEMBERS) -> list[str]:
+    return [host for host in among if psql(host, "SELECT pg_is_in_recovery()") == "f"]
+
+
+def primary() -> str:
+    (found,) = primaries()
+    return found
+
+
+def ask(method: str, body: dict[str, str] | None = None) -> tuple[int, str]:
+    login = base64.b64encode(f"reader:{support.hostvars('pg4')['vault_feeds_password']}".encode()).decode()
+    return visitors.ask("/v1/categories", method=method, body=json.dumps(body).encode() if body else None, headers={"Authorization": f"Basic {login}"})
+
+
+def add(title: str) -> tuple[int, str]:
+    return ask("POST", {"title": title})
+
+
+def listed() -> set[str]:
+    status, body = ask("GET")
+    assert status == 200, body
+    return {category["title"] for category in json.loads(body)}
+
+
+def wait_for_a_write(what: str) -> float:
+    return support.wait_for(what, lambda: add(secrets.token_hex(6))[0] == 201, 180)
+
+
+def assert_healthy() -> None:
+    run = support.gate("postgresql", "final", wait=True, seconds=300)
+    assert run.code == 0, run.text[-3000:]
+
+
+@contextlib.contextmanager
+def writes() -> t.Iterator[visitors.Traffic]:
+    """Afterwards every write that was acknowledged must be there."""
+    prefix = secrets.token_hex(4)
+    with visitors.traffic(lambda number: add(f"{prefix}-{number}"), rate=2) as traffic:
+        support.wait_for("the first writes", lambda: len(traffic.answers) > 3, 60)
+        yield traffic
+    print(f"{len(traffic.answers)} writes acknowledged, {len(traffic.failures)} failed")
+    assert {f"{prefix}-{number}" for number in traffic.answers} - listed() == set(), "acknowledged writes are lost"
+
+
+def back_up() -> None:
+    for command in (["ledger"], ["run", "postgresql"]):
+        code, said = stores.program(*command)
+        assert code == 0 and "deferred" not in said, said
+
+
+def test_the_application_has_migrated_and_writes():
+    assert add("first")[0] == 201 and "first" in listed()
+    assert psql(primary(), "SELECT DISTINCT tableowner FROM pg_tables WHERE schemaname = 'public'") == "owner_feeds"
+    assert support.succeed("postgresql-again").changed() == {}
+
+
+def test_the_molecule_scenario():
+    done = subprocess.run([support.REPO / "tools/check-molecule", "postgresql"], capture_output=True, text=True, timeout=900)
+    assert done.returncode == 0, (done.stdout + done.stderr)[-4000:]
+
+
+def test_status_and_metrics_name_the_primary():
+    text = support.succeed("postgresql-status", playbook="playbooks/status.yml").text
+    assert "postgresql: pass, can lose 1 more" in text
+    values = support.hostvars("pg4")
+    login = f"user = platform:{values['prometheus_password']}"
+    url = f"https://{support.address('pg4')}:9090/api/v1/query"
+    query = "query=patroni_primary == 1 and on (member) pg_up == 1"
+    command = ["curl", "--silent", "--fail", "--config", "-", "--cacert", "/etc/prometheus/platform/ca.crt", "--data-urlencode", query, url]
+
+    def named() -> list[str]:
+        done = subprocess.run(support.ssh_command("pg4", shlex.join(command)), input=login, capture_output=True, text=True, timeout=60, cwd=support.REPO)
+        return [row["metric"]["member"] for row in json.loads(done.stdout)["data"]["result"]] if done.returncode == 0 else []
+
+    support.wait_for("Prometheus knows the primary", lambda: named() == [primary()], 60, 5)
+
+
+def test_a_rolling_restart_takes_the_primary_last_and_fails_no_request():
+    before, old = rollouts.running(), primary()
+    with writes() as traffic:
+        support.succeed("postgresql-restart", "-e", rollouts.extra(tier="postgresql", platform_restart="postgresql"), playbook="playbooks/rolling_update.yml")
+    restarted = rollouts.restarted_since(before)
+    assert (sorted(restarted), restarted[-1]) == ([("postgresql", host) for host in MEMBERS], ("postgresql", old))
+    traffic.assert_none_failed("writes while PostgreSQL restarts")
+
+
+def test_a_power_cut_of_the_primary_loses_no_write():
+    old = primary()
+    with writes():
+        support.cut_power(old)
+        try:
+            print(f"writes go on after {wait_for_a_write('a write after the power cut'):.1f} s")
+        finally:
+            support.switch_on(old)
+        assert_healthy()
+    assert primary() != old
+
+
+def test_a_primary_that_is_cut_off_acknowledges_nothing():
+    """The application still reaches it."""
+    old = primary()
+    others = [host for host in MEMBERS if host != old]
+    addresses = ", ".join(map(support.address, others))
+    chains = [f"add chain inet e2e {way} {{ type filter hook {way}put priority -300; }}" for way in ("in", "out")]
+    rules = [f"add rule inet e2e {way} ip {side} {{ {addresses} }} drop" for way, side in (("in", "saddr"), ("out", "daddr"))]
+    with writes():
+        support.ssh(old, f'nft "{"; ".join(["add table inet e2e", *chains, *rules])}"')
+        try:
+            assert psql(old, "CREATE TABLE written_alone ()", seconds=5) == ""
+            support.wait_for("another member is the primary", lambda: bool(primaries(others)), 120)
+            assert primaries([old]) == [], "the old primary must have stepped down before its lock expired"
+            wait_for_a_write("a write during the partition")
+        finally:
+            support.ssh(old, "nft delete table inet e2e")
+        assert_healthy()
+    assert [psql(host, "SELECT to_regclass('written_alone') IS NULL") for host in MEMBERS] == ["t"] * 3
+
+
+def test_a_restore_has_exactly_the_rows_from_before_its_moment():
+    back_up()
+    assert add("before the moment")[0] == 201
+    wanted, moment = listed(), int(time.time()) + 2
+    time.sleep(3)
+    assert add("after the moment")[0] == 201
+    stores.restore("postgresql-restore", datetime.datetime.fromtimestamp(moment, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ"), "postgresql")
+    support.wait_for("the application has connected again", lambda: ask("GET")[0] == 200, 60)
+    assert listed() == wanted
+    wait_for_a_write("a write after the restore")
+
+
+def test_a_drill_passes_and_notices_a_missing_segment():
+    """Each drill removes a WAL file from a copy of the backup, and fails unless that is noticed."""
+    back_up()
+    support.succeed("postgresql-drill", playbook="playbooks/restore_drill.yml")
+    report = json.loads(support.ssh(stores.keeper(), "ls /srv/platform/backup/reports/*.json | tail -n 1 | xargs cat"))
+    assert (set(report["systems"]), report["wrong"]) == ({"postgresql"}, [])
+
+
+def test_the_data_come_back_after_the_loss_of_all_members():
+    wanted = listed()
+    back_up()
+    support.ssh(stores.keeper(), "systemctl stop 'platform-backup*.timer'")
+    for host in MEMBERS:
+        support.ssh(host, "docker ps -aq --filter label=novacorrente.tier=postgresql | xargs docker rm -f && rm -rf /srv/platform/postgresql")
+    confirm = rollouts.extra(restore_confirm=support.hostvars("pg4")["platform_name"])
+    support.succeed("postgresql-recovery", "-e", confirm, playbook="playbooks/disaster_recovery.yml", timeout=1800)
+    support.wait_for("the application has its data", lambda: listed() == wanted, 120, 2)
+    back_up()
