@@ -9,5 +9,6 @@ action_groups:
     - minio_gate
     - mongodb_gate
     - neo4j_gate
+    - postgresql_gate
     - prometheus_gate
     - redis_gate

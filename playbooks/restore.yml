@@ -7,10 +7,10 @@
 # If you repeat an interrupted restore within a day, it uses the same backup. To copy single items by hand, use `restore_beside.yml`.
 #
 # Options:
-# - `restore_tier` (required): one or more of `mongodb`, `minio` and `redis`, separated by commas. Also `neo4j`, if applications write to it directly.
+# - `restore_tier` (required): one or more of `mongodb`, `minio`, `postgresql` and `redis`, separated by commas. Also `neo4j`, if applications write to it.
 # - `restore_to` (required): a time in UTC; writes before that second are restored. `newest` takes the latest backup, which may already contain the damage.
 # - `restore_confirm` (required): the value of `platform_name`.
-# - `restore_only`: collections (`database.collection`, separated by commas), one bucket, or a pattern of Redis keys.
+# - `restore_only`: collections (`database.collection`, separated by commas), databases of PostgreSQL, one bucket, or a pattern of Redis keys.
 # - `restore_safety_copy`: `false` skips the backup of the data to be replaced.
 - name: Check the inventory
   import_playbook: internal/inventory.yml

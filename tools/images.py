@@ -7,6 +7,7 @@
     tools/images.py host        the image of the lab's hosts and what it needs
     tools/images.py             all images, and inventories/lab/group_vars/all/images.yml
     tools/images.py redis api   these, and images.yml with whatever is built by then
+    tools/images.py postgresql  an image that the lab's inventory does not use, and that is built only by name
     tools/images.py remove      remove every image made here
 
 An image is built when its files or the image below it changed, otherwise nothing happens. With LAB_IMAGES=registry the
@@ -101,8 +102,10 @@ PRODUCTS = [
     Image("pipeline", ROOT / "apps/pipeline", f"{PREFIX}/pipeline:latest", True, weight=5, siblings=("common",)),
     Image("frontend", ROOT / "apps/frontend", f"{PREFIX}/frontend:latest", True, weight=6),
 ]
+# Built only by name: the lab's inventory does not have them.
+OPTIONAL = [Image("postgresql", ROOT / "images/postgresql", f"{PREFIX}/postgresql:latest", True)]
 HOST = Image("host", ROOT / "images/lab-host", f"{PREFIX}/host:latest", weight=10)
-IMAGES = {image.name: image for image in [*BASES, HOST, *PRODUCTS]}
+IMAGES = {image.name: image for image in [*BASES, HOST, *PRODUCTS, *OPTIONAL]}
 
 _print_lock = threading.Lock()
 

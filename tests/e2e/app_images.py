@@ -44,11 +44,13 @@ def build(image: str) -> str:
     present = run("docker", "images", "--format", "{{.Repository}}:{{.Tag}}").split()
     tag = f"{support.LAB}/e2e-{image}"
     with tempfile.TemporaryDirectory() as folder:
-        dockerfile = pathlib.Path(shutil.copytree(FOLDER / image.partition(":")[0], f"{folder}/context")) / "Dockerfile"
+        # A tier that the lab's inventory lacks has its image among the platform's.
+        source = next(path for parent in (FOLDER, support.REPO / "images") if (path := parent / image.partition(":")[0]).is_dir())
+        dockerfile = pathlib.Path(shutil.copytree(source, f"{folder}/context")) / "Dockerfile"
         # The lab has base images of its own, unless it was made with LAB_IMAGES=registry.
         own = re.sub(r"(?m)^FROM (\S+)", lambda m: f"FROM {support.LAB}/{m[1]}" if f"{support.LAB}/{m[1]}" in present else m[0], dockerfile.read_text())
         dockerfile.write_text(own)
-        arguments = [*(f"{name}={value}" for name, value in IMAGES[image].items()), *(name for name in PROXIES if name in os.environ)]
+        arguments = [*(f"{name}={value}" for name, value in IMAGES.get(image, {}).items()), *(name for name in PROXIES if name in os.environ)]
         # `make clean` removes images with this label.
         options = ["--network=host", "--force-rm", f"--tag={tag}", "--label=novacorrente_lab_inputs=e2e", *(f"--build-arg={one}" for one in arguments)]
         run("docker", "build", *options, str(dockerfile.parent), DOCKER_BUILDKIT="0")

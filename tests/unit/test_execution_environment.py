@@ -28,5 +28,6 @@ def test_every_package_that_plugins_import_is_named() -> None:
     modules: set[str] = set().union(*(imported(path) for path in (REPOSITORY / "plugins").rglob("*.py")))
     assert {"minio", "cryptography"} <= modules
     # ansible-core brings PyYAML; bson is a part of pymongo.
-    packages = {{"bson": "pymongo"}.get(module, module) for module in modules - {"ansible", "ansible_collections", "yaml"} - sys.stdlib_module_names}
+    renamed = {"bson": "pymongo", "psycopg2": "psycopg2-binary"}
+    packages = {renamed.get(module, module) for module in modules - {"ansible", "ansible_collections", "yaml"} - sys.stdlib_module_names}
     assert packages - named == set()

@@ -25,6 +25,8 @@ RUN = {
     "platform_leaf_key": "key",
     "__host_ssh_kex": "kex",
     "__host_upgrade_origins": [],
+    # The example inventory has no PostgreSQL.
+    "postgresql_image": "postgresql",
     "__backup_member": "data3",
     "__backup_member_address": "192.0.2.1",
     "__docker_packages": [],

@@ -25,7 +25,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import check_zones
 
 DIGEST = "sha256:" + "ab" * 32
-NAMES = ("minio", "redis", "mongodb", "neo4j", "api", "pipeline", "frontend", "haproxy", "keepalived")
+NAMES = ("minio", "redis", "mongodb", "neo4j", "postgresql", "api", "pipeline", "frontend", "haproxy", "keepalived")
 GOOD_SECRETS = {
     "platform_registry_password": "mT4vQz8LkR2wXn6Pj9Hd",
     "platform_ca_passphrase": "Zk7RtW3yNq9BvX5mLc2JhGd8",
