@@ -18,6 +18,8 @@ description:
   - Then V(left) stops keepalived on the old holder, waits until the address answers elsewhere and clients have left, and stops nginx and HAProxy, which
     end what they have.
     The containers are started again by the next release, or by M(novacorrente.platform.journal) with O(novacorrente.platform.journal#module:state=repaired).
+  - Behind an external load balancer, V(drained) waits until another host has been healthy for long enough, stops the container that answers the
+    health URL, and then goes on like V(left).
 attributes:
   check_mode:
     support: full
@@ -38,8 +40,9 @@ options:
   state:
     description:
       - V(expected) on the hosts that may get the address; V(left) on the host that gives it away.
+      - V(drained) on a host that a load balancer is to stop using.
     type: str
-    choices: [expected, left]
+    choices: [expected, left, drained]
     required: true
   virtual_address:
     description: The address that moves.
@@ -51,6 +54,21 @@ options:
   holder:
     description: For V(expected) the own address of the host that gives the virtual one away. It must be in the same network.
     type: str
+  health_url:
+    description: For V(drained) the health URL of this host. A host on which it fails has nothing to drain.
+    type: str
+    version_added: 0.3.0
+  other_health_urls:
+    description: For V(drained) the health URLs of the other hosts. Nothing is stopped unless one of them answers for O(noticed_after) seconds.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.3.0
+  noticed_after:
+    description: For V(drained) the seconds that the load balancer needs to take a host out, or to put it back.
+    type: int
+    default: 30
+    version_added: 0.3.0
   port:
     description: For V(left) the TCP port on which the virtual address must answer before this host stops to.
     type: int
@@ -99,12 +117,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 held:
-  description: Whether the host held the virtual address.
+  description: Whether the host held the virtual address. For V(drained), whether its health URL answered.
   returned: always
   type: bool
   sample: true
 """
 
+import http.client
 import json
 import socket
 import time
@@ -177,51 +196,91 @@ def clients(url: str) -> int:
         return 0
 
 
-def leave(module: AnsibleModule, journal: Journal, address: str) -> None:
-    """Give the address away, then end what this host still has."""
-    journal.begin("edge.handover", "containers", "the virtual address was given away", project="edge")
+def stop(module: AnsibleModule, service: str, seconds: int) -> None:
+    module.run_command(["docker", "stop", "--time", str(seconds), f"edge-{service}-1"], check_rc=True)
 
-    def stop(service: str, seconds: int) -> None:
-        module.run_command(["docker", "stop", "--time", str(seconds), f"edge-{service}-1"], check_rc=True)
 
-    stop("keepalived", 5)
-    if not answers(address, module.params["port"]):
-        repair(journal, ["edge.handover"])
-        module.fail_json(msg=f"No other host took {address} within {PATIENCE} s, so this one has taken it back.")
+def finish(module: AnsibleModule) -> None:
+    """End what this host still has, once no new client comes."""
     end = time.monotonic() + module.params["leaving"]
     while time.monotonic() < end and clients(module.params["status_url"]):
         time.sleep(0.5)
     # nginx first: it needs HAProxy for what it still answers.
-    stop("nginx", module.params["timeout"])
-    stop("haproxy", module.params["timeout"])
+    stop(module, "nginx", module.params["timeout"])
+    stop(module, "haproxy", module.params["timeout"])
+
+
+def leave(module: AnsibleModule, journal: Journal, address: str) -> None:
+    """Give the address away."""
+    journal.begin("edge.handover", "containers", "the virtual address was given away", project="edge")
+    stop(module, "keepalived", 5)
+    if not answers(address, module.params["port"]):
+        repair(journal, ["edge.handover"])
+        module.fail_json(msg=f"No other host took {address} within {PATIENCE} s, so this one has taken it back.")
+    finish(module)
+
+
+def is_healthy(url: str) -> bool:
+    try:
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=5):
+            return True
+    except (OSError, http.client.HTTPException):
+        return False
+
+
+def another_serves(urls: list[str], seconds: int) -> bool:
+    """Wait until one of the URLs has answered for ``seconds`` without a failure. Its host may just have been restarted."""
+    end = time.monotonic() + 2 * seconds + PATIENCE
+    since: dict[str, float] = {}
+    while time.monotonic() < end:
+        since = {url: since.get(url, time.monotonic()) for url in urls if is_healthy(url)}
+        if any(time.monotonic() - begin >= seconds for begin in since.values()):
+            return True
+        time.sleep(0.5)
+    return False
+
+
+def drain(module: AnsibleModule, journal: Journal) -> None:
+    """Have the load balancer use the others. The container fails its health URL for a while before it stops."""
+    urls, seconds = module.params["other_health_urls"], module.params["noticed_after"]
+    if not another_serves(urls, seconds):
+        module.fail_json(msg=f"No other host of the edge was healthy for {seconds} s ({', '.join(urls)}), so this one keeps serving.")
+    journal.begin("edge.handover", "containers", "the host was taken out of the load balancer", project="edge")
+    stop(module, "health", seconds + 5)
+    finish(module)
 
 
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
-            "state": {"type": "str", "choices": ["expected", "left"], "required": True},
+            "state": {"type": "str", "choices": ["expected", "left", "drained"], "required": True},
             "virtual_address": {"type": "str", "required": True},
             "address": {"type": "str"},
             "holder": {"type": "str"},
+            "health_url": {"type": "str"},
+            "other_health_urls": {"type": "list", "elements": "str", "default": []},
+            "noticed_after": {"type": "int", "default": 30},
             "port": {"type": "int", "default": 443},
             "leaving": {"type": "int", "default": 0},
             "status_url": {"type": "str", "default": "http://127.0.0.1:8081/status"},
             "timeout": {"type": "int", "default": 10},
             "root": {"type": "path", "default": "/srv/platform"},
         },
-        required_if=[("state", "expected", ["address", "holder"])],
+        required_if=[("state", "expected", ["address", "holder"]), ("state", "drained", ["health_url"])],
         supports_check_mode=True,
     )
     params = module.params
     journal = Journal(params["root"])
     if not module.check_mode:
         journal.claim()
-    held = bool(device_of(module, params["virtual_address"]))
+    held = is_healthy(params["health_url"]) if params["state"] == "drained" else bool(device_of(module, params["virtual_address"]))
     # Who holds the address has its connections himself.
-    changes = held == (params["state"] == "left")
+    changes = held == (params["state"] != "expected")
     if changes and not module.check_mode:
         if params["state"] == "left":
             leave(module, journal, params["virtual_address"])
+        elif params["state"] == "drained":
+            drain(module, journal)
         else:
             device = device_of(module, params["address"])
             if not device:

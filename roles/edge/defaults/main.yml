@@ -20,6 +20,11 @@ edge_interface: ""
 edge_vip_prefix: 32
 edge_virtual_router_id: 51
 
+# An external load balancer in place of the virtual address.
+edge_load_balancer_networks: []
+edge_load_balancer_seconds: 30
+edge_proxy_protocol: false
+
 # What clients meet.
 edge_certificate: "{{ platform_leaf_certificate }}"
 edge_certificate_key: "{{ platform_leaf_key }}"

@@ -75,6 +75,23 @@ argument_specs:
         type: int
         default: 51
         description: Number of the VRRP router, 1 to 255; one of its own for each platform in a network.
+      edge_load_balancer_networks:
+        type: list
+        elements: str
+        default: []
+        description:
+          - Networks in CIDR form from which an external load balancer connects and checks health. With any, the edge runs without keepalived, and
+            C(platform_vip) is the load balancer's address.
+      edge_load_balancer_seconds:
+        type: int
+        default: 30
+        description:
+          - Seconds that the load balancer needs at most to take a host out, or to put it back. Use its check interval times its larger threshold, plus
+            one interval.
+      edge_proxy_protocol:
+        type: bool
+        default: false
+        description: Whether the load balancer sends the PROXY protocol, version 1 or 2. It then connects to port 8880 for HTTP and 8443 for HTTPS.
       edge_vrrp_password:
         type: str
         required: true

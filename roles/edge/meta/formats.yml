@@ -11,6 +11,8 @@ edge_max_connections: [10, 10000000]
 edge_interface: interface
 edge_vip_prefix: [1, 32]
 edge_virtual_router_id: [1, 255]
+edge_load_balancer_networks: network4
+edge_load_balancer_seconds: [1, 600]
 edge_certificate: pem
 edge_certificate_key: pem
 edge_server_names: word

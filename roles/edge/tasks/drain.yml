@@ -8,7 +8,7 @@
 
 - name: Hand the virtual address over
   # One that did not answer may hold it.
-  when: (__edge_held is unreachable or __edge_held.stdout | default('') | length > 0) and __edge_others | length > 0
+  when: not __edge_balanced and (__edge_held is unreachable or __edge_held.stdout | default('') | length > 0) and __edge_others | length > 0
   vars:
     __edge_others: "{{ groups['edge'] | difference([inventory_hostname]) }}"
   block:
@@ -32,3 +32,16 @@
         timeout: "{{ edge_stop_grace_seconds }}"
         root: "{{ platform_root }}"
       register: edge_drain
+
+- name: Fail the load balancer's health check and finish open requests
+  novacorrente.platform.edge_handover:
+    state: drained
+    virtual_address: "{{ platform_vip }}"
+    health_url: "http://{{ __platform_ip }}:{{ __edge_health_port }}/ready"
+    other_health_urls: "{{ groups['edge'] | reject('eq', inventory_hostname) | list | novacorrente.platform.addresses(hostvars)
+      | map('regex_replace', '^', 'http://') | map('regex_replace', '$', ':' ~ __edge_health_port ~ '/ready') | list }}"
+    noticed_after: "{{ edge_load_balancer_seconds }}"
+    leaving: "{{ __edge_keepalive_seconds + 3 }}"
+    timeout: "{{ edge_stop_grace_seconds }}"
+    root: "{{ platform_root }}"
+  when: __edge_balanced and groups['edge'] | length > 1

@@ -7,7 +7,8 @@
     path: /.platform/edge
     ca_file: "{{ __edge_root }}/live/tls/ca.crt"
     # Before the last reload another member answers there, maybe with the very certificate that is being replaced.
-    through: "{{ omit if rollout_only_reloads | default(false) else 'https://' ~ platform_domain ~ '/.platform/edge' }}"
+    # Many load balancers do not let a host reach itself through them.
+    through: "{{ omit if rollout_only_reloads | default(false) or __edge_balanced else 'https://' ~ platform_domain ~ '/.platform/edge' }}"
     through_address: "{{ platform_vip }}:443"
   register: edge_gate
 

@@ -13,18 +13,22 @@
       - path: "{{ __edge_root }}/live/acme"
         mode: "0755"
         owner: "0"
-    images:
-      - "{{ edge_nginx_image }}"
-      - "{{ edge_haproxy_image }}"
-      - "{{ edge_keepalived_image }}"
-    validate:
+    images: "{{ [edge_nginx_image, edge_haproxy_image] + ([] if __edge_balanced else [edge_keepalived_image]) }}"
+    validate: "{{ __edge_checks | selectattr('service', 'in', __edge_services) | list }}"
+    reload: "{{ __edge_reloads | selectattr('service', 'in', __edge_services) | list }}"
+  register: edge_release
+  vars:
+    __edge_services: [nginx, haproxy, "{{ __edge_front }}"]
+    __edge_checks:
       - service: nginx
         command: [nginx, -t, -q, -c, /etc/platform/nginx.conf]
       - service: haproxy
         command: [haproxy, -c, -q, -f, /etc/platform/haproxy.cfg]
       - service: keepalived
         command: [/bin/bash, /etc/platform/start.sh, --config-test]
-    reload:
+      - service: health
+        command: [haproxy, -c, -q, -f, /etc/platform/haproxy.cfg]
+    __edge_reloads:
       - service: nginx
         signal: HUP
       - service: haproxy
@@ -32,4 +36,3 @@
       # The virtual address stays where it is.
       - service: keepalived
         signal: HUP
-  register: edge_release

@@ -13,7 +13,7 @@
         docker exec "$container" bash -c 'kill -HUP 1'
       done
   delegate_to: "{{ item }}"
-  loop: "{{ __edge_running if migrate_phase == 'expand' and 'new' in __edge_states else [] }}"
+  loop: "{{ __edge_running if migrate_phase == 'expand' and 'new' in __edge_states and not __edge_balanced else [] }}"
   register: __edge_told
   ignore_unreachable: true
   changed_when: true

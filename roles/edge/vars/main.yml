@@ -16,3 +16,10 @@ __edge_tries: 3
 
 # Seconds for which clients use one connection.
 __edge_keepalive_seconds: 20
+
+# Behind an external load balancer. The ports are also in plugins/plugin_utils/_edge/load_balancer.py, for the firewall.
+__edge_balanced: "{{ edge_load_balancer_networks | length > 0 }}"
+__edge_health_port: 8480
+__edge_tcp_offset: 400
+# The container that brings clients to this host, and so is the first to stop.
+__edge_front: "{{ 'health' if __edge_balanced else 'keepalived' }}"

@@ -71,8 +71,11 @@ __host_sysctl:
 
 __host_firewall: >-
   {{ __platform_catalog | novacorrente.platform.host_firewall(host=inventory_hostname, groups=groups, hostvars=hostvars,
-     operations=platform_operations_networks, variables=__platform_port_variables, extra=host_firewall_extra_rules) }}
+     operations=platform_operations_networks, variables=__platform_port_variables, extra=host_firewall_extra_rules)
+     | novacorrente.platform.behind_load_balancer(edge_load_balancer_networks | default([]), edge_proxy_protocol | default(false) | bool) }}
 # By the interface, which nobody outside can forge: a network keeps its addresses when platform_container_networks changes.
 __host_firewall_containers: "{{ host_firewall_bridges | map('regex_replace', '^(.*)$', ' iifname \"\\1\"') | list }}"
 # Whose connections are not counted.
-__host_firewall_unlimited: "{{ (edge_unlimited_networks | default([]) + edge_trusted_proxies | default([])) | reject('search', ':') | unique | sort }}"
+__host_firewall_unlimited: >-
+  {{ (edge_unlimited_networks | default([]) + edge_trusted_proxies | default([]) + edge_load_balancer_networks | default([]))
+     | reject('search', ':') | unique | sort }}
