@@ -24,6 +24,9 @@ options:
   vip:
     description: The virtual address.
     type: str
+  internal:
+    description: A second address that is named wherever the virtual one is.
+    type: str
   variables:
     description: Values of the variables that ports of the descriptors name.
     type: dict
@@ -46,8 +49,8 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.certificates import Table, certificate_table
 
 
-def tier_certificates(catalog: t.Any, *, domain: str, vip: str = "", variables: t.Any = None) -> Table:
-    return certificate_table(catalog, domain, vip, variables or {})
+def tier_certificates(catalog: t.Any, *, domain: str, vip: str = "", variables: t.Any = None, internal: str = "") -> Table:
+    return certificate_table(catalog, domain, vip, variables or {}, internal)
 
 
 class FilterModule:

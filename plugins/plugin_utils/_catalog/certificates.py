@@ -20,12 +20,12 @@ def route_hosts(catalog: t.Mapping[str, Entry]) -> list[str]:
     return sorted({route["host"] for entry in catalog.values() for route in entry["routes"] if route["host"]})
 
 
-def certificate_table(catalog: t.Mapping[str, Entry], domain: str, vip: str, variables: t.Mapping[str, t.Any]) -> Table:
+def certificate_table(catalog: t.Mapping[str, Entry], domain: str, vip: str, variables: t.Mapping[str, t.Any], internal: str = "") -> Table:
     """What the descriptors ask for, in the form of tls_tiers."""
     return {
         name: {
             "names": list(dict.fromkeys([domain, *route_hosts(catalog)])) if wanted["domain"] else [],
-            "addresses": [vip] if wanted["virtual_address"] and vip else [],
+            "addresses": list(filter(None, [vip, internal])) if wanted["virtual_address"] else [],
             "usages": list(wanted["usages"]),
             "ports": sorted({port_number(port, variables) for port in entry["ports"] if port["tls"]}),
         }

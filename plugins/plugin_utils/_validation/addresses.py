@@ -62,6 +62,9 @@ def check_addresses(findings: Findings, hosts: Hosts, edges: t.Container[str]) -
 
 def _check_vip(findings: Findings, hosts: Hosts, edges: t.Container[str], owners: t.Mapping[t.Any, list[str]]) -> None:
     for host, values in hosts.items():
+        if values.get("platform_s3_address") and as_address(values["platform_s3_address"]) is None:
+            shown, mend = show(values["platform_s3_address"]), "Set platform_s3_address to the internal address of the load balancer."
+            findings.add("ADDRESS_INVALID", f"platform_s3_address is {shown}.", host, variable="platform_s3_address", accepted="an IPv4 address", mend=mend)
         if "platform_vip" not in values or not values["platform_vip"]:
             continue
         vip = as_address(values["platform_vip"])
@@ -79,7 +82,7 @@ def _check_vip(findings: Findings, hosts: Hosts, edges: t.Container[str], owners
                 mend="Choose a free address for platform_vip.",
                 **fields,
             )
-        if host in edges:
+        if host in edges and not values.get("edge_load_balancer_networks"):
             address = as_address(values.get("platform_address"))
             if address is not None and not _near(vip, address):
                 findings.add(

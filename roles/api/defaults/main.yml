@@ -16,7 +16,7 @@ api_cache_mib: 256
 api_query_memory_mib: 256
 api_drain_seconds: 5
 api_shutdown_grace_seconds: 20
-api_minio_endpoint: "{{ platform_vip }}:9000"
+api_minio_endpoint: "{{ platform_s3_address or platform_vip }}:9000"
 api_minio_access_key: "api{{ __platform_login }}"
 api_bucket_bronze: bronze
 api_bucket_silver: silver

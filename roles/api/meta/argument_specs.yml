@@ -87,7 +87,7 @@ argument_specs:
         description: Seconds that requests in flight have to finish after draining.
       api_minio_endpoint:
         type: str
-        default: '{{ platform_vip }}:9000'
+        default: '{{ platform_s3_address or platform_vip }}:9000'
         description: S3 endpoint as C(host:port). By default HAProxy on the VIP.
       api_minio_access_key:
         type: str

@@ -7,6 +7,7 @@ platform_address: "{{ ansible_host | default(inventory_hostname) | novacorrente.
 __platform_ip: "{{ platform_address | novacorrente.platform.ipv4 }}"
 __platform_hosts: "{{ lookup('novacorrente.platform.hosts', 'names') }}"
 platform_domain: platform.example.org
+platform_s3_address: ""
 platform_time_zone: Etc/UTC
 platform_operations_networks: []
 platform_container_networks: 198.19.0.0/17
@@ -45,6 +46,7 @@ platform_minimum_inodes: 100000
 platform_memory_reserve_mib: 384
 platform_clock_tolerance: 5
 platform_secure_logging: true
+platform_security_profile: basic
 platform_fast_path: true
 platform_job_timeout: 1800
 platform_job_retries: 3

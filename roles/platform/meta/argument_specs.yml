@@ -55,7 +55,19 @@ argument_specs:
         type: str
         description:
           - Virtual IP address that the edge hosts share; clients connect to it. In the network of the edge hosts, and no host's own.
-          - Required where there is a group C(edge).
+          - Required where there is a group C(edge). With C(edge_load_balancer_networks) it is the address of the load balancer.
+      platform_s3_address:
+        type: str
+        default: ''
+        description: Internal IPv4 address of an external load balancer, on whose port 9000 the hosts reach S3. Empty means O(platform_vip).
+      platform_security_profile:
+        type: str
+        choices: [basic, hardened, strict]
+        default: basic
+        description:
+          - Sets the defaults of C(host_hardening), C(edge_tls_curves), C(edge_waf_mode) and C(edge_ban_after).
+          - V(hardened) hardens hosts and TLS, and the web application firewall only logs. With V(strict) it blocks, and repeat offenders are banned.
+          - Both need an nginx image with ModSecurity.
       platform_domain:
         type: str
         default: platform.example.org

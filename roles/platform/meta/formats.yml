@@ -2,6 +2,7 @@
 # Formats of this role's options, see docs/validation.md. Other texts must fit on a line, and other numbers must not be negative.
 platform_root: path
 platform_address: address
+platform_s3_address: word
 platform_registry: registry
 platform_registry_username: name
 platform_prometheus_username: name

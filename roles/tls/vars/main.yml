@@ -5,7 +5,7 @@ __tls_acme_dir: "{{ platform_pki_dir }}/acme"
 
 __tls_described: >-
   {{ __platform_catalog | novacorrente.platform.tier_certificates(domain=platform_domain, vip=platform_vip | default(''),
-     variables=__platform_port_variables) }}
+     variables=__platform_port_variables, internal=platform_s3_address) }}
 # Leaf certificates of this host: what each must state, and the file that holds it with its encrypted key.
 __tls_host: >-
   {{ __platform_catalog | novacorrente.platform.host_certificates(table=__tls_described | combine(tls_tiers, tls_extra_tiers), groups=groups,

@@ -68,7 +68,7 @@ argument_specs:
         description: Seconds that a worker has to finish its job before it is killed; the job is then repeated by another. By default C(platform_job_timeout).
       worker_minio_endpoint:
         type: str
-        default: '{{ platform_vip }}:9000'
+        default: '{{ platform_s3_address or platform_vip }}:9000'
         description: S3 endpoint as C(host:port). By default HAProxy on the VIP.
       worker_minio_access_key:
         type: str
