@@ -44,6 +44,21 @@ edge_websocket_timeout_seconds: 3600
 edge_reload_grace_seconds: 60
 edge_stop_grace_seconds: 10
 
+# Protection: docs/guides/protect-the-edge.md.
+edge_waf_mode: "{{ {'hardened': 'detect', 'strict': 'block'}.get(platform_security_profile, 'off') }}"
+edge_waf_applications: {}
+edge_waf_exclusions: []
+edge_waf_paranoia: 1
+edge_waf_threshold: 5
+edge_waf_body_kib: 128
+edge_waf_content_types: [application/octet-stream, application/pdf, image/jpeg, image/png, text/csv]
+edge_waf_rule_set: {}
+edge_limits: []
+edge_ban_after: "{{ 100 if platform_security_profile == 'strict' else 0 }}"
+edge_ban_window_seconds: 60
+edge_ban_seconds: 600
+edge_tls_curves: "{{ [] if platform_security_profile == 'basic' else ['X25519MLKEM768', 'X25519', 'prime256v1', 'secp384r1'] }}"
+
 # What is behind.
 edge_api_members: "{{ dict(groups['api'] | default([]) | zip(groups['api'] | default([]) | novacorrente.platform.addresses(hostvars))) }}"
 edge_api_slots: {a: 8001, b: 8002}

@@ -175,6 +175,107 @@ argument_specs:
         type: int
         default: 10
         description: Seconds that requests have to end when a container stops. The virtual address has left the host before, on a rollout.
+      edge_waf_mode:
+        type: str
+        choices: ["off", detect, block]
+        default: "{{ {'hardened': 'detect', 'strict': 'block'}.get(platform_security_profile, 'off') }}"
+        description: Mode of the web application firewall. V(detect) only logs. Any but V(off) needs an nginx image with ModSecurity.
+      edge_waf_applications:
+        type: dict
+        default: {}
+        description: Modes that replace O(edge_waf_mode), by application.
+      edge_waf_exclusions:
+        type: list
+        elements: dict
+        default: []
+        description: What the web application firewall leaves out. An exclusion with a path alone turns all rules off there.
+        options:
+          application:
+            type: str
+            required: true
+            description: Name of an application or tier with routes.
+          path:
+            type: str
+            description: Path below which it applies. By default all routes of the application.
+          rules:
+            type: list
+            elements: int
+            description: Numbers of rules, as the log has them. By default all.
+          targets:
+            type: list
+            elements: str
+            description: Parts of the request that these rules skip, as the log has them, such as C(ARGS:json.text). By default all.
+          reason:
+            type: str
+            required: true
+            description: Why it is needed.
+      edge_waf_paranoia:
+        type: int
+        default: 1
+        description: Paranoia level of the Core Rule Set, 1 to 4. Higher levels need more exclusions.
+      edge_waf_threshold:
+        type: int
+        default: 5
+        description: Anomaly score at which a request is blocked. One critical rule scores 5.
+      edge_waf_body_kib:
+        type: int
+        default: 128
+        description: Largest form, JSON or XML in KiB that is parsed, without uploaded files. A larger one matches rule 11, and is blocked.
+      edge_waf_content_types:
+        type: list
+        elements: str
+        default: [application/octet-stream, application/pdf, image/jpeg, image/png, text/csv]
+        description: Types of request bodies that are accepted beside forms, JSON and XML. They are not parsed.
+      edge_waf_rule_set:
+        type: dict
+        default: {}
+        description: A release archive of the Core Rule Set in place of the image's rules, as C(src), its absolute path on the controller, and C(sha256).
+      edge_limits:
+        type: list
+        elements: dict
+        default: []
+        description: Limits for each client address, beside those for the whole edge. What exceeds one is answered with 429.
+        options:
+          application:
+            type: str
+            required: true
+            description: Name of an application or tier with routes.
+          path:
+            type: str
+            description: Path below which it applies. By default all routes of the application.
+          rate:
+            type: int
+            description: Requests in each second or minute.
+          per:
+            type: str
+            choices: [second, minute]
+            default: second
+            description: Unit of the rate.
+          burst:
+            type: int
+            description: Requests above the rate that are let through at once. By default as many as the rate.
+          connections:
+            type: int
+            description: Requests that may be open at once.
+      edge_ban_after:
+        type: int
+        description:
+          - Requests of one address that are blocked, or exceed a rate, within O(edge_ban_window_seconds) before it is banned. V(0) bans nobody.
+          - By default 100 where C(platform_security_profile) is V(strict), and otherwise 0.
+      edge_ban_window_seconds:
+        type: int
+        default: 60
+        description: Seconds over which refused requests are counted.
+      edge_ban_seconds:
+        type: int
+        default: 600
+        description: Seconds for which applications answer a banned address with 429.
+      edge_tls_curves:
+        type: list
+        elements: str
+        description:
+          - Groups for the TLS key exchange. Empty leaves them to OpenSSL, and is the default where C(platform_security_profile) is V(basic).
+          - Otherwise the default is X25519MLKEM768, which needs OpenSSL 3.5 in the images, X25519, prime256v1 and secp384r1.
       edge_api_members:
         type: dict
         description: Hosts of the API, as certificate name and address.

@@ -26,6 +26,18 @@ edge_auth_rate: [1, 10000000]
 edge_auth_burst: [1, 10000000]
 edge_connections_per_client: [1, 65535]
 edge_unlimited_networks: network
+edge_waf_exclusions.reason: text
+edge_waf_paranoia: [1, 4]
+edge_waf_threshold: [1, 10000]
+edge_waf_body_kib: [1, 1048576]
+edge_waf_content_types: word
+edge_limits.rate: [0, 10000000]
+edge_limits.burst: [0, 10000000]
+edge_limits.connections: [0, 65535]
+edge_ban_after: [0, 1000000]
+edge_ban_window_seconds: [1, 86400]
+edge_ban_seconds: [1, 604800]
+edge_tls_curves: name
 edge_api_members: word
 edge_api_members.<key>: word
 edge_api_slots: word

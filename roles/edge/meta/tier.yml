@@ -25,6 +25,7 @@ ports:
 certificate: {domain: true, virtual_address: true}
 validation:
   variables: [{name: platform_vip}]
+  rule: edge_settings
 metrics: {job: haproxy, port: 8404}
 alerts:
   - alert: EdgeUnmeasured

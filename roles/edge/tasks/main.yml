@@ -14,11 +14,15 @@
         mode: "0755"
         owner: "0"
     images: "{{ [edge_nginx_image, edge_haproxy_image] + ([] if __edge_balanced else [edge_keepalived_image]) }}"
-    validate: "{{ __edge_checks | selectattr('service', 'in', __edge_services) | list }}"
+    files_from: "{{ '__edge_rule_files' if edge_waf_rule_set else omit }}"
+    validate: "{{ ([__edge_waf_check] if __edge_protection.waf else []) + __edge_checks | selectattr('service', 'in', __edge_services) | list }}"
     reload: "{{ __edge_reloads | selectattr('service', 'in', __edge_services) | list }}"
   register: edge_release
   vars:
     __edge_services: [nginx, haproxy, "{{ __edge_front }}"]
+    __edge_waf_check:
+      service: nginx
+      command: [bash, /etc/platform/start.sh, --check]
     __edge_checks:
       - service: nginx
         command: [nginx, -t, -q, -c, /etc/platform/nginx.conf]

@@ -23,3 +23,12 @@ __edge_health_port: 8480
 __edge_tcp_offset: 400
 # The container that brings clients to this host, and so is the first to stop.
 __edge_front: "{{ 'health' if __edge_balanced else 'keepalived' }}"
+
+__edge_protection: >-
+  {{ __platform_catalog | novacorrente.platform.edge_protection({'edge_waf_mode': edge_waf_mode, 'edge_waf_applications': edge_waf_applications,
+     'edge_waf_exclusions': edge_waf_exclusions, 'edge_limits': edge_limits, 'edge_ban_after': edge_ban_after, 'edge_max_body_mib': edge_max_body_mib}) }}
+__edge_rule_files: "{{ edge_waf_rule_set | novacorrente.platform.edge_rule_set('release/config/nginx/crs') }}"
+__edge_waf_module: /usr/lib/nginx/modules/ngx_http_modsecurity_module.so
+__edge_never_banned: >-
+  {{ (edge_unlimited_networks + edge_trusted_proxies + edge_load_balancer_networks + platform_operations_networks + [platform_container_networks])
+     | unique | sort }}

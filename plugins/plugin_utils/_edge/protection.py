@@ -1,0 +1,175 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The web application firewall, limits and bans of the edge: checks their settings, and turns them into what the templates need. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import hashlib
+import re
+import typing as t
+
+Values = t.Mapping[str, t.Any]
+
+# ModSecurity's word for each mode.
+ENGINES = {"off": "Off", "detect": "DetectionOnly", "block": "On"}
+PATH = r"/[A-Za-z0-9._~/-]*"
+TARGET = r"(ARGS|REQUEST_COOKIES|REQUEST_HEADERS):[A-Za-z0-9_.\[\]-]{1,100}"
+# A good password looks like anything.
+PASSWORDS = ("ARGS:password", "ARGS:json.password")
+# Below the numbers of the Core Rule Set, and above those of rules.conf.
+FIRST_RULE = 1000
+MIB = 1024 * 1024
+
+
+@dataclasses.dataclass(frozen=True)
+class Problem:
+    variable: str
+    value: t.Any
+    accepted: str
+
+    def __str__(self) -> str:
+        return f"{self.variable} is {self.value!r}. Accepted is {self.accepted}."
+
+
+def mode_of(value: t.Any) -> str:
+    """YAML reads off without quotes as false."""
+    return "off" if value is False else str(value)
+
+
+def entries(settings: Values, name: str) -> t.Iterator[tuple[str, Values]]:
+    """The dictionaries of a list, each with its name for a message. Validation reports other types by itself."""
+    given = settings.get(name)
+    return ((f"{name}[{number}]", entry) for number, entry in enumerate(given if isinstance(given, list) else ()) if isinstance(entry, t.Mapping))
+
+
+def problems(settings: Values, applications: t.Collection[str]) -> t.Iterator[Problem]:
+    """What the argument specs cannot tell. ``applications`` are the tiers that have routes."""
+    known = f"an application with routes: {', '.join(sorted(applications)) or 'there is none'}"
+    modes = settings.get("edge_waf_applications")
+    for name, mode in modes.items() if isinstance(modes, t.Mapping) else ():
+        if name not in applications:
+            yield Problem("A key of edge_waf_applications", name, known)
+        if mode_of(mode) not in ENGINES:
+            yield Problem(f"edge_waf_applications.{name}", mode, "off, detect or block")
+    for where, entry in (*entries(settings, "edge_waf_exclusions"), *entries(settings, "edge_limits")):
+        if str(entry.get("application")) not in applications:
+            yield Problem(f"{where}.application", entry.get("application"), known)
+        if entry.get("path") and not re.fullmatch(PATH, str(entry["path"])):
+            yield Problem(f"{where}.path", entry["path"], "a path of letters, digits and . _ ~ - /, which begins with /")
+    for where, entry in entries(settings, "edge_waf_exclusions"):
+        yield from exclusion_problems(where, entry)
+    seen = set()
+    for where, entry in entries(settings, "edge_limits"):
+        if not (entry.get("rate") or entry.get("connections")):
+            yield Problem(where, dict(entry), "a limit with rate or connections above 0")
+        if limit_name(entry) in seen:
+            yield Problem(where, dict(entry), "one limit for each application and path")
+        seen.add(limit_name(entry))
+
+
+def exclusion_problems(where: str, entry: Values) -> t.Iterator[Problem]:
+    for key, pattern, accepted in (
+        ("rules", "[1-9][0-9]{0,8}", "a list of rule numbers"),
+        ("targets", TARGET, "a list of ARGS:name, REQUEST_COOKIES:name or REQUEST_HEADERS:name"),
+    ):
+        given = entry.get(key) or []
+        if not isinstance(given, list) or not all(re.fullmatch(pattern, str(item)) for item in given):
+            yield Problem(f"{where}.{key}", given, accepted)
+    if not str(entry.get("reason") or "").strip():
+        yield Problem(f"{where}.reason", entry.get("reason"), "a text that says why the exclusion is needed")
+    if not (entry.get("rules") or entry.get("targets") or str(entry.get("path") or "").strip("/")):
+        yield Problem(where, dict(entry), "an exclusion with rules, targets or a path; edge_waf_applications turns all rules off")
+
+
+def path_pattern(path: str) -> str:
+    """A path matches whole segments, as a route does."""
+    return "^" + path.rstrip("/").replace(".", "[.]") + "(?:/|$)"
+
+
+def greater_than(number: int) -> str:
+    """A regular expression for the decimal numbers above this one. nginx cannot compare numbers."""
+    digits = str(number)
+    same_length = [f"{digits[:place]}[{int(digit) + 1}-9][0-9]{{{len(digits) - place - 1}}}" for place, digit in enumerate(digits) if digit != "9"]
+    return f"^0*(?:{'|'.join([f'[1-9][0-9]{{{len(digits)},}}', *same_length])})$"
+
+
+def controls(exclusion: Values) -> list[str]:
+    rules, targets = exclusion.get("rules") or [], exclusion.get("targets") or []
+    if rules and targets:
+        return [f"ruleRemoveTargetById={rule};{target}" for rule in rules for target in targets]
+    return [f"ruleRemoveById={rule}" for rule in rules] + [f"ruleRemoveTargetByTag=OWASP_CRS;{target}" for target in targets] or ["ruleEngine=Off"]
+
+
+def directives(mode: str, exclusions: t.Iterable[Values]) -> list[str]:
+    """For ModSecurity, in a location. The rules of a location run before the inherited ones."""
+    found = [(path_pattern(exclusion.get("path") or "/"), control) for exclusion in exclusions for control in controls(exclusion)]
+    rules = [
+        f'SecRule REQUEST_FILENAME "@rx {pattern}" "id:{number},phase:1,pass,nolog,t:none,t:normalizePath,ctl:{control}"'
+        for number, (pattern, control) in enumerate(found, FIRST_RULE)
+    ]
+    return [] if mode == "off" else [f"SecRuleEngine {ENGINES[mode]}", *rules]
+
+
+def limit_name(limit: Values) -> str:
+    return "limit_" + hashlib.sha256(f"{limit.get('application')} {str(limit.get('path') or '').rstrip('/')}".encode()).hexdigest()[:10]
+
+
+def limit_of(given: Values) -> dict[str, t.Any]:
+    rate = int(given.get("rate") or 0)
+    return {
+        "name": limit_name(given),
+        "pattern": path_pattern(given.get("path") or "/"),
+        "rate": f"{rate}r/{'m' if given.get('per') == 'minute' else 's'}" if rate else "",
+        "burst": rate if given.get("burst") is None else int(given["burst"]),
+        "connections": int(given.get("connections") or 0),
+    }
+
+
+def reaches(path: str, routes: t.Iterable[Values]) -> bool:
+    """Whether a request below the path can match one of the routes."""
+    return any(re.match(path_pattern(path), route["path"]) or f"{path.rstrip('/')}/".startswith(f"{route['path'].rstrip('/')}/") for route in routes)
+
+
+def application_of(name: str, entry: Values, settings: Values) -> dict[str, t.Any]:
+    own = {
+        variable: [each for _where, each in entries(settings, variable) if each["application"] == name] for variable in ("edge_waf_exclusions", "edge_limits")
+    }
+    routes = [route for route in entry["routes"] if not route["hidden"]]
+    for variable, given in own.items():
+        for path in (each["path"] for each in given if each.get("path") and not reaches(each["path"], routes)):
+            raise ValueError(Problem(f"A path in {variable}", path, f"a path in a route of {name}: {', '.join(route['path'] for route in routes)}"))
+    mode = mode_of(settings["edge_waf_applications"].get(name, settings["edge_waf_mode"]))
+    logins = [{"path": route["path"], "targets": PASSWORDS} for route in routes if route["login"]]
+    return {
+        "name": name,
+        "directives": directives(mode, [*logins, *own["edge_waf_exclusions"]]),
+        # ModSecurity would keep such a body in memory.
+        "streams": mode != "off" and entry["backend"]["max_body_mib"] > int(settings["edge_max_body_mib"]),
+        "limits": [limit_of(each) for each in own["edge_limits"]],
+    }
+
+
+def protection(catalog: t.Mapping[str, Values], settings: Values) -> dict[str, t.Any]:
+    """``applications`` has the settings by the name of a backend. Raises ValueError."""
+    routed = {name: entry for name, entry in catalog.items() if entry["backend"] and entry["routes"]}
+    if wrong := list(problems(settings, routed)):
+        raise ValueError(" ".join(map(str, wrong)))
+    applications = {entry["backend"]["name"] or name: application_of(name, entry, settings) for name, entry in routed.items()}
+    mode = mode_of(settings["edge_waf_mode"])
+    waf = mode != "off" or any(each["directives"] for each in applications.values())
+    limits = [limit for each in applications.values() for limit in each["limits"]]
+    bans = int(settings["edge_ban_after"]) > 0
+    return {
+        "waf": waf,
+        "engine": ENGINES[mode],
+        "bans": bans,
+        "on": waf or bans or bool(limits),
+        "applications": applications,
+        "limits": limits,
+        "large": greater_than(int(settings["edge_max_body_mib"]) * MIB),
+    }
