@@ -1,0 +1,12 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Checks the images that run for known vulnerabilities and for signatures, and writes their SBOMs. It changes nothing. Run it daily.
+#   ansible-playbook playbooks/scan_images.yml -i inventories/prod
+# With findings it fails, and raises the alert ImagesVulnerable. The `image_scan_*` variables of the role image_scan apply.
+- name: Scan the images that run
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Scan the images that run
+      ansible.builtin.include_role: {name: novacorrente.platform.image_scan, tasks_from: rescan.yml}
