@@ -3,6 +3,9 @@
 - name: Validate the inventory and the hosts
   import_playbook: validate.yml
 
+- name: Check new images
+  import_playbook: internal/image_gate.yml
+
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml
   vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one"}
