@@ -21,7 +21,16 @@ host_ssh_max_auth_tries: 6
 
 host_firewall_extra_rules: []
 host_firewall_connections_per_client: "{{ edge_connections_per_client | default(100) | int * 5 }}"
+host_firewall_new_per_second: "{{ edge_request_rate | default(50) | int * 2 if platform_security_profile == 'strict' else 0 }}"
 host_firewall_bridges: [docker0, br-*]
+
+host_hardening: "{{ platform_security_profile != 'basic' }}"
+host_ssh_forwarding: "{{ 'ops' in group_names }}"
+host_banner: Authorized users only. Unauthorized access is prohibited. Activity on this system is logged and may be monitored.
+
+host_audit_minimum_index: 80
+host_audit_exceptions: []
+host_audit_report: ""
 
 host_journal_max_use: 1G
 host_journal_keep_days: 30

@@ -142,6 +142,12 @@ argument_specs:
           - Connections that one address may have to what is open to everyone (V(any)), those without a request included; more are dropped. V(0) for no limit.
           - By default five times C(edge_connections_per_client), for an office behind one address. C(edge_unlimited_networks) and C(edge_trusted_proxies) have
             no limit.
+      host_firewall_new_per_second:
+        type: int
+        description:
+          - New connections a second from one address to the public ports, four times as many in a burst. More are dropped. V(0) is no limit.
+          - By default twice C(edge_request_rate) where C(platform_security_profile) is V(strict), and otherwise 0. It is off where
+            O(host_firewall_connections_per_client) is.
       host_firewall_bridges:
         type: list
         elements: str
@@ -149,6 +155,38 @@ argument_specs:
         description: >-
           Interfaces of local containers, which may open connections to the outside, and to what is for V(containers). A trailing C(*) matches any rest.
           None may lead to another network.
+      host_hardening:
+        type: bool
+        description: Whether the host is hardened further. True unless C(platform_security_profile) is V(basic).
+      host_ssh_forwarding:
+        type: bool
+        description: Whether a hardened host allows C(ssh -L) and serves as a jump host. True in the group C(ops).
+      host_banner:
+        type: str
+        default: Authorized users only. Unauthorized access is prohibited. Activity on this system is logged and may be monitored.
+        description: Text of C(/etc/issue) and C(/etc/issue.net) on a hardened host.
+      host_audit_minimum_index:
+        type: int
+        default: 80
+        description: Hardening index of Lynis below which C(audit.yml) fails.
+      host_audit_exceptions:
+        type: list
+        elements: dict
+        default: []
+        description: Findings of C(audit.yml) that are accepted, beside the platform's own. They do not change the hardening index.
+        options:
+          check:
+            type: str
+            required: true
+            description: The check, as the report names it. C(*) matches anything.
+          reason:
+            type: str
+            required: true
+            description: Why it is accepted.
+      host_audit_report:
+        type: path
+        default: ""
+        description: File on the controller that C(audit.yml) writes. Empty means C(reports/audit.md) in the inventory's directory.
       host_journal_max_use:
         type: str
         default: 1G

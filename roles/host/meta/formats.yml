@@ -17,4 +17,8 @@ host_firewall_extra_rules.tier: name
 host_firewall_extra_rules.ports: port
 host_firewall_extra_rules.networks: network4
 host_firewall_bridges: interface
+host_firewall_new_per_second: [0, 1000000]
+host_banner: text
+host_audit_minimum_index: [0, 100]
+host_audit_exceptions.reason: text
 host_journal_max_use: journald_size

@@ -169,3 +169,12 @@
     loop_var: host_operator
     index_var: host_index
     label: "{{ host_operator.name }}"
+
+# Also where the last person has been removed.
+- name: Manage people
+  ansible.builtin.include_tasks: people.yml
+  when: platform_people | length > 0 or 'platform_people' in ansible_facts.ansible_local
+
+- name: Harden the host
+  ansible.builtin.include_tasks: hardening.yml
+  when: host_hardening | bool

@@ -13,11 +13,17 @@ __host_client: "{{ ansible_facts.env.SSH_CONNECTION | default('') | split(' ') |
 __host_port: "{{ ansible_facts.env.SSH_CONNECTION | default('') | split(' ') | last }}"
 __host_ssh_networks: "{{ (host_ssh_networks + platform_operations_networks) | unique }}"
 __host_ssh_users: >-
-  {{ (host_ssh_only_users + [__host_login] + (host_operators | rejectattr('state', 'defined') | map(attribute='name') | list)) | select | unique
-     if host_ssh_only_users else [] }}
+  {{ (host_ssh_only_users + [__host_login] + (host_operators | rejectattr('state', 'defined') | map(attribute='name') | list)
+      + __host_people | map(attribute='name') | list) | select | unique if host_ssh_only_users else [] }}
 # Succeeds where the SSH server does what our file says. It does not without an Include in its own file, as on hosts that came from Debian 10, nor where that
 # has the settings before it. Blocks of Match are exceptions that somebody wanted. A server that does not run has no directory, and cannot be asked.
 __host_ssh_holds: test ! -d /run/sshd || test "$(/usr/sbin/sshd -T | grep -cxE '(permitrootlogin|passwordauthentication) no')" = 2
+
+__host_people: "{{ platform_people | rejectattr('state', 'defined') | list }}"
+__host_line_end: "\n"
+__host_people_keys: >-
+  {{ dict(__host_people | map(attribute='name') | map('regex_replace', '^', 'etc/ssh/people/')
+          | zip(__host_people | map(attribute='keys') | map('map', 'trim') | map('join', __host_line_end))) }}
 
 # The descriptors of this host's tiers.
 __host_tiers: "{{ __platform_catalog.values() | selectattr('hosts', 'contains', inventory_hostname) | list }}"
@@ -27,7 +33,7 @@ __host_packages_common: [ca-certificates, iproute2, nftables, openssh-server, pr
 __host_packages_machine: [chrony]
 __host_packages: >-
   {{ __host_packages_common + __host_packages_release + host_packages + ([] if __host_is_container else __host_packages_machine)
-     + (__host_tiers | map(attribute='packages') | flatten) }}
+     + (__host_tiers | map(attribute='packages') | flatten) + (__host_hardening_packages if host_hardening | bool else []) }}
 
 # Never upgraded behind the operator's back: what restarts containers, and what needs a reboot to take effect.
 __host_upgrade_blacklist:
@@ -79,3 +85,35 @@ __host_firewall_containers: "{{ host_firewall_bridges | map('regex_replace', '^(
 __host_firewall_unlimited: >-
   {{ (edge_unlimited_networks | default([]) + edge_trusted_proxies | default([]) + edge_load_balancer_networks | default([]))
      | reject('search', ':') | unique | sort }}
+
+# With host_hardening. docs/guides/harden-and-audit.md says what is left out of the baselines, and why.
+__host_hardening_packages: "{{ ['apt-show-versions', 'debsums', 'libpam-pwquality'] + ([] if __host_is_container else ['apparmor', 'auditd']) }}"
+__host_hardening_sysctl:
+  net.ipv4.conf.all.log_martians: 1
+  net.ipv4.conf.default.log_martians: 1
+  net.ipv4.conf.default.accept_source_route: 0
+  net.ipv4.conf.default.secure_redirects: 0
+  net.ipv4.icmp_echo_ignore_broadcasts: 1
+  net.ipv4.icmp_ignore_bogus_error_responses: 1
+  net.ipv6.conf.default.accept_source_route: 0
+  net.core.bpf_jit_harden: 2
+  dev.tty.ldisc_autoload: 0
+  fs.protected_hardlinks: 1
+  fs.protected_symlinks: 1
+  kernel.core_uses_pid: 1
+  kernel.randomize_va_space: 2
+  kernel.sysrq: 0
+
+# Not the option's default: the inventory's path differs between AWX jobs, and would make every host look changed.
+__host_audit_report: "{{ host_audit_report or inventory_dir ~ '/reports/audit.md' }}"
+# What an audit finds on every host of the platform, and why it stays.
+__host_audit_exceptions:
+  - {check: "lynis KRNL-6000 net.ipv4.conf.all.forwarding", reason: Containers are reached through the host.}
+  - {check: "lynis KRNL-6000 net.ipv4.conf.all.rp_filter", reason: Strict filtering drops the answers of hosts with several networks.}
+  - {check: "lynis KRNL-6000 kernel.modules_disabled", reason: Docker and nftables load modules when they first need them.}
+  - {check: "lynis SSH-7408 MaxSessions", reason: Ansible runs the tasks that it delegates to a host over one connection.}
+  - {check: "lynis SSH-7408 MaxAuthTries", reason: Each key in an agent counts as a try. See host_ssh_max_auth_tries.}
+  - {check: "lynis SSH-7408 Port", reason: Another port protects nothing. See host_ssh_networks.}
+  - {check: "lynis AUTH-9286*", reason: "Nobody logs in with a password, and one that has expired would also stop logins with a key."}
+  - {check: "lynis AUTH-9328*", reason: "The umask of sudo would keep containers from reading their files. Login shells have 027."}
+  - {check: "ssh-audit ecdsa-sha2-nistp256", reason: Clients that know only this key of the host would be locked out.}

@@ -1,0 +1,12 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Audits all hosts with Lynis, ssh-audit, a TLS check and connections between them, and writes one report. It fails on a finding without an exception.
+#   ansible-playbook playbooks/audit.yml -i inventories/prod
+# It installs the packages lynis, which brings a daily timer, and ssh-audit. The `host_audit_*` variables of the role host apply.
+- name: Audit the hosts
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Audit the hosts
+      ansible.builtin.include_role: {name: novacorrente.platform.host, tasks_from: audit.yml, rolespec_validate: false}

@@ -1,0 +1,120 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+---
+module: host_audit
+short_description: Audit a host with Lynis, ssh-audit and OpenSSL, or check what it can reach
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Returns what it sees. The filter P(novacorrente.platform.audit_report#filter) evaluates that.
+  - ssh-audit and OpenSSL ask this host alone. Lynis also refreshes the package lists, and writes C(/var/log/lynis.log).
+attributes:
+  check_mode:
+    support: full
+    description: It only reads.
+  diff_mode:
+    support: none
+    description: The result tells it all.
+  idempotent:
+    support: full
+    description: It only reads.
+  platform:
+    support: full
+    platforms: posix
+    description: The platforms the module runs on.
+options:
+  targets:
+    description: With these, nothing but one TCP connection to each is tried. Each is C(address:port).
+    type: list
+    elements: str
+  address:
+    description: The host's own address.
+    type: str
+    default: 127.0.0.1
+  ssh_port:
+    description: Port of the host's SSH server.
+    type: int
+    default: 22
+  tls_ports:
+    description: Ports of the host that are compared with Mozilla's intermediate profile.
+    type: list
+    elements: int
+    default: []
+"""
+
+EXAMPLES = r"""
+- name: Audit the host
+  novacorrente.platform.host_audit:
+    address: 192.0.2.11
+    tls_ports: [443]
+  become: true
+"""
+
+RETURN = r"""
+index:
+  description: The hardening index of Lynis, 0 to 100.
+  returned: without O(targets)
+  type: int
+findings:
+  description: Each has C(check), C(text) and C(grave).
+  returned: without O(targets)
+  type: list
+  elements: dict
+listening:
+  description: TCP ports on which something listens beyond the loopback.
+  returned: without O(targets)
+  type: list
+  elements: int
+reached:
+  description: For each target V(open), V(refused) or V(dropped).
+  returned: with O(targets)
+  type: dict
+"""
+
+import concurrent.futures
+import json
+import os
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._audit import listening_ports, lynis_report, reach, ssh_findings, tls_findings
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "targets": {"type": "list", "elements": "str"},
+            "address": {"type": "str", "default": "127.0.0.1"},
+            "ssh_port": {"type": "int", "default": 22},
+            "tls_ports": {"type": "list", "elements": "int", "default": []},
+        },
+        supports_check_mode=True,
+    )
+    params = module.params
+    if params["targets"] is not None:
+        with concurrent.futures.ThreadPoolExecutor(64) as pool:
+            module.exit_json(changed=False, reached=dict(zip(params["targets"], pool.map(reach, params["targets"]))))
+    lynis, ssh_audit = (module.get_bin_path(name, required=True) for name in ("lynis", "ssh-audit"))
+    report = os.path.join(module.tmpdir, "report.dat")
+    module.run_command([lynis, "audit", "system", "--cronjob", "--quiet", "--skip-plugins", "--report-file", report], cwd="/")
+    _code, answer, _errors = module.run_command([ssh_audit, "--json", "--skip-rate-test", "--port", str(params["ssh_port"]), params["address"]])
+    try:
+        with open(report, encoding="utf-8", errors="replace") as stream:
+            index, findings = lynis_report(stream.read())
+        findings += ssh_findings(json.loads(answer))
+    except (OSError, ValueError, KeyError) as error:
+        module.fail_json(msg=f"Lynis or ssh-audit has not finished its report: {error!r}. {answer[:200]}")
+    findings += [finding for port in params["tls_ports"] for finding in tls_findings(params["address"], port)]
+    listening = listening_ports(module.run_command(["ss", "--no-header", "--listening", "--tcp", "--numeric"], check_rc=True)[1])
+    module.exit_json(changed=False, index=index, findings=findings, listening=listening)
+
+
+if __name__ == "__main__":
+    main()

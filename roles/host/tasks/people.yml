@@ -1,0 +1,24 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Manage the accounts of people
+  novacorrente.platform.host_people:
+    people: "{{ __host_people | map(attribute='name') }}"
+    login: "{{ __host_login }}"
+  # The data tiers remove the logins of those in `former`.
+  register: host_people
+
+- name: Write what people may do
+  novacorrente.platform.files:
+    tree: people
+    name: host-people
+    modes:
+      etc/sudoers.d/61-platform-people: "0440"
+    files_from: __host_people_keys
+    absent: "{{ host_people.former | map('regex_replace', '^', '/etc/ssh/people/') }}"
+    directories: [{path: /etc/ssh/people}]
+    validate:
+      etc/ssh/sshd_config.d/90-platform-people.conf: [/usr/sbin/sshd, -t, -f, "%s"]
+      etc/sudoers.d/61-platform-people: [/usr/sbin/visudo, -c, -f, "%s"]
+    reactions:
+      - paths: [^/etc/ssh/sshd_config\.d/]
+        command: [/bin/sh, -c, "/usr/sbin/sshd -t && systemctl try-reload-or-restart {{ __host_ssh_service }}.service"]

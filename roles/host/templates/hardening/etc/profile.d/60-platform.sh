@@ -1,0 +1,4 @@
+# Managed by Ansible, collection novacorrente.platform: changes made here are overwritten.
+# shellcheck shell=sh
+umask 027
+ulimit -c 0
