@@ -42,6 +42,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.names import check_names
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import COMMON_ROLES, all_roles, all_secrets, required_variables, role_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.patience import check_patience
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.people import check_people
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import check_preflight_result
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import count_levels, report, summary
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.resources import check_ports, memory_of, ports_of
@@ -194,6 +195,7 @@ class ActionModule(ActionBase):
         check_addresses(findings, hosts, [host for tier in tiers.values() if tier.kind == "edge" for host in tier.hosts])
         check_names(findings, hosts, is_time_zone)
         check_patience(findings, hosts)
+        check_people(findings, hosts)
         check_zones(findings, hosts)
         check_clusters(findings, hosts, tiers)
         check_ports(findings, hosts, tiers)

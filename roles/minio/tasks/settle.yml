@@ -10,12 +10,13 @@
     region: "{{ minio_region }}"
     buckets: "{{ minio_buckets + __minio_app_buckets | map('community.general.dict_kv', 'name') | map('combine', {'noncurrent_days': 30}) | list }}"
     replication: "{{ minio_replication or omit }}"
-    policies: "{{ minio_policies + __minio_apps | map(attribute='policy') | list }}"
-    users: "{{ minio_users + __minio_apps | map(attribute='user') | list
+    policies: "{{ minio_policies + __minio_apps | map(attribute='policy') | list + __minio_people.policies }}"
+    users: "{{ minio_users + __minio_apps | map(attribute='user') | list + __minio_people.users
       + __platform_ended_logins | map('community.general.dict_kv', 'access_key') | map('combine', {'state': 'absent'}) | list }}"
   delegate_to: localhost
   become: false
   vars:
+    __minio_people: "{{ __platform_people | novacorrente.platform.people_accounts('s3') }}"
     __minio_apps: "{{ query('novacorrente.platform.app_accounts', 's3') }}"
     __minio_app_buckets: "{{ __minio_apps | selectattr('state', 'eq', 'present') | map(attribute='buckets') | flatten | unique
       | reject('in', minio_buckets | map(attribute='name') | list) | list }}"

@@ -48,6 +48,14 @@ platform_clock_tolerance: 5
 platform_secure_logging: true
 platform_security_profile: basic
 platform_fast_path: true
+platform_people: []
+platform_people_passwords: {}
+# The hosts keep the accounts of those who were removed, disabled. So a run that prepares the hosts knows whose logins must go.
+__platform_people:
+  people: "{{ platform_people }}"
+  passwords: "{{ platform_people_passwords }}"
+  former: "{{ __platform_hosts | map('extract', hostvars) | map(attribute='host_people.former', default=[]) | flatten | unique
+    if host_people is defined else [] }}"
 platform_job_timeout: 1800
 platform_job_retries: 3
 platform_logins: a

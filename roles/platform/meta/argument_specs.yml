@@ -60,6 +60,36 @@ argument_specs:
         type: str
         default: ''
         description: Internal IPv4 address of an external load balancer, on whose port 9000 the hosts reach S3. Empty means O(platform_vip).
+      platform_people:
+        type: list
+        elements: dict
+        default: []
+        description: The people who have access, see docs/guides/people.md. Delete an entry to remove all of a person's access.
+        options:
+          name:
+            type: str
+            required: true
+            description: Login name on the hosts. In services it is C(person_<name>).
+          role:
+            type: str
+            required: true
+            choices: [viewer, deployer, admin]
+            description: What the person may do.
+          keys:
+            type: list
+            elements: str
+            required: true
+            no_log: false
+            description: Public SSH keys. May be empty.
+          state:
+            type: str
+            choices: [absent]
+            description: Give V(absent) to remove the logins of a person whom the hosts do not remember, as after a disaster recovery.
+      platform_people_passwords:
+        type: dict
+        default: {}
+        no_log: true
+        description: Passwords for the data services and Prometheus, by the name of a person. Without one the person has SSH only.
       platform_security_profile:
         type: str
         choices: [basic, hardened, strict]

@@ -11,4 +11,5 @@ platform_leaf_certificate: text
 platform_leaf_key: text
 platform_alert_smtp_host: word
 platform_alert_smtp_port: port
+platform_people.keys: text
 platform_job_timeout: [1, 604800]
