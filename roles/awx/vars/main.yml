@@ -76,6 +76,8 @@ __awx_templates:
   repair: {description: Undo what a dead rollout left open.}
   repair_lock: {description: "Release the lock of a run that seems to be alive, and undo what it left open.", playbook: repair, survey: [repair_lock]}
   drift: {description: Fail if a member does not run what the inventory asks for.}
+  scan_images: {description: Check the running images for known vulnerabilities.}
+  audit: {description: Audit the hosts and write a report.}
   status: {description: Report the health of the platform.}
   gate: {description: Ask the gate of one tier., survey: [tier, gate_phase, gate_target, gate_from, gate_wait, gate_healthy_deadline]}
   certificates: {description: Renew the certificates that are due., survey: [rollout_policy, rollout_forced_because]}
