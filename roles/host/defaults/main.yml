@@ -17,7 +17,7 @@ host_ssh_port: "{{ ansible_port | default(22) }}"
 host_ssh_networks: ["0.0.0.0/0", "::/0"]
 host_ssh_new_per_minute: 60
 host_ssh_only_users: []
-host_ssh_max_auth_tries: 6
+host_ssh_max_auth_tries: "{{ 3 if platform_security_profile == 'strict' else 6 }}"
 
 host_firewall_extra_rules: []
 host_firewall_connections_per_client: "{{ edge_connections_per_client | default(100) | int * 5 }}"

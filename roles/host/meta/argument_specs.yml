@@ -98,8 +98,7 @@ argument_specs:
           If not empty, only these users, the operators and the user Ansible connects as may log in. Empty lets in each account that has a key.
       host_ssh_max_auth_tries:
         type: int
-        default: 6
-        description: Attempts to authenticate that one SSH connection may make.
+        description: Attempts to authenticate that one SSH connection may make. By default 6, or 3 where C(platform_security_profile) is V(strict).
       host_firewall_extra_rules:
         type: list
         elements: dict

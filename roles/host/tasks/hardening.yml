@@ -7,6 +7,7 @@
     name: host-hardening
     modes:
       etc/audit/rules.d/60-platform.rules: "0640"
+      usr/local/lib/platform/integrity: "0755"
     validate:
       etc/ssh/sshd_config.d/00-hardening.conf: [/usr/sbin/sshd, -t, -f, "%s"]
     reactions:
@@ -16,3 +17,9 @@
         command: [systemd-tmpfiles, --create, /etc/tmpfiles.d/61-platform-hardening.conf]
       - paths: [^/etc/audit/]
         command: [augenrules, --load]
+      - paths: [^/etc/systemd/system/]
+        command: [/bin/sh, -c, systemctl daemon-reload && systemctl enable --now platform-integrity.timer]
+      # Last, so that the files above are no changes.
+      - paths: ['/aide\.conf$']
+        command: [/usr/local/lib/platform/integrity]
+        holds: [test, -s, /var/lib/platform-integrity/aide.db]

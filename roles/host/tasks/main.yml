@@ -74,6 +74,11 @@
   register: __host_installed
   when: __host_packages | difference(__host_local.packages | default([])) | length > 0
 
+# Also where the last person has been removed. It comes first, so that a name that is refused never gets into AllowUsers.
+- name: Manage people
+  ansible.builtin.include_tasks: people.yml
+  when: platform_people | length > 0 or 'platform_people' in ansible_facts.ansible_local
+
 - name: Write the host's configuration
   novacorrente.platform.files:
     modes:
@@ -169,11 +174,6 @@
     loop_var: host_operator
     index_var: host_index
     label: "{{ host_operator.name }}"
-
-# Also where the last person has been removed.
-- name: Manage people
-  ansible.builtin.include_tasks: people.yml
-  when: platform_people | length > 0 or 'platform_people' in ansible_facts.ansible_local
 
 - name: Harden the host
   ansible.builtin.include_tasks: hardening.yml

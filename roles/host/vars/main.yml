@@ -87,7 +87,7 @@ __host_firewall_unlimited: >-
      | reject('search', ':') | unique | sort }}
 
 # With host_hardening. docs/guides/harden-and-audit.md says what is left out of the baselines, and why.
-__host_hardening_packages: "{{ ['apt-show-versions', 'debsums', 'libpam-pwquality'] + ([] if __host_is_container else ['apparmor', 'auditd']) }}"
+__host_hardening_packages: "{{ ['aide', 'libpam-pwquality'] + ([] if __host_is_container else ['apparmor', 'auditd']) }}"
 __host_hardening_sysctl:
   net.ipv4.conf.all.log_martians: 1
   net.ipv4.conf.default.log_martians: 1

@@ -29,7 +29,7 @@ case "$*" in
 show*platform-firewall.service*) printf 'Id=platform-firewall.service\\nLoadState=loaded\\nActiveState=active\\nUnitFileState=enabled\\n' ;;
 *" ssh.service") kill -HUP "$(cat /run/sshd.pid)" ;;
 "is-enabled platform-firewall.service"*) echo enabled ;;
-daemon-reload | try-restart*) ;;
+daemon-reload | "enable --now platform-integrity.timer" | try-restart*) ;;
 *) exec /usr/bin/systemctl "$@" ;;
 esac
 END
@@ -58,6 +58,7 @@ class Host:
     def play(self, playbook, **variables):
         reached = {"ansible_connection": "community.docker.docker", "ansible_docker_host": self.container, "ansible_user": "operator"}
         given = {**reached, "platform_address": "127.0.0.1", "platform_security_profile": "strict", "host_apt_cache_hours": 100000, **variables}
+        given["host_ssh_only_users"] = ["operator"]
         rule = {"tier": "platform", "ports": [8000], "from": ["any"]}
         write_files(self.home, {"hosts.json": {"platform": {"hosts": {"one": {"host_firewall_extra_rules": [rule], **given}}}}})
         # Lynis takes minutes on a busy machine.
@@ -122,6 +123,12 @@ def test_removed_people_are_logged_out_and_can_come_back(host):
     assert host.shell("ls /etc/ssh/people; grep NOPASSWD /etc/sudoers.d/61-platform-people")[1] == ""
     code, shown = host.play("host", platform_people=host.people(ana="viewer"))
     assert (code, host.ssh("ana", "true")[0], host.ssh("ana", "sudo -n true")[0]) == (0, 0, 1), shown
+
+
+def test_the_integrity_check_lists_a_changed_file_once(host):
+    host.shell("echo changed >/usr/local/bin/example")
+    runs = [host.shell("/usr/local/lib/platform/integrity") for _run in range(2)]
+    assert [(code, "/usr/local/bin/example" in shown) for code, shown in runs] == [(0, True), (0, False)], runs
 
 
 def test_the_audit_writes_a_report_and_fails_on_what_has_no_exception(host):

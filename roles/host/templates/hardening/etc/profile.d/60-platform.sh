@@ -2,3 +2,5 @@
 # shellcheck shell=sh
 umask 027
 ulimit -c 0
+# An idle shell ends after 15 minutes.
+export TMOUT=900
