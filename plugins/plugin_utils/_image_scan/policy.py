@@ -125,7 +125,7 @@ def evaluate(repository: str, report: Values, ages: t.Mapping[str, float | None]
             found["problems"].append(f"there is no readable database for its {ecosystem} packages")
         elif age > max_days:
             found["problems"].append(f"the database for its {ecosystem} packages is {age:.1f} days old, and image_scan_database_days is {max_days}")
-    counted = [] if packages_in(report) else [((NO_PACKAGES,), f"{NO_PACKAGES}: the scanner recognizes no package in it")]
+    counted: list[tuple[tuple[str, ...], str]] = [] if packages_in(report) else [((NO_PACKAGES,), f"{NO_PACKAGES}: the scanner recognizes no package in it")]
     for each in vulnerabilities_in(report):
         if policy.counts(each):
             counted.append((each.ids, str(each)))

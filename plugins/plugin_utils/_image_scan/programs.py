@@ -55,10 +55,12 @@ class Programs:
         if os.path.isfile(access.ca_file):
             shutil.copy(access.ca_file, folder / "trust/ca.crt")
 
-    def run(self, *words: str | pathlib.Path, accepted: t.Container[int] = (0,), **environment: str) -> subprocess.CompletedProcess[bytes]:
+    def run(
+        self, *words: str | pathlib.Path, accepted: t.Container[int] = (0,), environment: t.Mapping[str, str] | None = None
+    ) -> subprocess.CompletedProcess[bytes]:
         try:
             done = subprocess.run(
-                words, capture_output=True, timeout=TIMEOUT, cwd=self.folder, env={**os.environ, **environment}, stdin=subprocess.DEVNULL, check=False
+                words, capture_output=True, timeout=TIMEOUT, cwd=self.folder, env={**os.environ, **(environment or {})}, stdin=subprocess.DEVNULL, check=False
             )
         except (OSError, subprocess.TimeoutExpired) as error:
             raise ImageError(f"{words[0]} did not run to its end ({type(error).__name__})") from None
@@ -86,18 +88,18 @@ class Programs:
         # OSV-Scanner reads Docker's archives only, and skopeo writes none from layers that are compressed with zstd.
         with tempfile.TemporaryDirectory(dir=self.folder) as layers:
             options += ["--quiet", "--remove-signatures", "--retry-times=2", "--dest-decompress"]
-            self.run("skopeo", *platform, "copy", *options, source, f"dir:{layers}", **self.direct(source))
+            self.run("skopeo", *platform, "copy", *options, source, f"dir:{layers}", environment=self.direct(source))
             self.run("skopeo", "copy", "--quiet", f"dir:{layers}", f"docker-archive:{self.archive}")
 
     def write_sbom(self, file: pathlib.Path, name: str, digest: str) -> None:
         words = ["syft", "scan", f"docker-archive:{self.archive}", f"--source-name={name}", f"--source-version={digest}", "--output=cyclonedx-json"]
-        write_whole(file, self.run(*words, SYFT_CHECK_FOR_APP_UPDATE="false").stdout)
+        write_whole(file, self.run(*words, environment={"SYFT_CHECK_FOR_APP_UPDATE": "false"}).stdout)
 
     def scan(self, database: pathlib.Path, update: bool) -> dict[str, t.Any]:
         """No name of a package leaves the controller: whole databases are fetched."""
         options = ["--offline", *(["--download-offline-databases"] if update else []), "--all-packages", "--all-vulns", "--config=empty.toml", "--format=json"]
         words = ["osv-scanner", "scan", "image", "--archive", *options, str(self.archive)]
-        done = self.run(*words, accepted=(*SCANNED, NOTHING_FOUND), OSV_SCANNER_LOCAL_DB_CACHE_DIRECTORY=str(database))
+        done = self.run(*words, accepted=(*SCANNED, NOTHING_FOUND), environment={"OSV_SCANNER_LOCAL_DB_CACHE_DIRECTORY": str(database)})
         try:
             return {} if done.returncode == NOTHING_FOUND else dict(json.loads(done.stdout))
         except ValueError:
@@ -109,7 +111,7 @@ class Programs:
         (self.folder / "root.json").write_text('{"mediaType": "application/vnd.dev.sigstore.trustedroot+json;version=0.1"}', encoding="utf-8")
         trust = ["--registry-cacert=trust/ca.crt"] if self.is_own(reference) else []
         words = ["cosign", "verify", "--key=key.pub", "--private-infrastructure", "--trusted-root=root.json", *trust, reference]
-        self.run(*words, DOCKER_CONFIG=str(self.folder), **self.direct(reference))
+        self.run(*words, environment={"DOCKER_CONFIG": str(self.folder), **self.direct(reference)})
 
 
 def write_whole(file: pathlib.Path, content: bytes) -> None:

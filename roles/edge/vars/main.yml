@@ -26,7 +26,8 @@ __edge_front: "{{ 'health' if __edge_balanced else 'keepalived' }}"
 
 __edge_protection: >-
   {{ __platform_catalog | novacorrente.platform.edge_protection({'edge_waf_mode': edge_waf_mode, 'edge_waf_applications': edge_waf_applications,
-     'edge_waf_exclusions': edge_waf_exclusions, 'edge_limits': edge_limits, 'edge_ban_after': edge_ban_after, 'edge_max_body_mib': edge_max_body_mib}) }}
+     'edge_waf_exclusions': edge_waf_exclusions, 'edge_limits': edge_limits, 'edge_ban_after': edge_ban_after | int,
+     'edge_max_body_mib': edge_max_body_mib | int}) }}
 __edge_rule_files: "{{ edge_waf_rule_set | novacorrente.platform.edge_rule_set('release/config/nginx/crs') }}"
 __edge_waf_module: /usr/lib/nginx/modules/ngx_http_modsecurity_module.so
 __edge_never_banned: >-

@@ -27,6 +27,7 @@
       delegate_to: localhost
       vars: {ansible_become: false, ansible_python_interpreter: "{{ ansible_playbook_python }}"}
       when: not ansible_check_mode
+      no_log: "{{ platform_secure_logging }}"
   always:
     - name: End with an error if there are findings
       ansible.builtin.assert:
