@@ -1,0 +1,121 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The web application firewall, limits and bans on the lab's edge, with the example application behind it. The next file's converge turns them off."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import json
+import re
+import shlex
+
+import app_images
+import load
+import pytest
+import rollouts
+import support
+import visitors
+from waf_samples import PORTUGUESE, SAMPLES
+
+pytestmark = pytest.mark.long
+
+IMAGE = "nginx-waf:1"
+# Runs on a host of the lab: holds unfinished requests open, sends some more, and prints how often each status came.
+CLIENT = """
+import collections, http.client, json, socket, ssl, sys, time
+address, held, count, pause = sys.argv[1], int(sys.argv[2]), int(sys.argv[3]), float(sys.argv[4])
+context = ssl.create_default_context(cafile="/srv/platform/api/live/tls/ca.crt")
+slow = [context.wrap_socket(socket.create_connection((address, 443), 30), server_hostname=address) for _ in range(held)]
+for stream in slow:
+    stream.sendall(b"GET /health HTTP/1.1\\r\\nHost: x")
+found = collections.Counter()
+for _ in range(count):
+    connection = http.client.HTTPSConnection(address, timeout=30, context=context)
+    connection.request("GET", "/api/v1/tables", headers={"User-Agent": "e2e"})
+    found[connection.getresponse().status] += 1
+    connection.close()
+    time.sleep(pause)
+print(json.dumps(found))
+"""
+
+
+@pytest.fixture(scope="module")
+def settings(tmp_path_factory):
+    """The example's frontend on the image with ModSecurity."""
+    folder = tmp_path_factory.mktemp("images")
+    (folder / "nginx-waf").mkdir()
+    (folder / "nginx-waf/Dockerfile").write_text((support.REPO / "images/nginx-waf/Dockerfile").read_text())
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(app_images, "FOLDER", folder)
+        patch.setitem(app_images.IMAGES, IMAGE, {"FILES": f"{support.LAB}/frontend:latest"})
+        app_images.push(IMAGE)
+        digest = json.loads((app_images.layout(IMAGE) / "index.json").read_text())["manifests"][0]["digest"]
+    return {
+        "edge_nginx_image": f"{app_images.reference(IMAGE).rpartition(':')[0]}@{digest}",
+        "platform_security_profile": "strict",
+        "edge_limits": [{"application": "api", "path": "/api/v1/tables", "rate": 5}],
+        "edge_ban_after": 50,
+        "edge_ban_seconds": 60,
+    }
+
+
+@pytest.fixture(scope="module")
+def turned_on(settings):
+    """The rollout, with a writer and a reader beside the probe."""
+    before = rollouts.running()
+    with load.Load(load.token()) as traffic:
+        run = rollouts.converge("waf-on", "edge", **settings)
+    assert run.code == 0, run.text[-4000:]
+    return traffic, rollouts.restarted_since(before)
+
+
+def test_an_image_without_modsecurity_is_refused_before_a_restart():
+    before = rollouts.running()
+    run = rollouts.converge("waf-missing", "edge", edge_waf_mode="block", edge_nginx_image="{{ platform_images.frontend }}")
+    assert (run.code != 0, "has no ModSecurity" in run.text, rollouts.restarted_since(before)) == (True, True, [])
+
+
+def test_turning_it_on_costs_no_request(turned_on):
+    traffic, restarted = turned_on
+    assert sorted(restarted) == [("edge", host) for host in support.group("edge")]
+    assert traffic.failures == []
+    # The probe has a WebSocket too.
+    rollouts.assert_unnoticed()
+
+
+@pytest.mark.usefixtures("turned_on")
+@pytest.mark.parametrize("category", SAMPLES)
+def test_a_sample_of_each_category_is_blocked(category):
+    sample = SAMPLES[category]
+    status, body = visitors.ask(f"/api/v1/tables?{sample.query}", method=sample.method, headers=dict(sample.headers))
+    assert (status, "web application firewall" in body) == (403, True)
+
+
+@pytest.mark.usefixtures("turned_on")
+def test_the_example_application_works():
+    token = load.token()
+    status, page = visitors.ask("/")
+    assert status == 200
+    assert {visitors.ask(path)[0] for path in re.findall(r'"(/assets/[^"]+)"', page)} == {200}
+    table = load.ask(token, "GET", "/api/v1/tables")[1]["tables"][0]["name"]
+    assert load.ask(token, "GET", f"/api/v1/tables/{table}?limit=10&offset=0")[0] == 200
+    for number, text in enumerate(PORTUGUESE):
+        path = f"/api/v1/insights/e2e-waf-{number}"
+        assert load.ask(token, "PUT", path, {"title": "Produção", "text": text})[0] in (200, 201)
+        assert load.ask(token, "PATCH", path, {"title": "Manutenção"})[0] == 200
+        assert load.ask(token, "GET", path)[1]["text"] == text
+        assert load.ask(token, "DELETE", path)[0] == 204
+
+
+@pytest.mark.usefixtures("turned_on")
+def test_one_client_is_limited_and_banned_while_another_is_served():
+    def visit(host, *arguments):
+        return json.loads(support.ssh(host, shlex.join(["python3", "-c", CLIENT, support.vip(), *map(str, arguments)]), timeout=300))
+
+    greedy, modest = support.group("api")
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        too_many, few = pool.submit(visit, greedy, 100, 300, 0), pool.submit(visit, modest, 0, 60, 0.4)
+    assert too_many.result()["429"] >= 50
+    assert few.result() == {"200": 60}
+    assert visit(greedy, 0, 1, 0) == {"429": 1}
+    logs = "".join(support.ssh(host, "docker logs edge-haproxy-1 2>&1") for host in support.group("edge"))
+    assert re.findall(r'"banned": "([0-9.]+)"', logs) == [support.address(greedy)]
