@@ -69,8 +69,10 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-GROUP, JOURNAL = "platform-people", "systemd-journal"
-SHELL, NO_SHELL = "/bin/bash", "/usr/sbin/nologin"
+GROUP = "platform-people"
+JOURNAL = "systemd-journal"
+SHELL = "/bin/bash"
+NO_SHELL = "/usr/sbin/nologin"
 NUMBERS = [word for setting in ("UID_MIN=40000", "UID_MAX=49999", "GID_MIN=40000", "GID_MAX=49999") for word in ("--key", setting)]
 # What would start processes of an account without a login.
 SCHEDULES = ("/var/spool/cron/crontabs", "/var/lib/systemd/linger")
