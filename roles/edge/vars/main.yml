@@ -16,3 +16,20 @@ __edge_tries: 3
 
 # Seconds for which clients use one connection.
 __edge_keepalive_seconds: 20
+
+# Behind an external load balancer. The ports are also in plugins/plugin_utils/_edge/load_balancer.py, for the firewall.
+__edge_balanced: "{{ edge_load_balancer_networks | length > 0 }}"
+__edge_health_port: 8480
+__edge_tcp_offset: 400
+# The container that brings clients to this host, and so is the first to stop.
+__edge_front: "{{ 'health' if __edge_balanced else 'keepalived' }}"
+
+__edge_protection: >-
+  {{ __platform_catalog | novacorrente.platform.edge_protection({'edge_waf_mode': edge_waf_mode, 'edge_waf_applications': edge_waf_applications,
+     'edge_waf_exclusions': edge_waf_exclusions, 'edge_limits': edge_limits, 'edge_ban_after': edge_ban_after | int,
+     'edge_max_body_mib': edge_max_body_mib | int}) }}
+__edge_rule_files: "{{ edge_waf_rule_set | novacorrente.platform.edge_rule_set('release/config/nginx/crs') }}"
+__edge_waf_module: /usr/lib/nginx/modules/ngx_http_modsecurity_module.so
+__edge_never_banned: >-
+  {{ (edge_unlimited_networks + edge_trusted_proxies + edge_load_balancer_networks + platform_operations_networks + [platform_container_networks])
+     | unique | sort }}

@@ -55,7 +55,49 @@ argument_specs:
         type: str
         description:
           - Virtual IP address that the edge hosts share; clients connect to it. In the network of the edge hosts, and no host's own.
-          - Required where there is a group C(edge).
+          - Required where there is a group C(edge). With C(edge_load_balancer_networks) it is the address of the load balancer.
+      platform_s3_address:
+        type: str
+        default: ''
+        description: Internal IPv4 address of an external load balancer, on whose port 9000 the hosts reach S3. Empty means O(platform_vip).
+      platform_people:
+        type: list
+        elements: dict
+        default: []
+        description: The people who have access, see docs/guides/people.md. Delete an entry to remove all of a person's access.
+        options:
+          name:
+            type: str
+            required: true
+            description: Login name on the hosts. In services it is C(person_<name>).
+          role:
+            type: str
+            required: true
+            choices: [viewer, deployer, admin]
+            description: What the person may do.
+          keys:
+            type: list
+            elements: str
+            required: true
+            no_log: false
+            description: Public SSH keys. May be empty.
+          state:
+            type: str
+            choices: [absent]
+            description: Give V(absent) to remove the logins of a person whom the hosts do not remember, as after a disaster recovery.
+      platform_people_passwords:
+        type: dict
+        default: {}
+        no_log: true
+        description: Passwords for the data services and Prometheus, by the name of a person. Without one the person has SSH only.
+      platform_security_profile:
+        type: str
+        choices: [basic, hardened, strict]
+        default: basic
+        description:
+          - Sets the defaults of C(host_hardening), C(edge_tls_curves), C(edge_waf_mode) and C(edge_ban_after).
+          - V(hardened) hardens hosts and TLS, and the web application firewall only logs. With V(strict) it blocks, and repeat offenders are banned.
+          - Both need an nginx image with ModSecurity.
       platform_domain:
         type: str
         default: platform.example.org
