@@ -24,7 +24,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._render impo
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.roles import load_role, read_yaml
 
 # The roles that every managed host has.
-SYSTEM_ROLES = ("host", "docker", "prometheus")
+SYSTEM_ROLES = ("host", "docker", "prometheus", "healing", "logstore")
 NAME = re.compile(r"[A-Za-z_]\w+")
 # What Python reads of the variables, and so no role names.
 ALWAYS = ("platform_address", "platform_zone", "platform_domain", "platform_root", "platform_registry")

@@ -94,6 +94,8 @@ class Applications:
             config = resolve(app["image"], access_of({each: value(each, "") for each in REGISTRY_VARIABLES}))
         except image.ImageError as error:
             raise AnsibleError(f"platform_apps.{name}.image ({app['image']!r}) cannot be had: {error}. Accepted is an image in a registry.") from None
+        traced = {variable: text for variable, text in value("__platform_otel", {}).items() if variable not in app["secrets"]}
+        app = {**app, "env": {**traced, **app["env"]}}
         needs_proxy = app["kind"] == "web" or services.proxied(app, self.providers)
         member = compose.Member(
             app,

@@ -20,7 +20,7 @@ READY = f"{OWN_PATH}/ready"
 METRICS = f"{OWN_PATH}/metrics"
 PROXY_MEMORY_MIB = 96
 # Directories in platform_root and words of the firewall that are no tiers.
-RESERVED = ("all", "any", "app", "clients", "containers", "exporter", "host", "journal", "operations", "ops", "platform", "probe", "self")
+RESERVED = ("all", "any", "app", "clients", "containers", "exporter", "healer", "host", "journal", "operations", "ops", "platform", "probe", "self", "shipper")
 
 
 def prefix_of(name: str) -> str:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import PORT, complete
 
 Entry = dict[str, t.Any]
 Catalog = dict[str, Entry]
@@ -62,9 +62,18 @@ def unset(host: str, variable: str) -> None:
 
 def enabled_hosts(entry: Entry, tiers: t.Collection[str], flags: Flags) -> list[str]:
     """The hosts on which a tier with the key ``enabled`` runs, in an inventory that has ``tiers``."""
-    default = all(name in tiers for name in entry["enabled"]["default_with"])
+    default = entry["enabled"]["default"] and all(name in tiers for name in entry["enabled"]["default_with"])
     values = {host: flags(host, entry["enabled"]["variable"]) for host in entry["hosts"]}
     return [host for host, value in values.items() if (default if value is None else value)]
+
+
+def add_extras(entry: Entry, flags: Flags) -> None:
+    for extra in entry["extras"]:
+        if flags(entry["hosts"][0], extra["when"]):
+            entry["ports"] = [*entry["ports"], *(complete(port, PORT) for port in extra["ports"])]
+            entry["alerts"] = [*entry["alerts"], *extra["alerts"]]
+            if entry["certificate"]:
+                entry["certificate"]["usages"] = [*entry["certificate"]["usages"], *extra["usages"]]
 
 
 def build(sources: t.Iterable[Source], groups: Groups, flags: Flags = unset) -> Catalog:
@@ -78,6 +87,7 @@ def build(sources: t.Iterable[Source], groups: Groups, flags: Flags = unset) -> 
             entry["hosts"] = enabled_hosts(entry, unreplaced, flags)
     present = sorted((entry for entry in entries.values() if entry["hosts"]), key=lambda entry: entry["order"])
     for entry in present:
+        add_extras(entry, flags)
         entry["clients"] = [other["name"] for other in present if entry["name"] in other["uses"]]
     return {entry["name"]: entry for entry in present}
 

@@ -68,6 +68,7 @@ VERSIONS: Spec = {
 ENABLED: Spec = {
     "variable": required("str", "Boolean variable of the inventory, read for each host of the group."),
     "default_with": names("Where the variable is not set, the tier runs if the inventory has all these tiers and no application replaces one."),
+    "default": flag("False where the tier runs only if the variable, or its default in the role platform, is true.", True),
 }
 
 PORT: Spec = {
@@ -149,8 +150,33 @@ BACKEND: Spec = {
 
 AGENT: Spec = {
     "name": required("str", "Name of its certificate, and its label `tier` in metrics."),
-    "port": required("int", "TLS port on each host's own address. Only the tier's hosts may connect."),
+    "port": whole("TLS port on each host's own address. 0 for an agent that does not listen."),
     "purpose": text("What answers there, for messages."),
+    "from": names("Who may connect, as in ports[].from. By default the tier's hosts."),
+    "usages": names("Extended key usages of its certificate.", "serverAuth"),
+}
+
+EXTRA: Spec = {
+    "when": required("str", "Boolean variable, as the tier's first host or else the defaults of the role platform have it."),
+    "ports": {"type": "list", "elements": "dict", "default": [], "description": "Further entries of `ports`."},
+    "usages": names("Further entries of `certificate.usages`."),
+    "alerts": {"type": "list", "elements": "dict", "default": [], "description": "Further entries of `alerts`."},
+}
+
+COLLECTOR: Spec = {
+    "driver": {
+        **required("str", "How the server is asked. `relay` passes on what it serves at /metrics without TLS."),
+        "choices": ["minio", "mongodb", "neo4j", "nginx", "redis", "relay"],
+    },
+    "ports": {**required("dict", "Ports by the name of their server, which becomes the label `server` where there are several.")},
+    "service": text("For `relay`: the Compose service whose own address is asked. By default 127.0.0.1 is."),
+    "keep": text("For `relay`: a regular expression for the names of the metrics that are passed on.", ".*"),
+}
+
+HEALING: Spec = {
+    "enabled": flag("Containers that stay unhealthy are restarted.", True),
+    "handshake": whole("A port of its only container that must finish a TLS handshake, where the container's own health check misses a hang."),
+    "votes": text("Variable that is 0 on members that do not count for the quorum."),
 }
 
 METRICS: Spec = {
@@ -259,6 +285,9 @@ DESCRIPTOR: Spec = {
     "backend": optional("How the edge reaches its members.", BACKEND),
     "metrics": optional("Prometheus scrapes its members, over TLS where the tier has a certificate.", METRICS),
     "alerts": {"type": "list", "elements": "dict", "default": [], "description": "Alerting rules, as Prometheus takes them."},
+    "extras": rows("What it has only while a variable is true.", EXTRA),
+    "collector": optional("With platform_service_metrics, each member's host reads its metrics and gives them to the host's exporter.", COLLECTOR),
+    "healing": section("How platform_self_healing treats it.", HEALING),
     "backup": section("How its data are backed up and restored.", BACKUP),
     "probe": section(
         "What the probe asks during a rollout.",

@@ -55,6 +55,13 @@ def own_sources() -> tuple[Source, ...]:
     return tuple(read_source(name, f"{COLLECTION}.{name}", os.path.join(ROLES, name)) for name in names)
 
 
+@functools.cache
+def shared_defaults() -> dict[str, t.Any]:
+    """The defaults of the role platform, which hostvars lacks."""
+    with open(os.path.join(ROLES, "platform", "defaults", "main.yml"), encoding="utf-8") as stream:
+        return dict(yaml.load(stream, Loader=LOADER))
+
+
 def find_role(role: str) -> tuple[str, str] | None:
     """What include_role takes for a role, and its directory. Roles outside collections go by path: the playbooks are not beside them."""
     parts = role.split(".")
@@ -144,6 +151,10 @@ class Inventory:
     def flag(self, host: str, name: str) -> bool | None:
         """A boolean variable as the inventory has it for one host. Validation reports a value that is no boolean."""
         found = (self.variables.get("hostvars") or {}).get(host, {}).get(name)
+        if found is None:
+            found = shared_defaults().get(name)
+            if other := re.fullmatch(r"\{\{ (\w+) \}\}", str(found)):
+                return self.flag(host, other[1])
         return None if found is None else boolean(found, strict=False)
 
 

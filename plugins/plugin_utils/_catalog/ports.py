@@ -24,8 +24,13 @@ def with_agents(catalog: t.Mapping[str, Entry], hosts: t.Sequence[str]) -> Catal
     found = dict(catalog)
     for name, entry in catalog.items():
         if agent := entry["agent"]:
-            port = {"port": agent["port"], "purpose": agent["purpose"], "from": [name], "to": "own", "tls": True, "monitored": True}
-            descriptor = {"kind": "service", "ports": [port], "certificate": {}}
+            port = {"port": agent["port"], "purpose": agent["purpose"], "from": agent["from"] or [name], "to": "own", "tls": True, "monitored": True}
+            descriptor = {
+                "kind": "service",
+                "ports": [port] if agent["port"] else [],
+                "certificate": {"usages": agent["usages"]},
+                "validation": {"processes": entry["validation"]["processes"]},
+            }
             source = Source(agent["name"], entry["role"], entry["path"], descriptor, hosts=tuple(hosts))
             found[agent["name"]] = {**entry_of(source, {}), "clients": []}
     return found

@@ -83,6 +83,7 @@ FORMATS = {
     # Validation has a finding of its own for what is no address after this.
     "address": Format("an IPv4 address or a DNS name", LINE.accepts, lambda value: ipv4(str(value))),
     "registry": Format("a host and its port without https://, such as registry.example.org:5000", matching(r"([\w.-]+(:[0-9]{1,5})?(/[\w.-]+)*)?")),
+    "url": Format("an http:// or https:// URL without a login or a query", matching(r"(https?://[\w.-]+(:[0-9]{1,5})?(/[\w.~/-]*)?)?")),
     "cron": Format("five cron fields, such as 0 2 * * *, and no alias such as @daily", is_five_cron_fields),
     "time_zone": Format("a name of the IANA database, such as Etc/UTC", lambda value: LINE.accepts(value) and is_time_zone(str(value))),
     "pem": Format("PEM", lambda value: True, repaired_pem),

@@ -76,6 +76,29 @@ platform_alertmanager_urls: "{{ __platform_prometheus | map('regex_replace', '$'
 __platform_prometheus: "{{ groups['prometheus'] | default([]) | novacorrente.platform.addresses(hostvars) | map('regex_replace', '^', 'https://') | list }}"
 platform_prometheus_username: platform
 platform_prometheus_password: "{{ prometheus_password | default('') }}"
+platform_observability: false
+platform_alert_routing: "{{ platform_observability }}"
+platform_uptime: "{{ platform_observability }}"
+platform_self_healing: "{{ platform_observability }}"
+platform_service_metrics: "{{ platform_observability }}"
+platform_dashboards: "{{ platform_observability }}"
+platform_central_logs: "{{ platform_observability }}"
+platform_traces: "{{ platform_observability }}"
+platform_traces_endpoint: ""
+platform_traces_ratio: 1.0
+# The standard variables of OpenTelemetry for the members of `tier`. Without an endpoint, the example application writes its spans to its log.
+__platform_otel: "{{ __platform_otel_all | dict2items | selectattr('value') | items2dict if platform_traces | bool else {} }}"
+__platform_otel_all:
+  OTEL_SERVICE_NAME: "{{ tier }}"
+  OTEL_RESOURCE_ATTRIBUTES: "service.namespace={{ platform_name | urlencode }},host.name={{ inventory_hostname | urlencode }}"
+  OTEL_PROPAGATORS: tracecontext,baggage
+  OTEL_TRACES_SAMPLER: parentbased_traceidratio
+  OTEL_TRACES_SAMPLER_ARG: "{{ platform_traces_ratio | string }}"
+  OTEL_TRACES_EXPORTER: "{{ 'otlp' if platform_traces_endpoint else 'console' if tier in __platform_example else 'none' }}"
+  OTEL_METRICS_EXPORTER: none
+  OTEL_LOGS_EXPORTER: none
+  OTEL_EXPORTER_OTLP_PROTOCOL: http/protobuf
+  OTEL_EXPORTER_OTLP_ENDPOINT: "{{ platform_traces_endpoint }}"
 platform_restart: ""
 platform_scrape_seconds: 5
 platform_canary_seconds: 60

@@ -249,6 +249,39 @@ argument_specs:
         type: str
         default: ""
         description: A tier or application whose members are restarted, one after the other, even where nothing about them changed. For the command line.
+      platform_observability:
+        type: bool
+        default: false
+        description: The default of the seven switches below. Set them in C(group_vars/all). All but O(platform_traces) need the group C(prometheus).
+      platform_alert_routing:
+        type: bool
+        description: Routes alerts to channels and to the person on call, and joins the Alertmanagers. By default O(platform_observability).
+      platform_uptime:
+        type: bool
+        description: Measures each application through the edge, with burn-rate alerts and monthly reports. By default O(platform_observability).
+      platform_self_healing:
+        type: bool
+        description: Restarts containers that stay unhealthy. By default O(platform_observability).
+      platform_service_metrics:
+        type: bool
+        description: Collects metrics of the databases, nginx, the pipeline, containers and hosts. By default O(platform_observability).
+      platform_dashboards:
+        type: bool
+        description: Provides the overview page and the dashboards for Grafana. By default O(platform_observability).
+      platform_central_logs:
+        type: bool
+        description: Sends the logs of hosts and containers, and the audit trail, to the Prometheus hosts. By default O(platform_observability).
+      platform_traces:
+        type: bool
+        description: Gives applications the C(OTEL_*) variables. A change rolls all applications. By default O(platform_observability).
+      platform_traces_endpoint:
+        type: str
+        default: ""
+        description: Base URL of your OTLP/HTTP receiver. Without it the example application logs its spans, and other applications export none.
+      platform_traces_ratio:
+        type: float
+        default: 1.0
+        description: Share of new traces that are recorded, from 0 to 1.
       platform_scrape_seconds:
         type: int
         default: 5

@@ -11,3 +11,5 @@ platform_leaf_key: text
 platform_alert_smtp_host: word
 platform_alert_smtp_port: port
 platform_job_timeout: [1, 604800]
+platform_traces_endpoint: url
+platform_traces_ratio: [0, 1]

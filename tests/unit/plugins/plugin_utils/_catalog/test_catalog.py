@@ -68,7 +68,7 @@ EXAMPLE = {"api": ["a"], "mongodb": ["m"], "neo4j": ["n1", "n2"]}
     ],
 )
 def test_a_variable_and_other_tiers_decide_where_a_tier_runs(groups, values, hosts):
-    found = catalog.build(load.own_sources(), groups, lambda host, variable: {"neo4j_applier": values}[variable].get(host))
+    found = catalog.build(load.own_sources(), groups, lambda host, variable: {"neo4j_applier": values}.get(variable, {}).get(host))
     assert found.get("applier", {}).get("hosts") == hosts
 
 
