@@ -11,6 +11,7 @@ memory: [neo4j_applier_memory_mib]
 uses: [mongodb, neo4j]
 ports:
   - {port: 9103, purpose: metrics of the applier}
+collector: {driver: relay, ports: {applier: 9103}, keep: applier_.*}
 gate:
   findings:
     - {code: NEO_OUTBOX_UNKNOWN, follows: mongodb}

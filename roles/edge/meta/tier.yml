@@ -26,6 +26,7 @@ certificate: {domain: true, virtual_address: true}
 validation:
   variables: [{name: platform_vip}]
 metrics: {job: haproxy, port: 8404}
+collector: {driver: nginx, ports: {nginx: 8081}}
 alerts:
   - alert: EdgeUnmeasured
     expr: max(up{job="haproxy"}) == 0

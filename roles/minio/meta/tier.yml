@@ -74,6 +74,16 @@ offers:
       - option httpchk
       - http-check send meth GET uri /minio/health/cluster/read ver HTTP/1.1 hdr Host s3
       - http-check expect status 200
+collector: {driver: minio, ports: {minio: 9000}}
+extras:
+  - when: platform_service_metrics
+    alerts:
+      # The drives of a node that is down count too, and MemberDown reports that node.
+      - alert: MinIODriveOffline
+        expr: max by (tier) (minio_cluster_drive_offline_total) > 0 unless on (tier) member:up == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "Drives of MinIO are offline: {{ $value }}."}
 gate:
   start_time: true
   findings:

@@ -46,6 +46,26 @@ offers:
     roles: [{role: readWrite, db: "{database}"}, {role: dbAdmin, db: "{database}"}]
     state: "{state}"
 update: {downgrade: compatible}
+collector: {driver: mongodb, ports: {mongodb: 27017}}
+healing: {handshake: 27017, votes: mongodb_votes}
+extras:
+  - when: platform_service_metrics
+    alerts:
+      - alert: MongoDBLagging
+        expr: mongodb_replication_lag_seconds > 60
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "MongoDB on {{ $labels.member }} is {{ $value | humanizeDuration }} behind the primary."}
+      - alert: MongoDBNoPrimary
+        expr: max by (tier) (mongodb_primary_known) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "The replica set has no primary, so nothing can be written."}
+      - alert: ConnectionsExhausted
+        expr: mongodb_connections / mongodb_connections_limit > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "MongoDB on {{ $labels.member }} uses {{ $value | humanizePercentage }} of its connections."}
 gate:
   start_time: true
   findings:

@@ -32,6 +32,7 @@ offers:
     database: neo4j
   proxy: {listen: 7687}
 update: {downgrade: never, renewal: restart}
+collector: {driver: neo4j, ports: {neo4j: 7473}}
 gate:
   start_time: true
   findings:

@@ -52,6 +52,21 @@ offers:
       - option tcp-check
       - tcp-check send "AUTH {username} {password}\r\nROLE\r\nQUIT\r\n"
       - tcp-check expect string master
+collector: {driver: redis, ports: {cache: 6379, queue: 6380}}
+extras:
+  - when: platform_service_metrics
+    alerts:
+      - alert: RedisReplicaDisconnected
+        expr: redis_master_link_up == 0
+        for: 3m
+        labels: {severity: warning}
+        annotations: {summary: "The {{ $labels.server }} on {{ $labels.member }} has no link to its master."}
+      # The cache evicts keys, and may be full.
+      - alert: RedisFull
+        expr: redis_memory_used_bytes{server="queue"} / (redis_memory_max_bytes > 0) > 0.9
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "The queue on {{ $labels.member }} uses {{ $value | humanizePercentage }} of its memory, and refuses writes when it is full."}
 gate:
   start_time: true
   findings:
