@@ -3,3 +3,15 @@
 prometheus_retention_days: 15
 prometheus_retention_size: 2GB
 prometheus_memory_max: 512M
+prometheus_channels: []
+prometheus_heartbeat_url: ""
+prometheus_oncall_people: []
+prometheus_oncall_start: "2026-01-05 09:00"
+prometheus_oncall_shift_days: 7
+prometheus_oncall_time_zone: "{{ platform_time_zone }}"
+prometheus_oncall_overrides: []
+prometheus_oncall_escalation_minutes: [15, 30]
+prometheus_oncall_alerts: [MemberDown]
+prometheus_uptime_objective: 99.9
+prometheus_uptime_objectives: {}
+prometheus_uptime_address: "{{ platform_vip | default('') }}"

@@ -3,3 +3,10 @@
 prometheus_retention_days: [1, 36500]
 prometheus_retention_size: prometheus_size
 prometheus_memory_max: systemd_size
+prometheus_oncall_shift_days: [1, 366]
+prometheus_oncall_time_zone: time_zone
+prometheus_oncall_escalation_minutes: [1, 1440]
+prometheus_oncall_alerts: name
+prometheus_uptime_objective: [50, 99.999]
+prometheus_uptime_objectives: [50, 99.999]
+prometheus_uptime_address: word

@@ -11,3 +11,11 @@ ports:
 certificate: {usages: [serverAuth]}
 units: [prometheus.service, prometheus-alertmanager.service, prometheus-blackbox-exporter.service]
 agent: {name: exporter, port: 9110, purpose: metrics of the host}
+validation: {rule: prometheus}
+extras:
+  # Each Prometheus sends to all Alertmanagers, and those agree on who notifies.
+  - when: platform_alert_routing
+    ports:
+      - {port: 9093, purpose: Alertmanager, from: [self], tls: true}
+      - {port: 9094, purpose: the cluster of Alertmanagers, from: [self]}
+    usages: [clientAuth]

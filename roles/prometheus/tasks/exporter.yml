@@ -38,8 +38,11 @@
     name: exporter
     tree: exporter
     # By this the package's own service once showed how the backups are.
-    absent: [/etc/systemd/system/prometheus-node-exporter.service.d/60-platform.conf]
+    absent: "{{ ['/etc/systemd/system/prometheus-node-exporter.service.d/60-platform.conf'] + __prometheus_off_files }}"
     reactions:
+      # A part that has been turned off.
+      - paths: ["/platform-(watch-|shipper|logstore)"]
+        command: [/bin/sh, -c, "{{ __prometheus_off_command }}"]
       - paths: [^/etc/systemd/system/]
         command: [systemctl, daemon-reload]
       - paths: [/prometheus-node-exporter\.service\.d/]
@@ -48,3 +51,7 @@
         command: [/bin/sh, -c, "systemctl enable platform-exporter.service && systemctl restart platform-exporter.service"]
         holds: [/bin/sh, -c, "systemctl is-enabled --quiet platform-exporter.service && systemctl is-active --quiet platform-exporter.service"]
   when: *certified
+
+- name: Provide the parts of monitoring that are on
+  ansible.builtin.include_tasks: agents.yml
+  when: __prometheus_on.values() is any

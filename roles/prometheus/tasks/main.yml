@@ -23,10 +23,20 @@
     owner: "{{ __prometheus_user }}"
     group: "{{ __prometheus_user }}"
     mode: "0400"
+    absent: "{{ [] if platform_alert_routing | bool else [__prometheus_settings ~ '/routing.yml'] }}"
+    validate:
+      etc/prometheus/platform/routing.yml: [amtool, check-config, "%s"]
+    reactions:
+      - paths: [/platform/routing\.yml$]
+        command: [systemctl, reload-or-restart, prometheus-alertmanager.service]
 
 - name: Write the configuration
   novacorrente.platform.files:
+    absent: "{{ [] if __prometheus_has_more_rules else [__prometheus_settings ~ '/rules/observability.yml'] }}"
     reactions:
+      # The cluster reads its authorities at the start only.
+      - paths: [/platform/cluster\.yml$]
+        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl restart prometheus-alertmanager.service"]
       - paths: [/platform/prometheus\.yml$, /platform/rules/]
         command: [systemctl, reload-or-restart, prometheus.service]
       - paths: [/platform/alertmanager\.yml$]
@@ -45,3 +55,7 @@
   loop: "{{ __prometheus_packages | map('regex_replace', '$', '.service') | difference(__prometheus_local.services | default([])) }}"
   # A dry run on a bare host has not installed them.
   when: not (ansible_check_mode and __prometheus_installed is changed)
+
+- name: Provide the reports, the dashboards and the log store
+  ansible.builtin.include_tasks: servers.yml
+  when: __prometheus_on.values() is any

@@ -20,6 +20,82 @@ __prometheus_chat_escaped: '\1{{ __prometheus_chat_escape }}'
 __prometheus_edge_is_public: "{{ (platform_pki_dir ~ '/acme/platform.pem') is file
   or __prometheus_edges[:1] | map('extract', hostvars, 'edge_certificate') | select('defined') | list | length > 0 }}"
 __prometheus_edges: "{{ __platform_catalog.values() | selectattr('kind', 'eq', 'edge') | map(attribute='hosts') | flatten }}"
+__prometheus_routing: >-
+  {{ __platform_catalog | novacorrente.platform.alert_routing(channels=__prometheus_channels, oncall=__prometheus_oncall, heartbeat=prometheus_heartbeat_url) }}
+# No channel of the inventory can have this name.
+__prometheus_channels: "{{ [__prometheus_plain_channel] + prometheus_channels }}"
+__prometheus_plain_channel:
+  name: "-platform"
+  email: "{{ platform_alert_email_to if platform_alert_smtp_host else [] }}"
+  chat: "{{ platform_alert_webhook_url }}"
+  severities: [critical, warning, info]
+__prometheus_oncall:
+  people: "{{ prometheus_oncall_people }}"
+  start: "{{ prometheus_oncall_start }}"
+  shift_days: "{{ prometheus_oncall_shift_days | int }}"
+  time_zone: "{{ prometheus_oncall_time_zone }}"
+  overrides: "{{ prometheus_oncall_overrides }}"
+  escalation_minutes: "{{ prometheus_oncall_escalation_minutes }}"
+  alerts: "{{ prometheus_oncall_alerts }}"
+__prometheus_alertmanagers: >-
+  {{ groups['prometheus'] | sort | novacorrente.platform.addresses(hostvars) if platform_alert_routing | bool else [platform_address] }}
+__prometheus_uptime: >-
+  {{ __platform_catalog | novacorrente.platform.uptime_targets(domain=platform_domain, objective=prometheus_uptime_objective | float,
+                                                               objectives=prometheus_uptime_objectives) if platform_uptime | bool else {} }}
+__prometheus_uptime_seconds: 10
+__prometheus_has_more_rules: "{{ platform_alert_routing | bool or platform_service_metrics | bool or __prometheus_uptime | length > 0 }}"
+__prometheus_reports: /var/lib/platform-reports
+__prometheus_dashboards: >-
+  {{ __platform_catalog | novacorrente.platform.grafana_dashboards(
+       switches=['platform_'] | product(__prometheus_on | dict2items | selectattr('value') | map(attribute='key')) | map('join') | list) }}
+__prometheus_dashboard_files: >-
+  {{ dict(__prometheus_dashboards | map('regex_replace', '^(.+)$', __prometheus_reports[1:] ~ '/dashboards/\1.json')
+          | zip(__prometheus_dashboards.values() | map('to_nice_json'))) }}
+__prometheus_collectors: >-
+  {%- set mine = __platform_catalog.values() | selectattr('collector') | selectattr('hosts', 'contains', inventory_hostname) | list -%}
+  {{ dict(mine | map(attribute='name') | zip(mine | map(attribute='collector'))) }}
+
+# The package in files/, as the module files takes it.
+__prometheus_sources: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/platform_watch/*.py') | sort }}"
+__prometheus_program: >-
+  {{ dict(__prometheus_sources | map('regex_replace', '^.*/files/', 'usr/local/lib/platform/') | zip(__prometheus_sources))
+     | dict2items(key_name='path', value_name='src') }}
+__prometheus_on:
+  service_metrics: "{{ platform_service_metrics | bool }}"
+  uptime: "{{ platform_uptime | bool }}"
+  dashboards: "{{ platform_dashboards | bool }}"
+  self_healing: "{{ 'healing' in __platform_catalog }}"
+  central_logs: "{{ 'logstore' in __platform_catalog }}"
+# What is removed from a host on which a part is off: its units, the manifests of its trees, and its metrics. Logs and reports stay.
+__prometheus_parts:
+  - runs: "{{ __prometheus_on.service_metrics }}"
+    units: [platform-watch-collector.service]
+    trees: [collector]
+    metrics: [collector]
+  - runs: "{{ __prometheus_on.uptime and inventory_hostname in groups['prometheus'] }}"
+    units: [platform-watch-uptime.timer]
+    trees: [uptime]
+    metrics: [uptime]
+  - runs: "{{ __prometheus_on.self_healing }}"
+    units: [platform-watch-healer.service]
+    trees: [healer]
+    metrics: [healer]
+  - runs: "{{ __prometheus_on.central_logs }}"
+    units: [platform-watch-container-logs.service, platform-shipper.service]
+    trees: [shipper]
+    metrics: []
+  - runs: "{{ inventory_hostname in __platform_catalog.logstore.hosts | default([]) }}"
+    units: [platform-logstore.service, platform-watch-log-retention.timer]
+    trees: [logstore]
+    metrics: [logstore]
+__prometheus_off: "{{ __prometheus_parts | rejectattr('runs') | list }}"
+__prometheus_off_units: "{{ __prometheus_off | map(attribute='units') | flatten }}"
+__prometheus_off_files: >-
+  {{ ['/etc/systemd/system/', '/etc/systemd/system/multi-user.target.wants/'] | product(__prometheus_off_units) | map('join') | list
+     + __prometheus_off | map(attribute='trees') | flatten | map('regex_replace', '^(.+)$', '/var/lib/novacorrente/manifests/\1.json') | list }}
+__prometheus_off_command: >-
+  for unit in {{ __prometheus_off_units | join(' ') }}; do ! systemctl is-active --quiet $unit || systemctl stop $unit || exit; done;
+  rm -f {{ __prometheus_off | map(attribute='metrics') | flatten | map('regex_replace', '^(.+)$', '/var/lib/platform-\1/metrics/*.prom') | join(' ') }}
 # What neither service may do.
 __prometheus_confined: |-
   NoNewPrivileges=yes

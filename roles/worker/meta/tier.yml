@@ -11,6 +11,7 @@ uses: [edge, redis]
 update: {slots: {a: 0, b: 0}, canary: true, drain_first: true}
 gate: {scope: member, start_time: true}
 validation: {requires: [edge, minio, redis]}
+collector: {driver: relay, ports: {worker: 9102}, service: worker, keep: "pipeline_.*(?<!_created)"}
 alerts:
   # It has no port. The API knows from Redis when one was last there; what it knew before Redis went away says nothing.
   - alert: TierDown

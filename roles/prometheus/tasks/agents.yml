@@ -1,0 +1,32 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# On each host, where a switch of platform_observability is on.
+- name: Write the program platform-watch
+  novacorrente.platform.files:
+    name: watch
+    tree: watch
+    extra_files: "{{ __prometheus_program }}"
+    modes: {usr/local/bin/platform-watch: "0755"}
+    reactions:
+      - paths: [^/usr/local/]
+        command: [systemctl, try-restart, platform-watch-*.service]
+
+- name: Write the collector's service and keep it running
+  novacorrente.platform.files:
+    name: collector
+    tree: collector
+    reactions:
+      - paths: [^/etc/]
+        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl enable $0 && systemctl restart $0", platform-watch-collector.service]
+        holds: [/bin/sh, -c, "systemctl is-enabled --quiet $0 && systemctl is-active --quiet $0", platform-watch-collector.service]
+  when: platform_service_metrics | bool
+
+- name: Provide the healer
+  ansible.builtin.include_role: {name: novacorrente.platform.healing}
+  when: __prometheus_on.self_healing
+  vars: {tier: healer}
+
+- name: Provide the shipper of the logs
+  ansible.builtin.include_role: {name: novacorrente.platform.logstore, tasks_from: agent.yml}
+  when: __prometheus_on.central_logs
+  vars: {tier: shipper}

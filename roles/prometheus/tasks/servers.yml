@@ -1,0 +1,38 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# On the Prometheus hosts, where a switch of platform_observability is on.
+- name: Write the timer of the uptime reports and keep it running
+  novacorrente.platform.files:
+    name: uptime
+    tree: uptime
+    directories:
+      - {path: "{{ __prometheus_reports }}"}
+      - {path: "{{ __prometheus_reports }}/uptime", owner: "{{ __prometheus_user }}"}
+    reactions:
+      - paths: [^/etc/]
+        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl enable $0 && systemctl restart $0", platform-watch-uptime.timer]
+        holds: [/bin/sh, -c, "systemctl is-enabled --quiet $0 && systemctl is-active --quiet $0", platform-watch-uptime.timer]
+  when: platform_uptime | bool
+
+- name: Write the overview page and the dashboards
+  novacorrente.platform.files:
+    name: dashboards
+    tree: dashboards
+    files_from: __prometheus_dashboard_files
+  when: platform_dashboards | bool
+
+- name: Provision the Grafana that is installed here
+  novacorrente.platform.files:
+    name: grafana
+    tree: grafana
+    group: grafana
+    mode: "0640"
+    reactions:
+      - paths: [^/etc/grafana/]
+        command: [systemctl, try-restart, grafana-server.service]
+  when: platform_dashboards | bool and __prometheus_local.packages | default([]) | intersect(['grafana', 'grafana-enterprise']) | length > 0
+
+- name: Provide the log store
+  ansible.builtin.include_role: {name: novacorrente.platform.logstore}
+  when: inventory_hostname in __platform_catalog.logstore.hosts | default([])
+  vars: {tier: logstore}
