@@ -1,0 +1,25 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Tier descriptor: docs/reference/tier-descriptor.md.
+title: self-healing
+kind: service
+order: 4
+group: prometheus
+enabled: {variable: platform_self_healing, default: false}
+agent: {name: healer, port: 9111, purpose: reports of the healer, from: [platform], usages: [serverAuth, clientAuth]}
+validation: {processes: [platform-watch]}
+alerts:
+  - alert: HealingGaveUp
+    expr: max by (tier, member, service) (platform_healing_gave_up) == 1
+    labels: {severity: critical}
+    annotations: {summary: "Restarts have not helped {{ $labels.service }} of {{ $labels.tier }} on {{ $labels.member }}. It is no longer restarted."}
+  - alert: HealingBlocked
+    expr: max by (tier, member, service, reason) (platform_healing_blocked{reason!="gave_up"})
+    for: 10m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.service }} of {{ $labels.tier }} on {{ $labels.member }} is unhealthy and not restarted. Reason: {{ $labels.reason }}."}
+  - alert: HealerStalled
+    expr: max by (member) (up{job="hosts"} == 1 unless on (member) (time() - platform_healing_checked_timestamp_seconds < 300))
+    for: 5m
+    labels: {severity: warning}
+    annotations: {summary: "The healer on {{ $labels.member }} does not check its containers."}
