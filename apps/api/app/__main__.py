@@ -19,6 +19,7 @@ import types
 import typing as t
 
 import uvicorn
+from common import tracing
 
 from . import log_setup
 from .main import create_app, load_settings
@@ -106,6 +107,7 @@ def _context(config: uvicorn.Config, default: t.Callable[[], ssl.SSLContext]) ->
 def main() -> int:
     settings = load_settings()
     log_setup.configure(settings.log_level)
+    tracing.configure()
     options: dict[str, t.Any] = {
         "host": settings.host,
         "port": settings.port,

@@ -9,6 +9,7 @@ import time
 import typing as t
 
 import redis.asyncio
+from common import tracing
 from redis.exceptions import RedisError
 
 from . import metrics
@@ -41,7 +42,8 @@ class ResultCache:
         assert self.connection is not None
         try:
             async with asyncio.timeout(1.5):
-                value = t.cast("bytes | None", await self.connection.get(PREFIX + key))
+                with tracing.step("GET", "redis"):
+                    value = t.cast("bytes | None", await self.connection.get(PREFIX + key))
         except (RedisError, OSError, TimeoutError) as exc:
             self._failed(exc)
             return None
@@ -54,6 +56,7 @@ class ResultCache:
         assert self.connection is not None
         try:
             async with asyncio.timeout(1.5):
-                await self.connection.set(PREFIX + key, value, ex=self.ttl)
+                with tracing.step("SET", "redis"):
+                    await self.connection.set(PREFIX + key, value, ex=self.ttl)
         except (RedisError, OSError, TimeoutError) as exc:
             self._failed(exc)

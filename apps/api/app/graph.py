@@ -20,6 +20,7 @@ import time
 import typing as t
 
 import neo4j
+from common import tracing
 
 from . import metrics
 from .neo4j_client import DATABASE, FAILURES, ROUTED_TIMEOUT, drivers
@@ -125,7 +126,8 @@ class Graph:
             return Reading(reached.number, lag), await work(tx)
 
         async with asyncio.timeout(timeout), member.driver.session(database=DATABASE) as session:
-            return await session.execute_read(transaction)
+            with tracing.step("read", "neo4j"):
+                return await session.execute_read(transaction)
 
     async def _newest(self) -> int | None:
         now = time.monotonic()

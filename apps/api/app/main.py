@@ -33,7 +33,7 @@ from .announcements import TRY_AGAIN_LATER, Announcer
 from .auth import Authority, Identity, LoginLimit, require_role, unauthorized
 from .cache import ResultCache
 from .insights import Conditions, Content, Insights
-from .middleware import Observe
+from .middleware import Observe, untraced
 from .mongo import Document, Mongo
 from .outbox import Outbox
 from .problems import Problem
@@ -338,7 +338,15 @@ def create_app(settings: Settings) -> FastAPI:
         yield
         await app.state.platform.close()
 
-    app = FastAPI(title="Data platform API", version=settings.version, lifespan=lifespan, docs_url=None, redoc_url=None, openapi_url="/api/v1/openapi.json")
+    app = FastAPI(
+        title="Data platform API",
+        version=settings.version,
+        lifespan=lifespan,
+        docs_url=None,
+        redoc_url=None,
+        openapi_url="/api/v1/openapi.json",
+        telemetry={"exclude": untraced, "operation_spans": False},
+    )
     state = State(settings)
     app.state.platform = state
     problems.install(app)

@@ -11,6 +11,7 @@ import time
 import typing as t
 import uuid
 
+from common import tracing
 from common.logs import request_id
 from starlette.datastructures import Headers, MutableHeaders
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
@@ -25,6 +26,10 @@ began: contextvars.ContextVar[float | None] = contextvars.ContextVar("began", de
 _ID = re.compile(r"[A-Za-z0-9._-]{8,128}")
 _QUIET = ("/health", "/ready", "/metrics")
 _METHODS = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"}
+
+
+def untraced(scope: Scope) -> bool:
+    return scope["type"] != "http" or scope["path"] in _QUIET
 
 
 class Observe:
@@ -44,7 +49,9 @@ class Observe:
             if scope["type"] == "websocket":
                 await self._websocket(scope, receive, send)
             else:
-                await self._http(scope, receive, send, identifier)
+                # FastAPI has put the query into the span, and it may hold a token.
+                with tracing.identified(**{"request.id": identifier, "url.query": ""}):
+                    await self._http(scope, receive, send, identifier)
         finally:
             request_id.reset(token)
 

@@ -21,6 +21,7 @@ from pymongo.asynchronous.database import AsyncDatabase
 from pymongo.errors import ConnectionFailure, OperationFailure, PyMongoError
 
 from . import metrics, middleware
+from .mongo_spans import CommandSpans
 from .problems import Unavailable
 from .settings import MongoSettings
 
@@ -59,7 +60,7 @@ class Mongo:
                 options.update(tls=True, tlsCAFile=settings.ca_file)
             self.client = AsyncMongoClient(
                 settings.uri, appname="platform-api", tz_aware=True, retryWrites=True, w="majority", readConcernLevel="majority",
-                connectTimeoutMS=2000, heartbeatFrequencyMS=3000, maxPoolSize=50, **options,
+                connectTimeoutMS=2000, heartbeatFrequencyMS=3000, maxPoolSize=50, event_listeners=[CommandSpans()], **options,
             )  # fmt: skip
             database = self.client[settings.database]
         self.database: AsyncDatabase[Document] = database

@@ -12,6 +12,7 @@ import uuid
 
 import redis
 import redis.asyncio
+from common import tracing
 from rq import Queue, Retry
 from rq.serializers import JSONSerializer
 
@@ -81,7 +82,7 @@ def enqueue(connection: redis.Redis, settings: Settings, tables: list[str] | Non
     if tables:
         fields["tables"] = json.dumps(tables)
     queue = Queue(settings.pipeline_queue, connection=connection, serializer=JSONSerializer, default_timeout=settings.pipeline_job_timeout)
-    with connection.pipeline(transaction=True) as pipe:
+    with tracing.step("enqueue", "redis"), connection.pipeline(transaction=True) as pipe:
         queue.enqueue(
             FUNCTION,
             kwargs={"tables": tables, "run_id": run_id, "trigger": f"api:{requested_by}"},
@@ -90,6 +91,7 @@ def enqueue(connection: redis.Redis, settings: Settings, tables: list[str] | Non
             result_ttl=7 * 86400,
             failure_ttl=30 * 86400,
             description=f"pipeline run {run_id} (api)",
+            meta=tracing.carried() or None,
             pipeline=pipe,
         )
         pipe.hset(key, mapping=fields)

@@ -26,6 +26,7 @@ import certifi
 import duckdb
 import minio
 import urllib3
+from common import tracing
 from minio.error import MinioException, S3Error
 
 from . import metrics
@@ -425,7 +426,7 @@ class Engine:
         for sql, _parameters in statements:
             if self.read_only and any(s.type != duckdb.StatementType.SELECT for s in duckdb.extract_statements(sql)):
                 raise PermissionError("DUCKDB_READ_ONLY allows SELECT only")
-        with self.connection.cursor() as cursor:
+        with tracing.step("query", "duckdb"), self.connection.cursor() as cursor:
             timer = threading.Timer(self.timeout, cursor.interrupt)
             timer.daemon = True
             timer.start()

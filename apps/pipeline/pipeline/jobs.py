@@ -7,6 +7,7 @@ import logging
 import time
 import typing as t
 
+from common import tracing
 from redis import Redis
 from rq import Queue, Retry
 from rq.job import Job, get_current_job
@@ -53,7 +54,8 @@ def run_pipeline(tables: list[str] | None = None, run_id: str | None = None, tri
     run_id = run_id or (job.id if job else steps.new_run_id())
     connection = connect(settings.redis)
     started = time.monotonic()
-    report = steps.run(context(settings, connection, run_id, trigger), tables)
+    with tracing.job("pipeline run", job.meta if job and isinstance(job.meta, dict) else {}, **{"run.id": run_id}):
+        report = steps.run(context(settings, connection, run_id, trigger), tables)
     # The worker's own connection waits for a master. Without a record of its end, a run would be shown as running for good.
     events.Recorder(job.connection if job else connection, run_id, settings.runs_kept).finish("succeeded", None)
     metrics.emit("run", status="succeeded", seconds=round(time.monotonic() - started, 3))

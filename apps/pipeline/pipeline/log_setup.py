@@ -7,11 +7,12 @@ import contextlib
 import logging
 import typing as t
 
-from common import logs
+from common import logs, tracing
 
 
 def configure(level: str) -> None:
     logs.configure(level)
+    tracing.configure()
     # RQ logs the arguments and local variables of a failed job as record extras: keep its lines short.
     logging.getLogger("rq").addFilter(_strip_extras)
     for name in ("rq.worker", "rq.job", "rq.scheduler", "rq.queue", "rq.registry"):

@@ -27,6 +27,8 @@ import urllib.error
 import urllib.request
 import uuid
 
+from common import tracing
+
 from . import engine, limits, log_setup, metrics, quality, reader
 from .config import Config, Gold, Table, digest
 from .errors import PipelineError, QualityError, RunFailed, SourceError, StoreError, TooSlow, ValidationError
@@ -280,7 +282,8 @@ def run(context: Context, names: t.Sequence[str] | None = None, steps: t.Sequenc
             try:
                 with _time_limit(last=table is tables[-1]), context.recorder.lock(table.name):
                     for step in steps:
-                        _run_step(context, table, step, outcome)
+                        with tracing.step(f"{step} {table.name}"):
+                            _run_step(context, table, step, outcome)
             except PipelineError as exc:
                 exc.table = exc.table or table.name
                 failures.append(exc)
