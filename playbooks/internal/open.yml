@@ -54,6 +54,11 @@
         rollout_open: ""
       run_once: true
 
+    - name: Add the run to the audit trail
+      ansible.builtin.include_role: {name: novacorrente.platform.logstore, tasks_from: audit.yml, rolespec_validate: false}
+      run_once: true
+      when: "'logstore' in lookup('novacorrente.platform.catalog') and not ansible_check_mode"
+
     # By the shell, as an execution of the module costs each host a second.
     - name: Look for what a dead rollout left open
       ansible.builtin.raw: "ls -A {{ (platform_root | default('/srv/platform') ~ '/journal/open') | quote }} 2>/dev/null || true"

@@ -31,6 +31,10 @@
 - name: Sum up the rollout
   ansible.builtin.set_fact: {rollout_ending: "{{ lookup('novacorrente.platform.rollout', 'ending', report=probe_report | default({})) }}"}
 
+- name: Add the rollout to the overview page
+  ansible.builtin.include_role: {name: novacorrente.platform.prometheus, tasks_from: rollout.yml, rolespec_validate: false}
+  when: platform_dashboards | bool and rollout_ending.notifies and groups['prometheus'] | default([]) | length > 0
+
 - name: Notify people of the result
   ansible.builtin.include_tasks: notify.yml
   when: rollout_ending.notifies
