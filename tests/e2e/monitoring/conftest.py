@@ -1,0 +1,30 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""All files of this area share one converge with platform_observability. The end of the session turns it off again."""
+
+from __future__ import annotations
+
+import typing as t
+
+import known_state
+import observed
+import pytest
+import support
+
+
+@pytest.fixture(scope="session")
+def observed_lab() -> t.Iterator[None]:
+    if not (support.KEEP and observed.SETTINGS.exists()):
+        known_state.restore()
+        observed.turn_on()
+    yield
+    if not support.KEEP:
+        observed.turn_off()
+        known_state.record()
+        left = support.on_all_hosts("systemctl list-units --state=active --no-legend 'platform-watch-*' platform-shipper.service platform-logstore.service")
+        assert not any(text.strip() for text in left.values()), left
+
+
+@pytest.fixture(autouse=True)
+def converged_lab(observed_lab: None) -> None:
+    support.wait_for("healthy containers", lambda: not known_state.observe()[1], 300, 5)
+    support.wait_for("all members up", lambda: set(observed.query("member:up")) == {1}, 120, 5)

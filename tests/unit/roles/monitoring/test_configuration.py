@@ -1,0 +1,149 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The switches, what follows from them, and input that is refused."""
+
+from __future__ import annotations
+
+import json
+import re
+import types
+
+import pytest
+import yaml
+from monitoring_hosts import Site
+from templates import REPOSITORY, evaluate, render
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import inventory as apps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import certificates, firewall
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._observability import dashboards
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.prometheus import problems
+
+GROUPS = {"prometheus": ["ops1", "ops2"], "edge": ["app1"], "api": ["app1"], "mongodb": ["data1", "data2"], "neo4j": ["data1"]}
+ANA = {"name": "ana", "webhook": "https://example.org/secret"}
+VALID = {"platform_alert_routing": True, "prometheus_oncall_people": [ANA], "prometheus_oncall_start": "2026-01-05", "prometheus_oncall_time_zone": "UTC"}
+
+
+def opened(site, host):
+    catalog, groups = site.value("platform", "{{ __platform_catalog }}", host), site.inventory[0]
+    rules = firewall.host_rules(firewall.Network(catalog, groups, str, lambda host: ()), host, {})
+    leaves = certificates.host_leaves(catalog, certificates.certificate_table(catalog, "d", "", {}), groups, host, "127.0.0.1", "d")
+    return {port for rule in rules for port in rule["ports"]}, {name: leaf["usages"] for name, leaf in leaves.items()}
+
+
+def test_nothing_is_on_without_a_switch(tmp_path):
+    site = Site(tmp_path, GROUPS, platform_observability=False)
+    assert not any(site.value("prometheus", "{{ __prometheus_on }}", "ops1").values())
+    assert opened(site, "ops1") == ({9110}, {"prometheus": ["serverAuth"], "exporter": ["serverAuth"]})
+    assert "/etc/systemd/system/platform-watch-healer.service" in site.value("prometheus", "{{ __prometheus_off_files }}", "app1")
+    assert "OTEL" not in render("api", "compose.yml", platform_observability=False)
+
+
+def test_one_variable_turns_all_parts_on(tmp_path):
+    site = Site(tmp_path, GROUPS, platform_observability="yes")
+    assert all(site.value("prometheus", "{{ __prometheus_on }}", "ops1").values())
+    assert site.value("prometheus", "{{ __prometheus_off_files }}", "ops1") == []
+    ports, usages = opened(site, "ops1")
+    assert ports == {2514, 9093, 9094, 9110, 9111}
+    assert (usages["prometheus"], usages["shipper"]) == (["serverAuth", "clientAuth"], ["clientAuth"])
+    assert "Watchdog" not in render("prometheus", "etc/prometheus/platform/rules/observability.yml", "files", platform_observability=True)
+
+
+def test_a_part_can_be_turned_off_again(tmp_path):
+    site = Site(tmp_path, GROUPS, platform_observability=True, platform_self_healing=False)
+    assert site.value("prometheus", "{{ __prometheus_off_units }}", "ops1") == ["platform-watch-healer.service"]
+
+
+def test_a_healer_knows_its_tiers_and_what_they_use(tmp_path):
+    site = Site(tmp_path, GROUPS, platform_self_healing=True, healing_excluded=["edge"])
+    tiers = site.value("healing", "{{ __healing_tiers }}", "app1")
+    assert {name: (tier["voters"], tier["heals"]) for name, tier in tiers.items()} == {
+        "api": ([], True),
+        "edge": ([], False),
+        "mongodb": (["data1", "data2"], True),
+        "neo4j": (["data1"], True),
+    }
+    with pytest.raises(Exception, match="healing_excluded names egde. Accepted are"):
+        site.value("healing", "{{ __healing_tiers }}", "app1", healing_excluded=["egde"])
+
+
+def test_an_objective_must_name_an_application():
+    with pytest.raises(Exception, match="prometheus_uptime_objectives names shop. Accepted are applications with routes: api"):
+        evaluate("prometheus", "{{ __prometheus_uptime }}", platform_uptime=True, prometheus_uptime_objectives={"shop": 99})
+
+
+@pytest.mark.parametrize("role", ["api", "worker", "scheduler"])
+@pytest.mark.parametrize(("endpoint", "exporter"), [("", "console"), ("https://otel.example.org:4318", "otlp")])
+def test_applications_get_the_variables_of_opentelemetry(role, endpoint, exporter):
+    compose = render(role, "compose.yml", platform_traces=True, platform_traces_endpoint=endpoint, platform_traces_ratio="0.5", platform_name="a,b $c")
+    given = yaml.safe_load(compose)["services"][role]["environment"]
+    assert (given["OTEL_SERVICE_NAME"], given["OTEL_TRACES_EXPORTER"], given["OTEL_TRACES_SAMPLER_ARG"]) == (role, exporter, "0.5")
+    assert given.get("OTEL_EXPORTER_OTLP_ENDPOINT", "") == endpoint and given["OTEL_RESOURCE_ATTRIBUTES"].startswith("service.namespace=a%2Cb%20%24c,")
+
+
+@pytest.mark.parametrize(("on", "expected"), [(False, {}), (True, {"OTEL_SERVICE_NAME": "app", "OTEL_TRACES_EXPORTER": "none"})])
+def test_an_applications_own_variables_win(tmp_path, monkeypatch, on, expected):
+    monkeypatch.setattr(apps, "resolve", lambda reference, access: types.SimpleNamespace(reference=reference, user="", entrypoint=[], command=["run"]))
+    shop = {"image": "shop:1", "hosts": "web", "env": {"OTEL_PROPAGATORS": "b3"}, "secrets": {"OTEL_LOGS_EXPORTER": "otlp"}}
+    site = Site(tmp_path, {"web": ["app1"]}, platform_traces=on, platform_apps={"shop": shop})
+    # In a run, `tier` is the application's name. Here it is the role's.
+    text = "{{ lookup('novacorrente.platform.app', 'shop', part='release').files['release/compose.yml'] }}"
+    given = yaml.safe_load(site.value("app", text, "app1"))["services"]["app"]["environment"]
+    given = {name: value for name, value in given.items() if re.fullmatch(r"OTEL_(SERVICE_NAME|PROPAGATORS|(TRACES|LOGS)_EXPORTER)", name)}
+    assert given == {"OTEL_PROPAGATORS": "b3", **expected}
+
+
+@pytest.mark.parametrize(
+    ("changes", "variable"),
+    [
+        ({"platform_alert_routing": False}, "platform_alert_routing"),
+        ({"prometheus_oncall_people": [ANA, ANA]}, "prometheus_oncall_people[1].name"),
+        ({"prometheus_channels": [{**ANA, "name": "a b"}]}, "prometheus_channels[0].name"),
+        ({"prometheus_channels": [{"name": "a"}]}, "prometheus_channels[0]"),
+        ({"prometheus_channels": [{"name": "a", "ntfy": "ntfy.sh/secret"}]}, "prometheus_channels[0].ntfy"),
+        ({"prometheus_channels": [{"name": "a", "chat": "https://a/secret\n"}]}, "prometheus_channels[0].chat"),
+        ({"prometheus_channels": [{"name": "a", "pagerduty": "{{ secret }}"}]}, "prometheus_channels[0].pagerduty"),
+        ({"prometheus_channels": [{"name": "a", "email": ["a@b.c"]}]}, "platform_alert_smtp_host"),
+        ({"prometheus_channels": [{"name": "a", "email": ["{{ .X }}@b.c"]}], "platform_alert_smtp_host": "mail"}, "prometheus_channels[0].email"),
+        ({"prometheus_heartbeat_url": "secret"}, "prometheus_heartbeat_url"),
+        ({"prometheus_oncall_start": "05/01/2026"}, "prometheus_oncall_start"),
+        ({"prometheus_oncall_overrides": [{"person": "bea", "from": "2026-01-01", "until": "2026-01-02"}]}, "prometheus_oncall_overrides[0].person"),
+        ({"prometheus_oncall_overrides": [{"person": "ana", "from": "2026-01-02", "until": "2026-01-02"}]}, "prometheus_oncall_overrides[0].until"),
+        ({"prometheus_oncall_escalation_minutes": [15, 15]}, "prometheus_oncall_escalation_minutes"),
+        ({"prometheus_uptime_objectives": {"api": "99.5%"}}, "prometheus_uptime_objectives.api"),
+    ],
+)
+def test_bad_input_is_named_and_no_secret_is_shown(changes, variable):
+    (problem,) = problems({**VALID, **changes})
+    assert problem.variable == variable and "secret" not in problem.value.removeprefix("<secret")
+
+
+def test_dashboards_have_the_panels_that_the_platform_has_data_for(tmp_path):
+    site = Site(tmp_path, GROUPS, platform_dashboards=True, platform_observability=False)
+    files = site.value("prometheus", "{{ __prometheus_dashboard_files }}", "ops1")
+    assert [name.rpartition("/")[2] for name in files] == ["applications.json", "hosts.json", "overview.json", "tier-api.json"]
+    board = json.loads(
+        site.value("prometheus", "{{ __prometheus_dashboard_files }}", "ops1", platform_service_metrics=True)[
+            "var/lib/platform-reports/dashboards/tier-neo4j.json"
+        ]
+    )
+    assert [panel["targets"][0]["legendFormat"] for panel in board["panels"]] == ["{{member}}"] * 5
+    assert len({(panel["gridPos"]["x"], panel["gridPos"]["y"]) for panel in board["panels"]}) == 5
+
+
+def test_every_metric_of_our_own_in_a_panel_or_a_rule_has_a_source():
+    def text(*patterns):
+        return "".join(path.read_text(encoding="utf-8") for pattern in patterns for path in REPOSITORY.glob(pattern))
+
+    sources = text("roles/*/files/platform_*/*.py", "apps/*/*/metrics.py", "apps/api/app/applier.py")
+    boards = [
+        dashboards.read(str(path), ()) for pattern in ("roles/*/meta/dashboard.yml", "roles/*/files/dashboards/*.yml") for path in REPOSITORY.glob(pattern)
+    ]
+    extras = [extra for path in REPOSITORY.glob("roles/*/meta/tier.yml") for extra in yaml.safe_load(path.read_text(encoding="utf-8")).get("extras", ())]
+    queries = [panel["query"] for board in boards for panel in board["panels"]] + [rule["expr"] for extra in extras for rule in extra.get("alerts", ())]
+    names = set(re.findall(r"\b(?:api|applier|backup|mongodb|neo4j|pipeline|platform|redis|restore)_\w+", " ".join(queries)))
+    assert len(names) > 40 and [name for name in names if '"' + re.sub("_(total|bucket|sum|count)$", "", name) not in sources] == []
+
+
+def test_a_dashboard_with_an_unknown_key_is_refused(tmp_path):
+    (tmp_path / "dashboard.yml").write_text("{title: Mine, panels: [{title: Up, qeury: up}]}")
+    with pytest.raises(ValueError, match="dashboard.yml is no dashboard. Accepted are"):
+        dashboards.read(str(tmp_path / "dashboard.yml"), ())

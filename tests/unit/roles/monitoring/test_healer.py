@@ -1,0 +1,98 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Healers with the role's settings read each other's reports by TLS. The container engine is a mock."""
+
+from __future__ import annotations
+
+import json
+import ssl
+import subprocess
+import sys
+
+import pytest
+from monitoring_hosts import Site
+from platform_watch import files, metrics, peers, web
+from platform_watch.healer import Healer
+from ports import free_ports
+
+pytestmark = pytest.mark.servers
+
+
+class Engine:
+    def __init__(self, tier):
+        self.tier, self.status, self.restarts = tier, "healthy", []
+
+    def members(self):
+        state = {"Status": "running", "Pid": -1, "StartedAt": str(len(self.restarts)), "Health": {"Status": self.status, "FailingStreak": 0}}
+        config = {"Labels": {"novacorrente.tier": self.tier, "com.docker.compose.service": "main"}, "StopTimeout": 40}
+        return [{"Id": "id", "State": state, "Config": config, "HostConfig": {}, "NetworkSettings": {"Ports": None}}] * bool(self.tier)
+
+    def restart(self, container, seconds):
+        self.restarts.append(seconds)
+
+
+@pytest.fixture
+def healers(tmp_path):
+    groups = {"prometheus": ["ops1"], "ops": ["ops1"], "api": ["app1"], "redis": ["data1"]}
+    (port,), found = free_ports(1), {}
+    with Site(tmp_path, groups, platform_self_healing=True) as site:
+        for host, tier in {"ops1": "", "app1": "api", "data1": "redis"}.items():
+            site.install(host, "healing", "files", tier="healer")
+            settings = files.read_json(site.path(host, "etc/platform-watch/healer.json"))
+            settings |= {"port": port, "root": str(site.path(host, "")), "policy": {"after": 0, "start": 0, "pause": 0}}
+            found[host] = Healer(settings, Engine(tier))
+            site.callback(site.enter_context(peers.serve(settings, found[host].report)).shutdown)
+            found[host].step()
+        yield found
+
+
+def published(healer):
+    text = (healer.file.parent / "metrics/healing.prom").read_text()
+    return {sample.labels.get("reason", sample.name): sample.value for sample in metrics.parse(text) if "tier" in sample.labels}
+
+
+def test_restarts_are_limited_also_across_a_restart_of_the_healer(healers):
+    healer = healers["app1"]
+    healer.engine.status = "unhealthy"
+    for _step in range(5):
+        healer = Healer(healer.settings, healer.engine)
+        healer.step()
+    assert healer.engine.restarts == [10, 10, 10] and published(healer)["platform_healing_gave_up"] == 1
+
+
+def test_a_client_waits_for_its_database_which_gets_its_own_time_to_stop(healers):
+    app, data = healers["app1"], healers["data1"]
+    app.engine.status = data.engine.status = "unhealthy"
+    data.step()
+    app.step()
+    assert (data.engine.restarts, app.engine.restarts, published(app)["dependency"]) == ([40], [], 1)
+
+
+def test_nothing_is_restarted_during_a_rollout(healers):
+    app, lock = healers["app1"], healers["ops1"].journal / "lock.json"
+    app.engine.status = "unhealthy"
+    files.write_json(lock, {"run": "one", "heartbeat": 30})
+    app.step()
+    lock.unlink()
+    claim = "import fcntl, sys; stream = open(sys.argv[1], 'a'); fcntl.lockf(stream, fcntl.LOCK_EX); print(flush=True); sys.stdin.read()"
+    app.journal.mkdir()
+    with subprocess.Popen([sys.executable, "-c", claim, app.journal / "claim"], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as module:
+        module.stdout.readline()
+        app.step()
+    assert (app.engine.restarts, published(app)["rollout"]) == ([], 1)
+    app.step()
+    assert app.engine.restarts == [10]
+
+
+def test_a_restart_that_cannot_be_counted_is_not_made(healers):
+    app = healers["app1"]
+    app.engine.status = "unhealthy"
+    app.file.with_name(".state.json.new").symlink_to("/dev/full")
+    with pytest.raises(OSError, match="No space"):
+        app.step()
+    assert app.engine.restarts == [] and json.loads(app.file.read_text())["api/main"]["state"] == "healthy"
+
+
+def test_a_report_is_for_healers_only(healers):
+    settings = healers["ops1"].settings
+    with pytest.raises(web.Refused):
+        web.fetch("127.0.0.1", settings["port"], "/", ssl.create_default_context(cafile=f"{settings['tls']}/ca.crt"))

@@ -1,0 +1,174 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Central logs: what becomes of a line, retention and search from tables; the way to the store with real rsyslog servers."""
+
+from __future__ import annotations
+
+import datetime
+import io
+import json
+import os
+import socket
+import struct
+import time
+
+import pytest
+from monitoring_hosts import Site, needs, until
+from platform_watch import container_logs, files, log_retention, log_search
+from platform_watch.__main__ import main
+from platform_watch.engine import Engine
+
+CONTAINER = {"Names": ["/shop-a-app-1"], "Labels": {"novacorrente.tier": "shop"}}
+NOW = time.time()
+LIMITS = {"logs_days": 14, "logs_mib": 1, "audit_days": 400, "audit_mib": 1, "hosts": ["app1", "app2"]}
+
+
+def store(home, path, age, entries=(), size=0):
+    """A file of the hour `age` seconds ago."""
+    file = home / path / time.strftime("%Y-%m-%dT%H.jsonl", time.gmtime(NOW - age))
+    received = datetime.datetime.fromtimestamp(NOW - age, datetime.UTC).isoformat()
+    files.write(file, "".join(json.dumps({"received": received, "host": file.parent.name, **entry}) + "\n" for entry in entries) + "x" * size, False)
+    os.utime(file, (NOW - age, NOW - age))
+    return file
+
+
+@pytest.mark.parametrize(
+    ("line", "parts"),
+    [
+        ('{"request_id": "r1", "tier": "other"}', {"request_id": "r1", "fields": {"request_id": "r1", "tier": "other"}}),
+        *((line, {"message": line}) for line in ("plain", '{"cut": ', '{"a": NaN}', "[1]", '{"a":' * 3000, "")),
+    ],
+    ids=range(7),
+)
+def test_a_line_becomes_an_entry(line, parts):
+    assert container_logs.entry_of(CONTAINER, "stdout", "now", line).items() >= {"tier": "shop", "container": "shop-a-app-1", **parts}.items()
+
+
+def test_the_engines_stream_is_read_by_frames():
+    lines = [(1, b"2027-01-01T00:00:00.000000007Z one \xff\r\n"), (2, b"2027-01-01T00:00:01Z \n")]
+    found = list(container_logs.frames(io.BytesIO(b"".join(struct.pack(">B3xI", kind, len(text)) + text for kind, text in lines))))
+    assert [(stream, container_logs.nanoseconds(moment) % 10**10, text) for stream, moment, text in found] == [
+        ("stdout", 7, "one \ufffd"),
+        ("stderr", 10**9, ""),
+    ]
+
+
+def test_logs_go_by_age_and_size_and_the_audit_trail_by_age_only(tmp_path):
+    for path, age, size in [("logs/app1", 15 * 86400, 1), ("logs/app2", 9000, 600_000), ("logs/app1", 5000, 600_000), ("logs/app1", 0, 1)]:
+        store(tmp_path, path, age, size=size)
+    store(tmp_path, "audit/app1", 401 * 86400, size=1)
+    store(tmp_path, "audit/app1", 0, size=2_000_000)
+    samples = {(sample.name, *sample.labels.values()): sample.value for sample in log_retention.tidy({"store": tmp_path, **LIMITS}, NOW)}
+    assert sorted(f"{path.parts[-3]}/{path.parts[-2]}{path.suffix}" for path in tmp_path.glob("*/*/*")) == [
+        "audit/app1.jsonl",
+        "logs/app1.gz",
+        "logs/app1.jsonl",
+    ]
+    assert (samples["platform_logs_bytes", "audit"], samples["platform_logs_received_timestamp_seconds", "app2"]) == (2_000_000, 0)
+
+
+def test_an_open_file_that_exceeds_the_limit_alone_is_emptied(tmp_path):
+    file = store(tmp_path, "logs/app1", 0, size=2_000_000)
+    log_retention.tidy({"store": tmp_path, **LIMITS}, NOW)
+    assert file.stat().st_size == 0
+
+
+def test_a_request_is_found_in_all_hosts_and_as_a_trace(tmp_path, capsys):
+    def span(number, parent, name):
+        return {
+            "trace_id": "t1",
+            "fields": {"span": {"id": number, "parent": parent, "name": name, "service": "api", "start": len(number) / 1000, "seconds": 0.002}},
+        }
+
+    store(tmp_path, "logs/edge1", 5000, [{"tier": "edge", "request_id": "r1"}, {"tier": "edge", "request_id": "r2"}], size=9)
+    store(
+        tmp_path,
+        "logs/app1",
+        0,
+        [span("bb", "a", "mongodb find\x1b"), {"tier": "api", "request_id": "r1", "trace_id": "t1"}, span("a", "x", "GET /"), {"message": 'é "/"'}],
+    )
+    store(tmp_path, "logs/app1", 2 * 86400, [{"request_id": "r1"}])
+    log_retention.tidy({"store": tmp_path, **LIMITS}, NOW)
+
+    def printed(*words):
+        assert main([*words, "--directory", str(tmp_path)]) == 0
+        return capsys.readouterr().out.splitlines()
+
+    assert [json.loads(line)["tier"] for line in printed("logs", "--request", "r1")] == ["edge", "api"]
+    assert [len(printed("logs", *words)) for words in (['é "/'], ["r1", "--host", "edge1"], ["r1", "--since", "3d"], ["--tier", "edge", "--limit", "1"])] == [
+        1,
+        1,
+        3,
+        1,
+    ]
+    assert printed("trace", "r1")[1:] == ["      0.0       2.0  GET /  [api on app1]", "      1.0       2.0    mongodb find?  [api on app1]"]
+    assert main(["logs", "--since", "yesterday"]) == 1 and "Accepted is a number" in capsys.readouterr().err
+
+
+class Logs:
+    """A store and a shipper with the role's files. The shipper does not read this machine's journal."""
+
+    def __init__(self, site):
+        self.site, self.folder = site, site.path("ops1", "var/log/platform")
+        self.socket = f"{site.home}/in"
+        site.install("ops1", "logstore", "store")
+        for path in ("var/lib/platform-shipper", "var/log/platform/logs"):
+            site.path("ops1", path).mkdir(parents=True)
+
+    def shipper(self, tier="shipper"):
+        self.site.install("ops1", "logstore", "shipper", tier=tier, replace={'module.load="imjournal".*': "", 'Socket="[^"]*"': f'Socket="{self.socket}"'})
+        return self.site.start("ops1", "platform-shipper")
+
+    def send(self, *entries):
+        follower = container_logs.Follower({"socket": self.socket, "directory": self.site.home}, Engine("/nonexistent"))
+        for entry in entries:
+            follower.send(entry)
+
+    def found(self, text, kind="logs"):
+        return log_search.search(self.folder / kind, 0, text, limit=10**6)
+
+
+@pytest.fixture
+def logs(tmp_path):
+    with Site(tmp_path, {"prometheus": ["ops1"]}, platform_central_logs=True) as site:
+        yield Logs(site)
+
+
+@pytest.mark.servers
+@needs("rsyslogd")
+@pytest.mark.parametrize("killed", [False, True], ids=["the store is killed", "and then the shipper"])
+def test_lines_wait_while_the_store_is_down(logs, killed):
+    store, shipper = logs.site.start("ops1", "platform-logstore"), logs.shipper()
+    odd = container_logs.entry_of(CONTAINER, "stdout", "now", 'first \x00\n"%msg%" \\ 日本 🙂 ' + "\x01" * 16000)
+    logs.send({**odd, "host": "../other", "received": "never"})
+    (entry,) = until(lambda: logs.found("first"))
+    assert (entry["message"], entry["host"], entry["received"][:2]) == (odd["message"].replace("\x00", "\ufffd"), "ops1", "20")
+
+    store.kill()
+    store.wait()
+    logs.send(*({"message": f"waiting {number}"} for number in range(2000)), *[{"message": "the end"}] * 100)
+    until(lambda: any(b"the end" in path.read_bytes() for path in logs.site.path("ops1", "var/lib/platform-shipper").iterdir() if path.suffix[1:].isdigit()))
+    if killed:
+        shipper.kill()
+        shipper.wait()
+        logs.shipper()
+    logs.site.start("ops1", "platform-logstore")
+    until(lambda: logs.found("waiting 1999"))
+    # What was sent into the broken connection waits in the shipper's memory.
+    assert {entry["message"] for entry in logs.found("waiting")} >= {f"waiting {number}" for number in range(16 if killed else 0, 2000)}
+
+
+@pytest.mark.servers
+@needs("rsyslogd")
+def test_logins_go_to_the_audit_trail_and_only_shippers_are_heard(logs):
+    logs.site.start("ops1", "platform-logstore")
+    until(lambda: socket.create_connection(("127.0.0.1", logs.site.ports[2514])).close() is None)
+    stranger = logs.shipper(tier="redis")
+    logs.send({"message": "stranger"})
+    until(lambda: "auth" in (logs.site.home / "ops1-platform-logstore.log").read_text())
+    assert logs.found("") == []
+    stranger.kill()
+    stranger.wait()
+    logs.shipper()
+    logs.send({"source": "container", "facility": "auth", "message": "pretended"}, {"source": "journal", "facility": "authpriv", "message": "sudo"})
+    until(lambda: logs.found("sudo"))
+    assert [entry["message"] for entry in logs.found("", "audit")] == ["sudo"]
