@@ -103,7 +103,10 @@ def test_every_alert_links_to_its_runbook() -> None:
     described = [rule for path in files("roles/*/meta/tier.yml") for rule in load(path.read_text(encoding="utf-8")).get("alerts", [])]
     tiers = {"rule_groups": [{"name": "all", "rules": [*described, failing_alert("web"), *job_alerts("nightly")]}]}
     templates = files(f"roles/prometheus/templates/files/{RULES}/*.j2")
-    rules = [rule for path in templates for rule in alert_rules(path.stem)] + alert_rules("tiers.yml", __prometheus_tiers=tiers)
+    # With all parts of monitoring, and two Alertmanagers.
+    on = {"platform_observability": True, "prometheus_heartbeat_url": "https://example.org", "__prometheus_alertmanagers": ["a", "b"]}
+    on["hostvars"] = {host: {**given, **on} for host, given in inventory()[1].items()}
+    rules = [rule for path in templates for rule in alert_rules(path.stem, **on)] + alert_rules("tiers.yml", __prometheus_tiers=tiers)
     for rule in rules:
         assert rule["annotations"].get("runbook_url") == f"{REPOSITORY_URL}docs/runbooks/alerts/{rule['alert']}.md"
         assert rule["annotations"]["summary"]

@@ -132,7 +132,8 @@ def test_an_accepted_text_stays_text(path):
     for _example in range(8 if structured else 2):
         texts = {name: accepted_text(TEXTS[name], generator) for name in names}
         if structured:
-            meant = {words[name]: text.replace("$", "$$") if path.name == "compose.yml.j2" else text for name, text in texts.items()}
+            expands = path.name == "compose.yml.j2" or "grafana" in path.parts
+            meant = {words[name]: text.replace("$", "$$") if expands else text for name, text in texts.items()}
             assert yaml.safe_load(rendered(texts)) == replaced(yaml.safe_load(harmless), meant), texts
         else:
             lines = [[line.endswith("\\") and path.parent.name != "secrets" for line in text.splitlines()] for text in (rendered(texts), harmless)]
