@@ -27,6 +27,7 @@ validation:
   variables: [{name: platform_vip}]
   rule: edge_settings
 metrics: {job: haproxy, port: 8404}
+collector: {driver: nginx, ports: {nginx: 8081}}
 alerts:
   - alert: EdgeUnmeasured
     expr: max(up{job="haproxy"}) == 0
