@@ -82,6 +82,13 @@ options:
     description: Path of the certificate authorities in PEM form that the certificates are verified against.
     type: path
     required: true
+  notice:
+    description:
+      - Seconds for which the change is announced before writes are held back, by a subscription to the channel C(platform:hand-over).
+      - The proxies of applications close their connections meanwhile, and hold new ones until there is a new master.
+    type: float
+    default: 0.0
+    version_added: 0.3.0
   root:
     description: Directory under which all tiers lie. Each change is written to the journal there, as C(failed_over).
     type: path
@@ -152,6 +159,7 @@ PATIENCE = 60.0
 # Seconds until they are in a rehearsal, long before the member's turn. One that is late for a moment is no reason to refuse a rollout.
 REHEARSAL = 10.0
 POLL = 0.05
+CHANNEL = "platform:hand-over"
 PROBE_KEY = "platform:gate"
 LIMITS = Limits()
 
@@ -163,7 +171,8 @@ class FailoverError(Exception):
 class Failover:
     """Has another server than ``member`` be the master of the replication ``name``. ``members`` are addresses by name."""
 
-    def __init__(self, name: str, member: str, members: t.Mapping[str, str], look: redis_fetch.Look) -> None:
+    def __init__(self, name: str, member: str, members: t.Mapping[str, str], look: redis_fetch.Look, notice: float = 0.0) -> None:
+        self.notice = notice
         self.name = name
         self.member = member
         self.members = members
@@ -186,17 +195,28 @@ class Failover:
             return {"old": self.member, "new": self.new, "outage": 0.0}
         try:
             self.wait(self.unready, PATIENCE)
-            begin = time.monotonic()
-            self.pause()
-            if not self.new:
-                self.hand_over()
-            self.follow()
+            with self.announced():
+                begin = time.monotonic()
+                self.pause()
+                if not self.new:
+                    self.hand_over()
+                self.follow()
             self.wait(self.unwritable, PATIENCE)
             outage = time.monotonic() - begin
             self.wait(self.unsettled, PATIENCE)
         except (RedisError, OSError) as exc:
             raise FailoverError(redis_fetch.plain(exc)) from exc
         return {"old": self.member, "new": self.new, "outage": round(outage, 3)}
+
+    @contextlib.contextmanager
+    def announced(self) -> t.Iterator[None]:
+        """Proxies count the subscribers of a channel. That concerns this server only, and ends with this process."""
+        with contextlib.closing(self.own.pubsub()) as subscription:
+            if self.notice:
+                subscription.subscribe(CHANNEL)
+                subscription.get_message(timeout=CATCH_UP)
+                time.sleep(self.notice)
+            yield
 
     def pause(self) -> None:
         self.own.execute_command("CLIENT", "PAUSE", int(PAUSE * 1000), "WRITE")
@@ -316,6 +336,7 @@ def main() -> None:
             "username": {"type": "str", "default": "admin"},
             "password_file": {"type": "path", "required": True, "no_log": False},
             "ca_file": {"type": "path", "required": True},
+            "notice": {"type": "float", "default": 0.0},
             "root": {"type": "path", "required": True},
         },
         supports_check_mode=True,
@@ -340,7 +361,7 @@ def main() -> None:
             look = redis_fetch.Look(members, sentinels, master["name"], login, login, params["ca_file"])
         except ValueError as exc:
             module.fail_json(msg=f"masters, sentinels: {exc}")
-        work[master["name"]] = functools.partial(attempt, Failover(master["name"], params["member"], members, look), module.check_mode)
+        work[master["name"]] = functools.partial(attempt, Failover(master["name"], params["member"], members, look, params["notice"]), module.check_mode)
     journal = Journal(params["root"])
     if not module.check_mode:
         journal.claim()

@@ -50,7 +50,9 @@ offers:
     single: true
     check:
       - option tcp-check
-      - tcp-check send "AUTH {username} {password}\r\nROLE\r\nQUIT\r\n"
+      - tcp-check send "AUTH {username} {password}\r\nPUBSUB NUMSUB platform:hand-over\r\nROLE\r\nQUIT\r\n"
+      # A master that is about to hand over would hold back commands and then drop them (module redis_failover).
+      - tcp-check expect string "hand-over\r\n:0\r\n"
       - tcp-check expect string master
 collector: {driver: redis, ports: {cache: 6379, queue: 6380}}
 extras:
