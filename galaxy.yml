@@ -48,9 +48,16 @@ build_ignore:
   - ansible.cfg
   - apps
   - collections
-  - images
+  # The Dockerfiles of images that nobody publishes are part of the collection.
+  - images/base
+  - images/haproxy
+  - images/lab-host
+  - images/mongodb
+  - images/neo4j
+  - images/redis
   # The lab is made from the repository; its secrets and certificates belong to one machine.
   - inventories/lab
+  - inventories/*/.platform
   - inventories/*/pki
   - inventories/*/reports
   - inventories/*/group_vars/all/vault.yml

@@ -63,7 +63,7 @@
       no_log: true
       changed_when: true
       vars:
-        __secrets_pki: "{{ platform_pki_dir | default(inventory_dir ~ '/pki') }}"
+        __secrets_pki: "{{ platform_pki_dir | default(lookup('novacorrente.platform.state', 'pki')) }}"
       when: secrets_escrow is defined
 
     - name: Read what there is

@@ -27,20 +27,26 @@ jobs:
           - {core: "2.21", python: "3.12"}
           - {core: "2.21", python: "3.13"}
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-python@v6
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@a309ff8b426b58ec0e2a45f0f869d46889d02405 # v6.2.0
         with:
           python-version: ${{ matrix.python }}
       - name: Check
-        run: tools/check-matrix "${{ matrix.python }}"
+        run: tools/check-matrix "$PYTHON_VERSION"
+        env:
+          PYTHON_VERSION: ${{ matrix.python }}
 
   test:
     name: make test
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-python@v6
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@a309ff8b426b58ec0e2a45f0f869d46889d02405 # v6.2.0
         with:
           python-version: "3.11"
       - name: Test
@@ -50,7 +56,7 @@ jobs:
           LAB_IMAGES: registry
       - name: Keep the logs
         if: failure()
-        uses: actions/upload-artifact@v5
+        uses: actions/upload-artifact@330a01c490aca151604b8cf639adc76d48f6c5d4 # v5.0.0
         with:
           name: logs
           path: tests/output

@@ -69,6 +69,10 @@ def uses(logins: t.Sequence[Values]) -> Object:
     return {"credential": logins[0]["name"]} if logins else {}
 
 
+def source_path(environment: Values) -> str:
+    return str(environment["inventory"] or f"inventories/{environment['name']}/hosts.yml")
+
+
 class Objects:
     """The objects for settings that have no problems. awx.awx finds most objects by name alone, so each name begins with `awx_name`."""
 
@@ -102,7 +106,7 @@ class Objects:
         return [machine, vault] if environment["vault_password"] else [machine]
 
     def inventory_source(self, environment: Values) -> Object:
-        name, path = f"{self.name} {environment['name']}", environment["inventory"] or f"inventories/{environment['name']}/hosts.yml"
+        name, path = f"{self.name} {environment['name']}", source_path(environment)
         return {"name": f"{name} hosts", "inventory": name, "source_project": self.name, "source_path": path, "execution_environment": self.name}
 
     def job_template(self, environment: Values, key: str) -> Object:
@@ -116,6 +120,8 @@ class Objects:
             "inventory": f"{self.name} {environment['name']}",
             "execution_environment": self.name,
             "credentials": [each["name"] for each in self.job_logins(environment)],
+            # A job's own inventory is a generated script, without disabled hosts.
+            "extra_vars": {"platform_inventory_source": source_path(environment)},
             "survey_enabled": bool(spec),
             # AWX refuses a survey without questions.
             "survey_spec": {"name": key, "description": template["description"], "spec": spec} if spec else {},

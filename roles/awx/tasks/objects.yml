@@ -106,6 +106,7 @@
         inventory: "{{ item.inventory }}"
         execution_environment: "{{ item.execution_environment }}"
         credentials: "{{ item.credentials }}"
+        extra_vars: "{{ item.extra_vars }}"
         survey_enabled: "{{ item.survey_enabled }}"
         survey_spec: "{{ item.survey_spec }}"
         ask_job_type_on_launch: "{{ item.ask_job_type_on_launch }}"

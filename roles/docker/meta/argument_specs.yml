@@ -53,3 +53,16 @@ argument_specs:
           Credential helpers by C(host[:port]), for registries whose tokens expire. For Amazon ECR the value is C(ecr-login), and O(docker_packages) needs
           C(amazon-ecr-credential-helper). On the hosts a helper replaces the login for the same registry. The controller resolves the tags of
           applications with the login, or else needs the helper too.
+      docker_engine:
+        type: str
+        choices: [distribution, ce]
+        default: distribution
+        description: Whose packages are installed. V(ce) is Docker's own docker-ce. A host that has the other engine is refused.
+      docker_ce_url:
+        type: str
+        default: https://download.docker.com/linux
+        description: Docker's package repository or a mirror, without the distribution's name.
+      docker_ce_key_checksum:
+        type: str
+        default: sha256:1500c1f56fa9e26b9b8f42452a553675796ade0807cdce11975eb98170b3a570
+        description: Checksum of the repository's signing key. Another key is refused.

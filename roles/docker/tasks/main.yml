@@ -13,6 +13,10 @@
         - "{{ ansible_facts.distribution }}.yml"
       paths: ["{{ role_path }}/vars"]
 
+- name: Add Docker's own package repository
+  ansible.builtin.include_tasks: ce.yml
+  when: docker_engine == 'ce' and __docker_packages_ce is not subset(__docker_local.packages | default([]))
+
 # Before the packages: an engine that starts for the first time starts with these settings and inside the platform's networks.
 - name: Write the engine's configuration
   novacorrente.platform.files:
@@ -46,7 +50,9 @@
     cache_valid_time: 86400
     lock_timeout: 120
   register: __docker_installed
-  when: (__docker_packages + docker_packages) | difference(__docker_local.packages | default([])) | length > 0
+  when:
+    - (__docker_packages + docker_packages) | difference(__docker_local.packages | default([])) | length > 0
+    - not __docker_without_repository
 
 - name: Keep the engine running
   ansible.builtin.systemd_service:
@@ -56,7 +62,7 @@
   when:
     - "'docker.service' not in __docker_local.services | default([])"
     # A dry run on a bare host has not installed it.
-    - not (ansible_check_mode and __docker_installed is changed)
+    - not (ansible_check_mode and __docker_installed is changed or __docker_without_repository)
 
 - name: Look whether the engine must be restarted
   ansible.builtin.stat:

@@ -5,3 +5,7 @@ registry_memory_max: 1G
 registry_images: []
 registry_source_authfile: ""
 registry_skopeo: skopeo
+registry_sources: {}
+registry_push_to: ""
+registry_architecture: amd64
+registry_locked: {}

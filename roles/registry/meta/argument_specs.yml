@@ -50,3 +50,22 @@ argument_specs:
         type: str
         default: skopeo
         description: The program skopeo on the controller, a name or a path.
+      registry_sources:
+        type: dict
+        default: {}
+        description: >-
+          For C(playbooks/images.yml), sources by image name, in place of the defaults or beside them. Each is an image in a registry,
+          C(build:<directory>), or C(oci:<directory>:<tag>).
+      registry_push_to:
+        type: str
+        default: ""
+        description: A registry of yours and a path, such as C(ghcr.io/team), for the images that C(playbooks/images.yml) builds. It replaces the group C(registry).
+      registry_architecture:
+        type: str
+        choices: [amd64, arm64]
+        default: amd64
+        description: The architecture of the hosts, for the images that C(playbooks/images.yml) builds.
+      registry_locked:
+        type: dict
+        default: {}
+        description: The source and digest of each image. C(playbooks/images.yml) writes it into the lock file.

@@ -20,15 +20,15 @@
       - platform_pki_dir is not match('/runner/')
       - __tls_pki_mount is not search('^/ |overlay')
     fail_msg: >-
-      platform_pki_dir is {{ platform_pki_dir }}, which is gone after the job. Set it to a path that stays: one of "Paths to expose to isolated jobs", which
-      Kubernetes exposes only with AWX_MOUNT_ISOLATED_PATHS_ON_K8S (docs/awx.md).
+      platform_pki_dir is {{ platform_pki_dir }}, which is gone after the job. Name hosts that keep the CA in platform_state_hosts.
+      Or set it to a path that stays: one of "Paths to expose to isolated jobs" (docs/awx.md).
     quiet: true
   vars:
     # Where the file system of the nearest directory that is there is mounted, and its type.
     __tls_pki_mount: >-
       {{ lookup('ansible.builtin.pipe', 'at=' ~ platform_pki_dir | quote
                 ~ '; until [ -e "$at" ]; do at=$(dirname "$at"); done; df --output=target,fstype "$at" | tail -n 1') }}
-  when: lookup('ansible.builtin.env', 'AWX_PRIVATE_DATA_DIR') | length > 0
+  when: lookup('ansible.builtin.env', 'AWX_PRIVATE_DATA_DIR') | length > 0 and platform_state_hosts | length == 0
 
 - name: Report that the CA would be made
   ansible.builtin.debug:

@@ -3,7 +3,9 @@
 # the default shown behind it. Secrets are in vault.yml (see vault.yml.example and inventories/README.md), images in images.yml.
 
 # -- How the controller reaches the hosts --------------------------------------------------------------------------------------------
-ansible_user: operator
+# Name the user by -u, remote_user in ansible.cfg, or your SSH configuration. ansible_user here would override the credential of an AWX job.
+# AWX turns the check of host keys off, unless the inventory says this. Jobs then need a file with the keys (docs/awx.md).
+ansible_host_key_checking: true
 ansible_become: true
 # ansible_become_password: "{{ vault_become_password }}"   # where sudo asks for one; keep it in vault.yml
 # ansible_port: 22

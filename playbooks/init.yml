@@ -1,0 +1,54 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Writes a project into the current directory: an inventory, its secrets, `ansible.cfg`, playbooks and workflows. It never replaces a file, and contacts no host.
+#   ansible-playbook novacorrente.platform.init
+#   ansible-playbook novacorrente.platform.init -e @answers.yml
+# It asks for the answers that `-e` does not give. `roles/init/README.md` lists all of them.
+- name: Write a project  # noqa no-prompting -- each question has a variable, and none is asked without a terminal
+  hosts: localhost
+  connection: local
+  gather_facts: false
+  become: false
+  vars_prompt:
+    - name: init_hosts
+      prompt: Addresses of the hosts (1, 3, or 5 and more), separated by commas
+      default: ""
+      private: false
+      unsafe: true
+    - name: init_user
+      prompt: SSH user with sudo (blank for that of your SSH configuration)
+      default: ""
+      private: false
+      unsafe: true
+    - name: init_operations_networks
+      prompt: Address of this machine, as the hosts see it
+      default: ""
+      private: false
+      unsafe: true
+    - name: init_vip
+      prompt: Free address in the network of the hosts (blank for one host)
+      default: ""
+      private: false
+      unsafe: true
+    - name: init_domain
+      prompt: Public host name
+      default: ""
+      private: false
+      unsafe: true
+    - name: init_image
+      prompt: Image of your application, or build:. for the Dockerfile here
+      default: ""
+      private: false
+      unsafe: true
+    - name: init_port
+      prompt: Its HTTP port
+      default: "8080"
+      private: false
+      unsafe: true
+    - name: init_services
+      prompt: "Data services: any of mongodb, redis, neo4j, minio"
+      default: ""
+      private: false
+      unsafe: true
+  roles:
+    - role: novacorrente.platform.init

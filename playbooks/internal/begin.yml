@@ -1,0 +1,25 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# What a job needs before all else, once a run. The play has no hosts without a fact cache, platform_state_hosts and platform_inventory_source.
+- name: Begin the run
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'none') }},{{ lookup('novacorrente.platform.state', 'begin') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tags: [always]
+  tasks:
+    - name: Check that no host is missing from the inventory
+      novacorrente.platform.state:
+        step: begin
+        hosts: "{{ platform_state_hosts | default([]) }}"
+        source: "{{ platform_inventory_source | default('') }}"
+      run_once: true
+
+    # Roles gather facts only where there are none, and would take those of an earlier run for the present state.
+    - name: Forget cached facts
+      ansible.builtin.meta: clear_facts
+      when: lookup('novacorrente.platform.state', 'fact cache')
+
+    - name: Load the CA from the hosts
+      ansible.builtin.include_role: {name: novacorrente.platform.tls, tasks_from: state_load.yml, rolespec_validate: false}
+      run_once: true
+      when: platform_state_hosts | default([]) | length > 0 and not begin_offline | default(false)

@@ -1,0 +1,55 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+from ansible.errors import AnsibleActionFail
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory, survey
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
+
+ARGUMENTS = {
+    "inventory": {"type": "path", "required": True},
+    "sources": {"type": "dict", "default": {}},
+    "registry": {"type": "str", "default": ""},
+    "push_to": {"type": "str", "default": ""},
+    "architecture": {"type": "str", "choices": ["amd64", "arm64"], "default": "amd64"},
+    "update": {"type": "raw", "default": []},
+}
+
+
+class ActionModule(ActionBase):
+    """Writes the lock file of an inventory on the controller."""
+
+    TRANSFERS_FILES = False
+    _requires_connection = False
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        result = super().run(tmp, task_vars)
+        args = plain(self.validate_argument_spec(argument_spec=ARGUMENTS)[1])
+        if problems := images.source_problems(args["sources"], "registry_sources"):
+            return {**result, "failed": True, "msg": problems}
+        if args["push_to"] and not images.PUSH_TO.fullmatch(args["push_to"]):
+            raise AnsibleActionFail(f"registry_push_to is {args['push_to']!r}. Accepted is a registry and a path, such as ghcr.io/team.")
+        inventory = Inventory(task_vars or {}, self._templar)
+        # An application may name an image that is not locked yet. Validation reports its other problems.
+        catalog, _problems = survey(inventory)
+        choices = [choice for entry in catalog.values() for choice in entry["images"]]
+        destination = images.Destination(args["registry"], args["push_to"], args["architecture"])
+        access = access_of({name: plain(inventory.value(name, "")) for name in REGISTRY_VARIABLES})
+        in_use = plain(inventory.value("platform_images", {}))
+        try:
+            sources = images.wanted(choices, args["sources"], destination)
+            locked = images_fetch.lock(args["inventory"], os.getcwd(), sources, destination, access, words(args["update"]), in_use, self._task.check_mode)
+        except (ImageError, OSError) as error:
+            raise AnsibleActionFail(str(error)) from None
+        return {**result, **locked}

@@ -1,0 +1,123 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import os
+import time
+import typing as t
+
+from ansible.errors import AnsibleError
+from ansible.inventory.manager import InventoryManager
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies, places, run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import Local
+
+ARGUMENTS = {
+    "step": {"type": "str", "choices": ["begin", "fetch", "load", "seal", "store", "confirm"], "required": True},
+    "hosts": {"type": "raw", "default": []},
+    "host": {"type": "str"},
+    "source": {"type": "str", "default": ""},
+    "root": {"type": "str", "default": "/srv/platform"},
+    "platform": {"type": "str", "default": ""},
+    "passphrase": {"type": "str", "no_log": True, "default": ""},
+    "inventory": {"type": "path"},
+    "pki": {"type": "path"},
+    "verified_backup": {"type": "path"},
+}
+Result = dict[str, t.Any]
+
+
+class ActionModule(ActionBase):
+    """Only fetch and store reach a host. A host that does not answer fails neither of them: the step that follows counts the answers."""
+
+    TRANSFERS_FILES = False
+    _requires_connection = False
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> Result:
+        result = super().run(tmp, task_vars)
+        self._args = self.validate_argument_spec(argument_spec=ARGUMENTS)[1]
+        self._variables = task_vars or {}
+        try:
+            return {**result, "changed": False, **getattr(self, f"_{self._args['step']}")()}
+        # Returned and not raised: failed_when has no say about an exception, and no_log would hide its message.
+        except copies.StateError as error:
+            return {**result, "failed": True, "msg": " ".join([str(error), *(run.recall("errors") or {}).values()])}
+        except OSError as error:
+            return {**result, "failed": True, "msg": f"{error.filename}: {error.strerror}."}
+
+    def _begin(self) -> Result:
+        hosts, present = self._args["hosts"], self._variables["groups"]["all"]
+        if not isinstance(hosts, list) or not all(host in present and hosts.count(host) == 1 for host in hosts):
+            raise copies.StateError(f"Nothing was changed. platform_state_hosts is {hosts!r}. Accepted is a list of different hosts of the inventory.")
+        if source := self._args["source"]:
+            if not os.path.exists(source):
+                raise copies.StateError(f"Nothing was changed. platform_inventory_source is {source!r}. Accepted is the inventory's path in the project.")
+            if missing := sorted(set(InventoryManager(self._loader, [os.path.abspath(source)]).hosts) - set(present)):
+                raise copies.StateError(
+                    f"Nothing was changed. {source} has {', '.join(missing)}, and this job's inventory does not, so they would be treated as removed. "
+                    "Enable the hosts in AWX, turn job slicing off, and sync the inventory."
+                )
+        run.note("begun", True)
+        return {}
+
+    def _ask(self, **arguments: str) -> str | None:
+        """Notes and returns the host's copy. None stands for no answer."""
+        host, arguments = self._args["host"], {"root": self._args["root"], **arguments}
+        try:
+            answer = self._execute_module(module_name="novacorrente.platform.state_copy", module_args=arguments, task_vars=self._variables)
+        except AnsibleError as error:
+            answer = {"msg": str(error)}
+        text = answer.get("content")
+        errors = {name: said for name, said in (run.recall("errors") or {}).items() if name != host}
+        run.note("errors", {**errors, host: f"{host}: {str(answer.get('msg')).strip()}"} if text is None else errors)
+        run.note("answers", {**(run.recall("answers") or {}), host: text})
+        return None if text is None else str(text)
+
+    def _local(self) -> Local:
+        if not self._args["passphrase"]:
+            raise copies.StateError("platform_state_hosts needs the secret platform_ca_passphrase, which is not defined.")
+        return Local(self._args["pki"], self._args["verified_backup"], os.path.join(self._args["inventory"], places.HIDDEN))
+
+    def _fetch(self) -> Result:
+        return {"answered": self._ask() is not None}
+
+    def _load(self) -> Result:
+        """Also in a dry run: it changes nothing but the controller's cache."""
+        answers, local, passphrase = run.recall("answers") or {}, self._local(), self._args["passphrase"]
+        copies.check_answers(answers, self._args["hosts"])
+        found = copies.newer(answers, local.known(), passphrase, self._args["platform"])
+        if found and (aside := local.replace(*found, passphrase)):
+            self._display.warning(f"The hosts have a newer CA directory than this controller, whose own was changed too. The old files are in {aside}.")
+        return {}
+
+    def _seal(self) -> Result:
+        local, passphrase, answers = self._local(), self._args["passphrase"], run.recall("answers") or {}
+        files, known = local.files(), local.known()
+        if self._task.check_mode or not files:
+            return {"due": []}
+        same = known.get("digest") == copies.digest(files, passphrase)
+        text = next((text for text in answers.values() if text and copies.checksum(text) == known["checksum"]), None) if same else None
+        state = copies.State(self._args["platform"], known.get("generation", 0) + 1, time.time(), files)
+        sealed = {"text": text or copies.seal(state, passphrase), "state": None if text else vars(state)}
+        run.note("sealed", sealed)
+        due = [host for host in self._args["hosts"] if answers.get(host) not in (None, sealed["text"])]
+        return {"due": due}
+
+    def _store(self) -> Result:
+        text, seen = run.recall("sealed")["text"], run.recall("answers")[self._args["host"]]
+        return {"changed": self._ask(content=text, replaces=copies.checksum(seen)) == text}
+
+    def _confirm(self) -> Result:
+        sealed, answers, hosts = run.recall("sealed"), run.recall("answers"), self._args["hosts"]
+        holding = [host for host in hosts if answers.get(host) == sealed["text"]]
+        if len(holding) < copies.majority(len(hosts)):
+            raise copies.StateError(
+                f"The CA was saved on {len(holding)} of the {len(hosts)} hosts in platform_state_hosts, and {copies.majority(len(hosts))} are needed. "
+                "A host did not answer, or another run has saved it meanwhile. Run the playbook again."
+            )
+        if sealed["state"]:
+            self._local().record(copies.State(**sealed["state"]), sealed["text"], self._args["passphrase"])
+        return {}

@@ -1,0 +1,85 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lookup: where runs write on the controller, and which plays keep that on the hosts."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: state
+short_description: Where runs write on the controller
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - The paths are in C(.platform) in the inventory's directory, which Ansible does not parse.
+  - A file or directory of the same name in the inventory's directory itself is used where it exists, or where C(ignore_patterns) hides it.
+options:
+  _terms:
+    description:
+      - V(pki), V(reports) and V(verified_backup) give the default of a path. V(inventory) gives the directory with the inventory's files.
+      - V(begin) gives the pattern of the play that begins a run. It matches no host where that play has run, or has nothing to do.
+      - V(kept) gives the pattern of the plays that load and save the state. It matches no host without C(platform_state_hosts).
+      - V(fact cache) says whether facts can be left from an earlier run.
+    type: list
+    elements: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Show where the reports are
+  ansible.builtin.debug:
+    msg: "{{ lookup('novacorrente.platform.state', 'reports') }}"
+"""
+
+RETURN = r"""
+_list:
+  description: A path, a pattern or a boolean.
+  type: list
+  elements: raw
+"""
+
+import os
+import typing as t
+
+from ansible import constants
+from ansible.errors import AnsibleLookupError
+from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import with_hostvars
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import places, run
+
+TERMS = (*places.NAMES, "inventory", "begin", "kept", "fact cache")
+
+
+def has_fact_cache() -> bool:
+    return str(vars(constants)["CACHE_PLUGIN"]).rpartition(".")[2] != "memory"
+
+
+class LookupModule(LookupBase):
+    """See DOCUMENTATION."""
+
+    def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[t.Any]:
+        if len(terms) != 1 or terms[0] not in TERMS:
+            raise AnsibleLookupError(f"state: the terms are {terms!r}; accepted is one of {', '.join(TERMS)}.")
+        term, variables = terms[0], variables or {}
+        if term == "fact cache":
+            return [has_fact_cache()]
+        if term in ("begin", "kept"):
+            return ["all" if self.is_needed(term, variables) else "nobody"]
+        value = Inventory(variables, self._templar).value
+        directory = str(value("inventory_dir", ""))
+        if term == "inventory":
+            source = os.path.abspath(value("platform_inventory_source", "") or directory)
+            return [source if os.path.isdir(source) else os.path.dirname(source)]
+        if not directory:
+            raise AnsibleLookupError("The inventory has no directory. Give a file or a directory after -i.")
+        return [places.place(directory, term, vars(constants)["INVENTORY_IGNORE_PATTERNS"])]
+
+    def is_needed(self, term: str, variables: t.Mapping[str, t.Any]) -> bool:
+        # There are no hosts yet while a playbook is read.
+        if not variables.get("groups", {}).get("all") or (term == "begin" and run.recall("begun")):
+            return False
+        value = Inventory(with_hostvars(variables, self._loader), self._templar).value
+        return bool(value("platform_state_hosts", []) or (term == "begin" and (has_fact_cache() or value("platform_inventory_source", ""))))

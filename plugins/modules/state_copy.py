@@ -1,0 +1,100 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+---
+module: state_copy
+short_description: Read or replace a host's copy of the controller's state
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - The copy is an encrypted text, which this module does not open. M(novacorrente.platform.state) uses it.
+  - The copy is replaced atomically, and only if it is still the one that the caller has read.
+attributes:
+  check_mode:
+    support: full
+    description: Nothing is written.
+  diff_mode:
+    support: none
+    description: The result names what has changed.
+  idempotent:
+    support: full
+    description: The same copy is not written again.
+  platform:
+    support: full
+    platforms: posix
+    description: Any host with Python.
+options:
+  root:
+    description: The platform's directory.
+    type: path
+    default: /srv/platform
+  content:
+    description: The new copy. Without it the copy is only read.
+    type: str
+  replaces:
+    description: The SHA-256 of the copy that O(content) replaces. Empty where there was none.
+    type: str
+    default: ""
+"""
+
+EXAMPLES = r"""
+- name: Read the copy
+  novacorrente.platform.state_copy:
+"""
+
+RETURN = r"""
+content:
+  description: The copy that the host has now. Empty where it has none.
+  returned: success
+  type: str
+"""
+
+import fcntl
+import hashlib
+import os
+import typing as t
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, read_file, write_file
+
+
+def read(path: str) -> str:
+    return (read_file(path) or b"").decode("ascii", "replace")
+
+
+def replace(path: str, content: str, replaces: str) -> bool:
+    os.makedirs(os.path.dirname(os.path.dirname(path)), 0o755, exist_ok=True)
+    os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
+    with open(f"{path}.lock", "wb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        before = read(path)
+        if before == content or (hashlib.sha256(before.encode()).hexdigest() if before else "") != replaces:
+            return False
+        write_file(path, TreeFile("copy", content.encode(), "0600"), None)
+        return True
+
+
+def main() -> t.NoReturn:
+    module = AnsibleModule(
+        argument_spec={"root": {"type": "path", "default": "/srv/platform"}, "content": {"type": "str"}, "replaces": {"type": "str", "default": ""}},
+        supports_check_mode=True,
+        # The host's log is no place for the copy.
+        no_log=True,
+    )
+    path = os.path.join(module.params["root"], ".state", "copy")
+    try:
+        changed = bool(module.params["content"]) and not module.check_mode and replace(path, module.params["content"], module.params["replaces"])
+        module.exit_json(changed=changed, content=read(path))
+    except OSError as error:
+        module.fail_json(msg=f"{path}: {error.strerror}.")
+
+
+if __name__ == "__main__":
+    main()

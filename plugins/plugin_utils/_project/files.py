@@ -1,0 +1,98 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The files of a new project, from the templates in roles/init/files.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import typing as t
+
+import jinja2
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, write_temporary
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import ROLES
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, layout
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import Answers
+
+TEMPLATES = os.path.join(ROLES, "init", "files")
+PLAYBOOKS = os.path.join(os.path.dirname(ROLES), "playbooks")
+NO_WRAPPER = ("init.yml", "lab.yml")
+# The template of each path. Files that begin with a dot would be left out of the collection's archive.
+PROJECT = {
+    "ansible.cfg": "ansible.cfg.j2",
+    ".gitignore": "gitignore",
+    ".dockerignore": "dockerignore",
+    "requirements.txt": "requirements.txt.j2",
+    "collections/requirements.yml": "collections.j2",
+    "tools/vault-password": "vault-password.j2",
+    "tools/ci": "ci",
+    **{f".github/workflows/{name}.yml": f"workflows/{name}.yml" for name in ("deploy", "rollback", "schedule")},
+}
+INVENTORY = {"hosts.yml": "hosts.j2", "group_vars/all/main.yml": "main.j2", "group_vars/all/apps.yml": "apps.j2"}
+
+
+def sources_of(answers: Answers) -> dict[str, str]:
+    """registry_sources. An application that no registry has is locked like the platform's own images."""
+    own = {answers.app: answers.image} if images.is_local(answers.image) else {}
+    return {**answers.sources, **own}
+
+
+def layout_of(answers: Answers) -> layout.Layout:
+    return layout.lay_out(answers.profile, answers.hosts, answers.services, registry=not answers.push_to)
+
+
+def wrapper(playbook: str) -> bytes:
+    name = playbook.removesuffix(".yml")
+    return f"---\n- name: Run the platform's playbook {name}\n  import_playbook: novacorrente.platform.{name}\n".encode()
+
+
+def files_of(answers: Answers, packages: t.Sequence[str]) -> list[TreeFile]:
+    """All but the secrets and the lock file. ``packages`` are the controller's Python packages."""
+    # Other delimiters, since what is written has Ansible's.
+    environment = jinja2.Environment(
+        "<%",
+        "%>",
+        "<<",
+        ">>",
+        "<#",
+        "#>",
+        loader=jinja2.FileSystemLoader(TEMPLATES),
+        undefined=jinja2.StrictUndefined,
+        trim_blocks=True,
+        keep_trailing_newline=True,
+    )
+    values = {
+        **dataclasses.asdict(answers),
+        "layout": layout_of(answers),
+        "uses": dict(layout.SERVICES[name] for name in answers.services),
+        "sources": sources_of(answers),
+        "local_vip": layout.LOCAL_VIP,
+        "packages": packages,
+    }
+
+    def content(name: str) -> bytes:
+        if name.endswith(".j2"):
+            return environment.get_template(name).render(values).encode()
+        with open(os.path.join(TEMPLATES, name), "rb") as stream:
+            return stream.read()
+
+    named = {**PROJECT, **{f"inventories/{answers.environment}/{path}": name for path, name in INVENTORY.items()}}
+    found = [TreeFile(path, content(name), "0755" if path.startswith("tools/") else "0644") for path, name in named.items()]
+    # AWX runs only playbooks of the project.
+    playbooks = sorted(name for name in os.listdir(PLAYBOOKS) if name.endswith(".yml") and name not in NO_WRAPPER)
+    return [*found, TreeFile("site.yml", wrapper("site.yml"), "0644"), *(TreeFile(f"playbooks/{name}", wrapper(name), "0644") for name in playbooks)]
+
+
+def create(path: str, item: TreeFile) -> None:
+    """The file appears whole or not at all, and never replaces one: a link fails where the name is taken."""
+    os.makedirs(os.path.dirname(path), exist_ok=True)
+    temporary = write_temporary(path, item, None)
+    try:
+        os.link(temporary, path)
+    finally:
+        os.unlink(temporary)

@@ -1,0 +1,85 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The three profiles: which host is in which group, and which risks that takes. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import MAX_HOSTS
+
+PROFILES = ("one_host", "three_hosts", "production")
+# By tier: the name under which applications use it, and the variables that the first application gets.
+SERVICES = {
+    "mongodb": ("mongodb", {"MONGODB_URL": "url"}),
+    "redis": ("redis", {"REDIS_URL": "url"}),
+    "neo4j": ("neo4j", {"NEO4J_URL": "url", "NEO4J_USERNAME": "username", "NEO4J_PASSWORD": "password"}),
+    "minio": ("s3", {"AWS_ENDPOINT_URL": "url", "AWS_ACCESS_KEY_ID": "access_key", "AWS_SECRET_ACCESS_KEY": "secret_key", "AWS_REGION": "region"}),
+}
+# By group: the finding, and the number of hosts below which validation or the plan reports it.
+RISKS = {
+    "edge": ("EDGE_TOO_FEW_HOSTS", 2),
+    "mongodb": ("MONGODB_TOO_FEW_MEMBERS", 3),
+    "redis": ("REDIS_TOO_FEW_NODES", 3),
+    "neo4j": ("NEO4J_SINGLE", 2),
+    "minio": ("MINIO_TOO_FEW_NODES", 4),
+}
+# The virtual address of a single edge host that has no spare one. Only that host uses it.
+LOCAL_VIP = "198.19.255.1"
+APP_GROUP = "app"
+
+
+@dataclasses.dataclass(frozen=True)
+class Layout:
+    """``hosts`` has the address by name."""
+
+    hosts: dict[str, str]
+    groups: dict[str, list[str]]
+
+    @property
+    def risks(self) -> list[str]:
+        return [code for group, (code, least) in RISKS.items() if 0 < len(self.groups.get(group, ())) < least]
+
+
+def profile_for(count: int) -> str:
+    return "one_host" if count <= 1 else "three_hosts" if count <= 3 else "production"
+
+
+def data_hosts(services: t.Collection[str]) -> int:
+    """How many hosts the profile production gives to data."""
+    return 4 if "minio" in services else 3 if {"mongodb", "redis"} & set(services) else len(services)
+
+
+def host_range(profile: str, services: t.Collection[str]) -> tuple[int, int]:
+    return {"one_host": (1, 1), "three_hosts": (3, 3)}.get(profile, (5 + data_hosts(services), MAX_HOSTS))
+
+
+def numbered(prefix: str, count: int) -> list[str]:
+    return [f"{prefix}{number}" for number in range(1, count + 1)]
+
+
+def lay_out(profile: str, addresses: t.Sequence[str], services: t.Collection[str], registry: bool) -> Layout:
+    """In production the addresses go, in their order, to the edge, the applications, the data and operations."""
+    if profile == "production":
+        edge, data, ops = numbered("edge", 2), numbered("data", data_hosts(services)), ["ops1"]
+        apps = numbered("app", len(addresses) - len(edge + data + ops))
+        names = edge + apps + data + ops
+    else:
+        names = apps = data = numbered("node", len(addresses))
+        edge, ops = names[:2], names[-1:]
+    members = {"mongodb": data[:3], "redis": data[:3], "neo4j": data[-1:], "minio": data}
+    groups = {
+        "edge": edge,
+        APP_GROUP: apps,
+        **{name: members[name] for name in services if name in members},
+        "registry": ops if registry else [],
+        "prometheus": [] if profile == "one_host" else ops,
+        "backup": ops if services else [],
+        "ops": ops,
+    }
+    return Layout(dict(zip(names, addresses, strict=True)), {group: hosts for group, hosts in groups.items() if hosts})

@@ -1,0 +1,32 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where runs write on the controller. Ansible parses every file of an inventory's directory, except those whose name begins with a dot.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import typing as t
+
+HIDDEN = ".platform"
+# File names by term. Earlier releases wrote these into the inventory's directory itself.
+NAMES = {"pki": "pki", "reports": "reports", "verified_backup": "verified_backup.json"}
+
+
+def place(inventory: str, term: str, ignored: t.Iterable[str] = ()) -> str:
+    """What exists keeps its place. A directory that ansible.cfg hides by ``ignored`` (ignore_patterns) is used too."""
+    name = NAMES[term]
+    hidden, beside = os.path.join(inventory, HIDDEN, name), os.path.join(inventory, name)
+    if os.path.lexists(hidden):
+        return hidden
+    return beside if os.path.lexists(beside) or any(re.search(pattern, name) for pattern in ignored) else hidden
+
+
+def parsed_by_mistake(sources: t.Iterable[str], ignored: t.Collection[str]) -> list[str]:
+    """The directories of earlier runs whose files Ansible reads as inventory."""
+    folders = [os.path.join(source, name) for source in sources for name in ("pki", "reports") if not any(re.search(pattern, name) for pattern in ignored)]
+    return [folder for folder in folders if os.path.isdir(folder) and os.listdir(folder)]

@@ -1,0 +1,41 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The controller's own setup: its packages, and whether it checks the keys of hosts.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import controller
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
+
+SWITCHES = ("ANSIBLE_SSH_HOST_KEY_CHECKING", "ANSIBLE_HOST_KEY_CHECKING")
+VARIABLES = ("ansible_ssh_host_key_checking", "ansible_host_key_checking")
+
+
+def check_packages(findings: Findings, roles: t.Iterable[str]) -> None:
+    """``roles`` are the directories of the roles that the inventory runs."""
+    if commands := controller.commands(controller.needs_of(set(roles))):
+        findings.add("CONTROLLER_PACKAGES", "The controller lacks packages, or has older versions than the tiers need.", mend=f"Run: {' && '.join(commands)}")
+
+
+def check_host_keys(findings: Findings, hosts: t.Mapping[str, t.Mapping[str, t.Any]], environment: t.Mapping[str, str]) -> None:
+    """AWX and ansible-runner turn the check off by the environment, which overrides ansible.cfg. An inventory that says either has decided."""
+    switch = next((name for name in SWITCHES if name in environment), "")
+    undecided = [host for host, values in hosts.items() if values.get("ansible_connection", "ssh") == "ssh" and not any(name in values for name in VARIABLES)]
+    if switch and not boolean(environment[switch], strict=False) and undecided:
+        findings.add(
+            "HOST_KEYS_UNCHECKED",
+            f"{switch} turns the check of SSH host keys off, so secrets go to whoever answers at a host's address.",
+            undecided,
+            variable="ansible_host_key_checking",
+            value="undefined",
+            accepted="true",
+            mend="Set ansible_host_key_checking: true in the inventory, and give jobs a file with the hosts' keys (docs/awx.md).",
+        )

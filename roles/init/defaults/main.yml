@@ -1,0 +1,24 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Each variable is documented in meta/argument_specs.yml.
+init_directory: .
+init_hosts: ""
+init_domain: ""
+init_image: ""
+init_port: 8080
+init_services: ""
+init_vip: ""
+init_operations_networks: ""
+init_user: ""
+init_profile: ""
+init_name: platform
+init_environment: prod
+init_app: web
+init_secret_store: vault
+init_age_recipient: ""
+init_push_to: ""
+init_sources: {}
+init_architecture: amd64
+init_lock_images: true
+init_collection_url: https://github.com/novacorrente/platform.git
+init_collection_version: main

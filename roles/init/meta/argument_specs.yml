@@ -1,0 +1,95 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+argument_specs:
+  main:
+    short_description: Write a project that uses the platform
+    description:
+      - Writes an inventory, its secrets, C(ansible.cfg), playbooks and workflows on the controller. No file is ever replaced.
+    author:
+      - Nova Corrente platform team
+    version_added: 0.3.0
+    options:
+      init_directory:
+        type: path
+        default: .
+        description: The project's directory.
+      init_hosts:
+        type: raw
+        default: ""
+        description: IPv4 addresses or DNS names of the hosts, as a list or separated by commas.
+      init_domain:
+        type: str
+        default: ""
+        description: The public host name.
+      init_image:
+        type: str
+        default: ""
+        description: The first application's image. Either one in a registry, C(build:<directory>) or C(oci:<directory>:<tag>).
+      init_port:
+        type: raw
+        default: 8080
+        description: The port on which that image speaks HTTP.
+      init_services:
+        type: raw
+        default: ""
+        description: Data services that the application uses, any of C(mongodb), C(redis), C(neo4j) and C(minio).
+      init_vip:
+        type: str
+        default: ""
+        description: A free address in the network of the edge hosts. One host needs none.
+      init_operations_networks:
+        type: raw
+        default: ""
+        description: Addresses or networks of the controller and the operators, as the hosts see them.
+      init_user:
+        type: str
+        default: ""
+        description: The SSH user, who may use sudo and is not root. Empty leaves it to your SSH configuration.
+      init_profile:
+        type: str
+        default: ""
+        description: C(one_host), C(three_hosts) or C(production). Empty chooses by the number of hosts.
+      init_name:
+        type: str
+        default: platform
+        description: The project's name. The platform's name is this and the environment.
+      init_environment:
+        type: str
+        default: prod
+        description: The inventory's name. The workflows know C(staging) and C(prod).
+      init_app:
+        type: str
+        default: web
+        description: The first application's name.
+      init_secret_store:
+        type: str
+        default: vault
+        description: C(vault) for Ansible Vault, or C(sops).
+      init_age_recipient:
+        type: str
+        default: ""
+        description: A public age key, for SOPS.
+      init_push_to:
+        type: str
+        default: ""
+        description: Becomes C(registry_push_to). With it the platform runs no registry.
+      init_sources:
+        type: dict
+        default: {}
+        description: Becomes C(registry_sources).
+      init_architecture:
+        type: str
+        default: amd64
+        description: Becomes C(registry_architecture).
+      init_lock_images:
+        type: bool
+        default: true
+        description: Whether the images are resolved and built at once. Otherwise run C(playbooks/images.yml).
+      init_collection_url:
+        type: str
+        default: https://github.com/novacorrente/platform.git
+        description: The Git repository from which workflows and AWX install this collection.
+      init_collection_version:
+        type: str
+        default: main
+        description: Its tag, branch or commit.

@@ -1,0 +1,13 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+galaxy_info:
+  author: Nova Corrente platform team
+  description: A project directory that uses the platform
+  company: Nova Corrente
+  license: GPL-3.0-or-later
+  min_ansible_version: "2.19"
+  platforms:
+    - name: Debian
+      versions: [bookworm, trixie]
+  galaxy_tags: [infrastructure]
+dependencies: []

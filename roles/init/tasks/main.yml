@@ -1,0 +1,45 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Write the project and lock its images
+  novacorrente.platform.project:
+    directory: "{{ init_directory }}"
+    lock_images: "{{ init_lock_images }}"
+    answers:
+      hosts: "{{ init_hosts }}"
+      domain: "{{ init_domain }}"
+      image: "{{ init_image }}"
+      port: "{{ init_port }}"
+      services: "{{ init_services }}"
+      vip: "{{ init_vip }}"
+      operations_networks: "{{ init_operations_networks }}"
+      user: "{{ init_user }}"
+      profile: "{{ init_profile }}"
+      name: "{{ init_name }}"
+      environment: "{{ init_environment }}"
+      app: "{{ init_app }}"
+      secret_store: "{{ init_secret_store }}"
+      age_recipient: "{{ init_age_recipient }}"
+      push_to: "{{ init_push_to }}"
+      sources: "{{ init_sources }}"
+      architecture: "{{ init_architecture }}"
+      collection_url: "{{ init_collection_url }}"
+      collection_version: "{{ init_collection_version }}"
+  register: __init_project
+
+- name: Say what to do next
+  ansible.builtin.debug:
+    msg: "{{ __init_next.splitlines() }}"
+  vars:
+    __init_next: |
+      Files written: {{ __init_project.written | length }}.
+      {% if __init_project.kept %}
+      These files were there with other content, and are unchanged: {{ __init_project.kept | join(', ') }}.
+      {% endif %}
+      {% if __init_project.password_file %}
+      Keep a copy of {{ __init_project.password_file }}. Without it the secrets cannot be read.
+      {% endif %}
+      Next, in the project's directory:
+      {% if not __init_project.locked %}
+        ansible-playbook playbooks/images.yml -i {{ __init_project.inventory }}
+      {% endif %}
+        ansible-playbook site.yml -i {{ __init_project.inventory }}

@@ -1,0 +1,4 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# What this role needs on the controller. Validation reports what is missing.
+python: [neo4j>=5.14]

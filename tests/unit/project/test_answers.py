@@ -1,0 +1,154 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The answers to init, the profiles, the lock file and the controller's packages."""
+
+from __future__ import annotations
+
+import pathlib
+import re
+import typing as t
+
+import pytest
+import yaml
+from plays import REPOSITORY, write_files
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, controller, files, images, layout
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller_setup import check_host_keys, check_packages
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
+
+DEFAULTS = {name.removeprefix("init_"): value for name, value in yaml.safe_load((REPOSITORY / "roles/init/defaults/main.yml").read_text()).items()}
+GIVEN = {**DEFAULTS, "hosts": "192.0.2.5", "domain": "shop.example.org", "image": "team/shop:1", "operations_networks": "192.0.2.99"}
+OWN = images.Destination(registry="192.0.2.5:5000")
+DIGEST = "sha256:" + "a" * 64
+
+
+@pytest.mark.parametrize(
+    ("key", "value"),
+    [
+        ("hosts", ""),
+        ("hosts", "192.0.2.256"),
+        ("hosts", "{{host}}"),
+        ("domain", "localhost"),
+        ("domain", "a.example.org\nb: c"),
+        ("image", "shop'}}"),
+        ("image", "build:{{ x }}"),
+        ("port", "0"),
+        ("port", "８０"),
+        ("user", "root"),
+        ("services", "postgres"),
+        ("services", "minio"),
+        ("vip", "192.0.2.5"),
+        ("operations_networks", "192.0.2.5/24"),
+        ("profile", "large"),
+        ("environment", "../prod"),
+        ("app", "redis"),
+        ("app", "ops"),
+        ("push_to", "team"),
+        ("sources", {"nginx": 1}),
+    ],
+)
+def test_a_bad_answer_is_named_with_its_value(key: str, value: t.Any) -> None:
+    with pytest.raises(answers.Refused) as refused:
+        answers.read({**GIVEN, key: value})
+    assert [problem.partition(". Accepted is ")[0] for problem in refused.value.args] == [f"init_{key} is {value!r}"]
+
+
+@pytest.mark.parametrize(("key", "value"), [("age_recipient", "AGE-SECRET-KEY-1ZQ7"), ("collection_url", "https://me:ZQ7!@example.org/a.git")])
+def test_a_secret_in_the_wrong_place_is_not_repeated(key: str, value: str) -> None:
+    with pytest.raises(answers.Refused) as refused:
+        answers.read({**GIVEN, key: value})
+    assert "ZQ7" not in str(refused.value)
+
+
+@pytest.mark.parametrize(
+    ("profile", "count", "services", "sizes", "risks"),
+    [
+        ("one_host", 1, [], {"edge": 1, "app": 1, "ops": 1}, ["EDGE_TOO_FEW_HOSTS"]),
+        ("three_hosts", 3, ["mongodb"], {"edge": 2, "app": 3, "mongodb": 3, "prometheus": 1, "backup": 1, "ops": 1}, []),
+        ("production", 5, [], {"edge": 2, "app": 2, "prometheus": 1, "ops": 1}, []),
+        ("production", 12, ["redis", "minio"], {"edge": 2, "app": 5, "redis": 3, "minio": 4, "prometheus": 1, "backup": 1, "ops": 1}, []),
+    ],
+)
+def test_a_profile_uses_every_host(profile: str, count: int, services: list[str], sizes: dict[str, int], risks: list[str]) -> None:
+    found = layout.lay_out(profile, [f"192.0.2.{number}" for number in range(count)], services, registry=False)
+    assert ({group: len(hosts) for group, hosts in found.groups.items()}, found.risks) == (sizes, risks)
+    assert {host for hosts in found.groups.values() for host in hosts} == set(found.hosts)
+
+
+def test_names_that_yaml_knows_stay_text() -> None:
+    written = {item.path: item.content for item in files.files_of(answers.read({**GIVEN, "app": "no", "hosts": "null", "image": "build:my app"}), [])}
+    read = {name: yaml.safe_load(written[f"inventories/prod/{name}"]) for name in files.INVENTORY}
+    assert read["hosts.yml"]["all"]["hosts"] == {"node1": {"ansible_host": "null"}}
+    assert list(read["group_vars/all/apps.yml"]["platform_apps"]) == ["no"] and read["group_vars/all/main.yml"]["registry_sources"] == {"no": "build:my app"}
+
+
+def test_the_default_images_are_those_of_the_tests() -> None:
+    bases = {name: REPOSITORY / "images" / name for name in ("haproxy", "redis", "mongodb")} | {"nginx": REPOSITORY / "apps/frontend"}
+    for name, folder in bases.items():
+        base = images.DEFAULT_SOURCES[name].removeprefix("docker.io/library/").removesuffix("-noble")
+        assert re.search(rf"(?m)^FROM {re.escape(base)}$", (folder / "Dockerfile").read_text()), name
+    assert re.findall(r"[\d.]{3,}", images.DEFAULT_SOURCES["neo4j"])[0] in (REPOSITORY / "images/neo4j/pom.xml").read_text()
+
+
+def test_an_image_needs_a_source_and_a_built_one_a_registry() -> None:
+    assert list(images.wanted(["frontend|nginx"], {}, images.Destination())) == ["nginx"]
+    assert list(images.wanted(["frontend|nginx"], {"frontend": "build:web"}, OWN)) == ["frontend"]
+    with pytest.raises(ImageError, match="api has no default"):
+        images.wanted(["api"], {}, OWN)
+    with pytest.raises(ImageError, match="No registry has keepalived"):
+        images.wanted(["keepalived"], {}, images.Destination())
+
+
+@pytest.mark.parametrize(
+    ("sources", "destination", "update", "due"),
+    [
+        ({}, OWN, [], []),
+        ({}, images.Destination("192.0.2.6:5000"), [], []),
+        ({"a": "nginx:2"}, OWN, [], ["a"]),
+        ({"c": "redis"}, OWN, [], ["c"]),
+        ({}, images.Destination(push_to="ghcr.io/team"), [], ["b"]),
+        ({}, images.Destination("192.0.2.5:5000", architecture="arm64"), [], ["b"]),
+        ({}, OWN, ["all"], ["a", "b"]),
+    ],
+)
+def test_what_is_resolved_again(sources: dict[str, str], destination: images.Destination, update: list[str], due: list[str]) -> None:
+    before = {"a": "nginx:1", "b": "build:"}
+    text = images.text_of(images.variables_of({name: {**images.inputs_of(source, OWN), "digest": DIGEST} for name, source in before.items()}, OWN))
+    assert images.stale({**before, **sources}, images.locked_in(text, "lock")[0], destination, update) == due
+
+
+@pytest.mark.parametrize("text", ["<<<<<<< HEAD\na: b", "[]x", "platform_images: {}", "registry_locked: {a: {source: nginx, digest: 1}}", "text"])
+def test_a_damaged_lock_file_is_refused(text: str) -> None:
+    with pytest.raises(ImageError, match="is not a lock file"):
+        images.locked_in(text, "lock")
+
+
+def test_all_missing_packages_come_in_one_finding(tmp_path: pathlib.Path) -> None:
+    needs = {"python": ["PyYAML>=5", "pytest>=999", "not-installed"], "programs": ["sh", "no-program"], "collections": ["community.crypto", "no.such"]}
+    write_files(tmp_path, {"meta/controller.yml": needs})
+    findings = Findings()
+    check_packages(findings, [str(tmp_path)])
+    (finding,) = findings.sorted()
+    assert str(finding.mend).endswith("install not-installed 'pytest>=999' && sudo apt install no-program && ansible-galaxy collection install no.such")
+
+
+def test_the_execution_environment_has_what_the_roles_need() -> None:
+    listed = (REPOSITORY / "meta/ee-requirements.txt").read_text()
+    needed = controller.needs_of(map(str, (REPOSITORY / "roles").iterdir()))["python"]
+    assert needed and [package for package in needed if f"\n{package}" not in listed] == []
+
+
+@pytest.mark.parametrize(
+    ("environment", "host", "warns"),
+    [
+        ({}, {}, False),
+        ({"ANSIBLE_HOST_KEY_CHECKING": "False"}, {}, True),
+        ({"ANSIBLE_HOST_KEY_CHECKING": "True"}, {}, False),
+        ({"ANSIBLE_HOST_KEY_CHECKING": "False"}, {"ansible_host_key_checking": True}, False),
+        ({"ANSIBLE_HOST_KEY_CHECKING": "False"}, {"ansible_connection": "local"}, False),
+    ],
+)
+def test_unchecked_host_keys_are_reported(environment: dict[str, str], host: dict[str, t.Any], warns: bool) -> None:
+    findings = Findings()
+    check_host_keys(findings, {"a": host}, environment)
+    assert findings.codes() == ["HOST_KEYS_UNCHECKED"] * warns

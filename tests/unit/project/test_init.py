@@ -1,0 +1,135 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""From an installed collection to a project that validates. skopeo is real; Docker Hub and `docker build` are stand-ins, and no host is contacted."""
+
+from __future__ import annotations
+
+import pathlib
+import re
+import shutil
+import subprocess
+import typing as t
+
+import image_registry
+import pytest
+import yaml
+from plays import write_files
+from projects import Machine
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import DEFAULT_SOURCES
+from inventories import found
+
+pytestmark = pytest.mark.servers
+
+ONE = {"hosts": "192.0.2.5", "domain": "shop.example.org", "image": "team/shop:1", "operations_networks": "192.0.2.99", "user": "deploy"}
+ALL_SERVICES = {"services": "mongodb,redis,neo4j,minio", "vip": "192.0.2.100"}
+VALIDATE = ("ansible-playbook", "playbooks/validate.yml", "-i", "inventories/prod", "-e", "validate_online=false")
+IMAGES = ("ansible-playbook", "playbooks/images.yml", "-i", "inventories/prod")
+DOCKER = """#!/bin/sh
+echo "$*" >> "$HOME/docker.log"
+[ "$1" != save ] || exec skopeo copy --quiet "oci:$HOME/built:image" "docker-archive:${2#--output=}"
+"""
+
+
+@pytest.fixture
+def tags() -> dict[str, str]:
+    return {source.removeprefix("docker.io/"): source for source in DEFAULT_SOURCES.values() if source != "build:"}
+
+
+@pytest.fixture
+def machine(tmp_path: pathlib.Path, tags: dict[str, str]) -> t.Iterator[Machine]:
+    write_files(tmp_path, {"bin/docker": DOCKER, "bin/ssh": '#!/bin/sh\necho "$*" >> "$HOME/ssh.log"\nexit 255\n'})
+    image_registry.write_layout(tmp_path / "built", "built")
+    with image_registry.docker_hub(tmp_path, tags):
+        yield Machine(tmp_path)
+    assert not (tmp_path / "ssh.log").exists(), "a host was contacted"
+
+
+def locked(machine: Machine) -> dict[str, str]:
+    return dict(yaml.safe_load((machine.project / "inventories/prod/group_vars/all/images.lock.yml").read_text())["platform_images"])
+
+
+def contents(machine: Machine) -> dict[pathlib.Path, bytes]:
+    return {path: path.read_bytes() for path in machine.project.rglob("*") if path.is_file()}
+
+
+@pytest.mark.parametrize("way", ["archive", "git"])
+def test_an_installed_collection_writes_a_project_for_one_host(machine: Machine, way: str) -> None:
+    machine.install(way)
+    code, shown = machine.init(**ONE)
+    assert code == 0 and "ansible-playbook site.yml -i inventories/prod" in shown, shown
+    assert sorted(locked(machine)) == ["haproxy", "keepalived", "nginx"]
+    assert f"{machine.collections}/ansible_collections/novacorrente/platform/images/keepalived" in (machine.home / "docker.log").read_text()
+    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS"}
+    machine.succeed("ansible-playbook", "site.yml", "-i", "inventories/prod", "--syntax-check")
+    # The CA and its certificates are on the controller now, and are no hosts.
+    local = (
+        '{"platform_state_hosts": [], "ansible_connection": "local", "ansible_become": false, "ansible_python_interpreter": "{{ ansible_playbook_python }}"}'
+    )
+    machine.succeed("ansible-playbook", "playbooks/tls.yml", "-i", "inventories/prod", "-e", local, "-e", f"platform_root={machine.home}/host")
+    assert (machine.project / "inventories/prod/.platform/pki/hosts/node1/web.pem").exists()
+    shown = machine.succeed("ansible-playbook", "site.yml", "-i", "inventories/prod", "--list-hosts")
+    assert set(re.findall(r"(?m)^ {6}(\S+)$", shown)) == {"node1"} and "WARNING" not in shown, shown
+
+
+@pytest.mark.parametrize(
+    ("count", "more", "warnings"),
+    [
+        (1, {"services": "mongodb,redis,neo4j"}, {"EDGE_TOO_FEW_HOSTS", "MONGODB_TOO_FEW_MEMBERS", "REDIS_TOO_FEW_NODES", "NEO4J_SINGLE"}),
+        (3, ALL_SERVICES, {"MINIO_TOO_FEW_NODES", "NEO4J_SINGLE"}),
+        (9, {**ALL_SERVICES, "image": "build:../built"}, {"NEO4J_SINGLE"}),
+    ],
+    ids=["one_host", "three_hosts", "production"],
+)
+def test_each_profile_validates(machine: Machine, count: int, more: dict[str, str], warnings: set[str]) -> None:
+    write_files(machine.home, {"built/Dockerfile": "FROM scratch\n"})
+    code, shown = machine.init(**{**ONE, **more, "hosts": [f"192.0.2.{number + 1}" for number in range(count)]})
+    assert code == 0, shown
+    assert found(machine.succeed(*VALIDATE)) == {*warnings, "BACKUP_NO_ESCROW"}
+
+
+def test_nothing_is_overwritten(machine: Machine) -> None:
+    write_files(machine.project, {"site.yml": "mine\n"})
+    code, shown = machine.init(**ONE)
+    assert code == 0 and "unchanged: site.yml." in shown and (machine.project / "site.yml").read_text() == "mine\n", shown
+    before = contents(machine)
+    code, shown = machine.init(**{**ONE, "hosts": "192.0.2.6"})
+    assert code == 0 and "changed=0" in shown and contents(machine) == before, shown
+    password = machine.home / ".config/novacorrente/platform/vault-password"
+    assert password.stat().st_mode & 0o777 == 0o600 and not any(password.read_bytes().strip() in content for content in before.values())
+
+
+def test_a_tag_that_moves_changes_nothing_until_it_is_asked_for(machine: Machine, tags: dict[str, str]) -> None:
+    del tags["library/haproxy:3.0"]
+    code, shown = machine.init(**ONE)
+    assert code != 0 and "The image haproxy" in shown and "playbooks/images.yml" in shown and not (machine.home / "docker.log").exists(), shown
+    tags["library/haproxy:3.0"] = "first"
+    machine.succeed(*IMAGES)
+    before = locked(machine)
+    assert before["haproxy"] == f"docker.io/library/haproxy@{image_registry.digest(image_registry.blobs_of('first')[0])}"
+    tags["library/haproxy:3.0"] = "second"
+    assert "changed=0" in machine.succeed(*IMAGES)
+    machine.succeed(*IMAGES, "-e", "images_update=haproxy")
+    assert [name for name, reference in locked(machine).items() if reference != before[name]] == ["haproxy"]
+    write_files(machine.project, {"inventories/prod/group_vars/all/images.yml": {"platform_images": {"nginx": "example.org/nginx:1"}}})
+    code, shown = machine.run(*IMAGES)
+    assert code != 0 and "outside the lock file" in shown, shown
+
+
+def test_bad_answers_write_nothing(machine: Machine) -> None:
+    code, shown = machine.init(hosts="192.0.2.5,192.0.2.6", user="root")
+    assert code != 0 and {"hosts", "user", "domain", "image", "vip"} <= set(re.findall(r"init_(\w+) is", shown)), shown
+    assert contents(machine) == {} and not (machine.home / ".config/novacorrente").exists()
+
+
+@pytest.mark.skipif(not shutil.which("sops"), reason="needs the program sops")
+def test_secrets_from_sops_and_from_a_lookup(machine: Machine) -> None:
+    key = subprocess.run(["age-keygen"], capture_output=True, text=True, check=True).stdout
+    machine.environment["SOPS_AGE_KEY"] = key
+    code, shown = machine.init(**ONE, secret_store="sops", age_recipient=re.findall("age1\\w+", key)[0])
+    assert code == 0 and not list(machine.home.rglob("vault.yml")), shown
+    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS"}
+    code, shown = machine.run(*VALIDATE, ANSIBLE_VARS_ENABLED="host_group_vars")
+    assert code != 0 and "is still encrypted with SOPS" in shown, shown
+    write_files(machine.project, {"inventories/prod/host_vars/node1.yml": {"edge_vrrp_password": "{{ lookup('env', 'VRRP') }}"}})
+    code, shown = machine.run(*VALIDATE, VRRP="short")
+    assert code != 0 and "The secret edge_vrrp_password is too weak" in shown, shown
