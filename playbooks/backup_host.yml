@@ -8,3 +8,6 @@
 - name: Provide the backups
   import_playbook: internal/service.yml
   vars: {service: backup}
+
+- name: Save the CA on the hosts
+  import_playbook: internal/state_save.yml

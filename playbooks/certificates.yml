@@ -32,6 +32,9 @@
             rollout_problems: ["The public certificate was not obtained: {{ __rollout_cause }}"]
           when: inventory_hostname == ansible_play_hosts_all | first
 
+- name: Save the CA on the hosts
+  import_playbook: internal/state_save.yml
+
 - name: Hand its certificate to the registry
   import_playbook: registry.yml
   vars: {service_told_later: true}

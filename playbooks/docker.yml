@@ -3,6 +3,9 @@
 # Installs and configures Docker on all managed hosts. It is part of `site.yml`.
 #   ansible-playbook playbooks/docker.yml -i inventories/prod
 # It never restarts an engine that runs containers. `maintenance.yml` does that.
+- name: Begin the run
+  import_playbook: internal/begin.yml
+
 - name: Prepare the container engine
   hosts: "{{ lookup('novacorrente.platform.hosts', 'changed') }}"
   gather_facts: false

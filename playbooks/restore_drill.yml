@@ -4,7 +4,7 @@
 #   ansible-playbook playbooks/restore_drill.yml -i inventories/prod
 # The drill also starts the example API on the restored data, if the platform has it, and checks that damage would be detected. A timer runs a drill monthly.
 #
-# The playbook copies the report to `reports/restore-drill/` in the inventory directory, and records the verified backups in `platform_verified_backup`.
+# The playbook copies the report to `restore-drill/` among the controller's reports, and records the verified backups in `platform_verified_backup`.
 # `contract.yml` and `mongodb_finalize.yml` require that record.
 #
 # Options:
@@ -18,7 +18,8 @@
   become: true
   vars_files: [backup.yml]
   vars:
-    drill_verified: "{{ platform_verified_backup | default(inventory_dir ~ '/verified_backup.json') }}"
+    drill_verified: "{{ platform_verified_backup | default(lookup('novacorrente.platform.state', 'verified_backup')) }}"
+    drill_reports: "{{ lookup('novacorrente.platform.state', 'reports') }}/restore-drill"
     drill_answer: "{{ (drill_done.stdout | default('') or '{}') | from_json }}"
   tasks:
     # In a unit of its own, which playbooks/restore.yml can end with all that it has started.
@@ -32,6 +33,16 @@
       failed_when: false
       async: 86400
       poll: 5
+
+    - name: Load the record again, since a drill can take hours
+      ansible.builtin.include_role: {name: novacorrente.platform.tls, tasks_from: state_load.yml, rolespec_validate: false}
+      when: platform_state_hosts | default([]) | length > 0
+
+    - name: Create the directory of the record
+      ansible.builtin.file: {path: "{{ drill_verified | dirname or '.' }}", state: directory, mode: "0755"}
+      vars: {ansible_become: false}
+      delegate_to: localhost
+      when: (drill_verified | dirname or '.') is not directory
 
     - name: Write down what is verified
       ansible.builtin.copy:
@@ -51,7 +62,7 @@
     - name: Bring the report to the controller
       ansible.builtin.fetch:
         src: "{{ backup_home }}/reports/{{ item }}"
-        dest: "{{ inventory_dir }}/reports/restore-drill/{{ item }}"
+        dest: "{{ drill_reports }}/{{ item }}"
         flat: true
       loop: [latest.md, index.html]
       when: drill_answer | length > 0
@@ -60,7 +71,10 @@
       ansible.builtin.assert:
         # systemd takes what it was told to end for a success.
         that: drill_done.rc == 0 and drill_answer | length > 0
-        success_msg: "{{ lookup('ansible.builtin.file', inventory_dir ~ '/reports/restore-drill/latest.md').splitlines() }}"
+        success_msg: "{{ lookup('ansible.builtin.file', drill_reports ~ '/latest.md').splitlines() }}"
         fail_msg: "{{ (drill_done.stderr | default('') or drill_ended).splitlines() }}"
       vars:
         drill_ended: The drill was ended before it had proven anything, as a restore does that cannot wait. Run it again.
+
+- name: Save the CA on the hosts
+  import_playbook: internal/state_save.yml

@@ -28,7 +28,7 @@
         - name: Wait until the API is ready
           ansible.builtin.uri:
             url: "{{ run_url }}/api/v1/tables"
-            ca_path: "{{ platform_pki_dir | default(inventory_dir ~ '/pki') }}/ca.crt"
+            ca_path: "{{ platform_pki_dir | default(lookup('novacorrente.platform.state', 'pki')) }}/ca.crt"
             use_proxy: false
             status_code: [200, 401]
           register: run_ready
@@ -44,7 +44,7 @@
             body:
               username: admin
               password: "{{ api_admin_password }}"
-            ca_path: "{{ platform_pki_dir | default(inventory_dir ~ '/pki') }}/ca.crt"
+            ca_path: "{{ platform_pki_dir | default(lookup('novacorrente.platform.state', 'pki')) }}/ca.crt"
             use_proxy: false
           register: run_login
           no_log: true
@@ -58,7 +58,7 @@
             status_code: 202
             headers:
               Authorization: "Bearer {{ run_login.json.access_token }}"
-            ca_path: "{{ platform_pki_dir | default(inventory_dir ~ '/pki') }}/ca.crt"
+            ca_path: "{{ platform_pki_dir | default(lookup('novacorrente.platform.state', 'pki')) }}/ca.crt"
             use_proxy: false
           register: run_queued
           no_log: true
@@ -69,7 +69,7 @@
             url: "{{ run_url }}/api/v1/runs?limit=50"
             headers:
               Authorization: "Bearer {{ run_login.json.access_token }}"
-            ca_path: "{{ platform_pki_dir | default(inventory_dir ~ '/pki') }}/ca.crt"
+            ca_path: "{{ platform_pki_dir | default(lookup('novacorrente.platform.state', 'pki')) }}/ca.crt"
             use_proxy: false
           register: run_state
           until: >-

@@ -3,6 +3,10 @@
 #   ansible-playbook playbooks/validate.yml -i inventories/prod                              with the hosts
 #   ansible-playbook playbooks/validate.yml -i inventories/prod -e validate_online=false     without them
 # All hosts and not the groups, so that an inventory without one of them is reported and not skipped.
+- name: Begin the run
+  import_playbook: internal/begin.yml
+  vars: {begin_offline: "{{ not validate_online | default(true) | bool }}"}
+
 - name: Validate the inventory and the hosts
   hosts: "{{ lookup('novacorrente.platform.hosts', 'all') }}"
   gather_facts: false
@@ -32,6 +36,7 @@
         min_memory_mib: "{{ __validate_me.memory_mib | default(omit) }}"
         memory_limits: "{{ __validate_me.memory | default(omit) }}"
         clock_tolerance: "{{ __validate_me.clock_tolerance | default(omit) }}"
+        engine: "{{ docker_engine | default(omit) }}"
         connection: "{{ __validate_me.connection | default(omit) }}"
       become: true
       register: validate_asked

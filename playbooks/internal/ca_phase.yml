@@ -2,6 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # A step of playbooks/ca_rotation.yml: takes the replacement of the private CA on where it is in phase `tls_completed_phase`, if that is complete on all
 # members.
+- name: Begin the run
+  import_playbook: begin.yml
+
 - name: Take the rotation of the CA a phase on
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
@@ -41,3 +44,6 @@
         tasks_from: rotate.yml
       # Clients outside the platform have to be given both certificates first, where there are any.
       when: tls_completed_phase != 'trust' or not ca_rotation_pause | default(false) | bool
+
+- name: Save the CA on the hosts
+  import_playbook: state_save.yml

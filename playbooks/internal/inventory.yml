@@ -4,3 +4,6 @@
   hosts: "{{ lookup('novacorrente.platform.hosts', 'none') }}"
   gather_facts: false
   tasks: []
+
+- name: Begin the run
+  import_playbook: begin.yml

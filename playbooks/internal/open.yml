@@ -101,3 +101,6 @@
         msg: "{{ __open_faults }}"
       run_once: true
       when: __open_faults | length > 0
+
+- name: Load the CA from the hosts
+  import_playbook: state_load.yml

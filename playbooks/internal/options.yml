@@ -2,6 +2,9 @@
 # Refuses what was given by `-e` or --limit and cannot work, before anything is done: a run that ends once open.yml has taken the lock keeps it.
 # An option that is empty was not given (so AWX sends a question that was left blank), but for `options_clear`.
 # In: options_needed, names of those that must be given; options_whole, where no host may be missing; options_no_tier, why `tier` must not be given.
+- name: Begin the run
+  import_playbook: begin.yml
+
 - name: Check the options
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false

@@ -2,6 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Provides what the tiers need beside them. In: service, the role and its group; service_told_later, where close.yml follows, which releases the lock
 # and tells people. A role can have a part for other hosts: service_hosts, service_tasks, and tier, which names it and its certificate.
+- name: Begin the run
+  import_playbook: begin.yml
+
 - name: Provide the service
   # Another host beside those of the service: a play that loses all of its hosts ends the run, and nothing would be told or released.
   hosts: "{{ (service_hosts + service_beside[:1]) | join(',') if service_hosts else lookup('novacorrente.platform.hosts', 'none') }}"

@@ -26,7 +26,14 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_clusters, check_groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import ERROR
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller import inventory_files, is_time_zone, is_vaulted, read_optional
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller import (
+    inventory_files,
+    is_sops,
+    is_time_zone,
+    is_vaulted,
+    read_optional,
+)
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller_setup import check_host_keys, check_packages
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.edge import check_edge_certificate
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.extra_tiers import check_extra_tiers, check_same_tiers, invalid_tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
@@ -203,6 +210,8 @@ class ActionModule(ActionBase):
         check_risks(findings, hosts, tiers_of({**self._known, **catalog}))
 
         if online and not asked:
+            check_packages(findings, [self._roles[role].path for view in views for role in view.roles])
+            check_host_keys(findings, {view.name: view.raw for view in views}, os.environ)
             self._inputs = fingerprints.inputs(catalog, groups, {view.name: self._all_values(view) for view in views})
         shown = {view.name: self._summary(view, tiers) for view in views}
         hidden = {str(text) for view in views for name in view.values if name in secrets or SECRET_NAME.search(name) for text in texts(view.values[name])}
@@ -317,7 +326,7 @@ class ActionModule(ActionBase):
             except Exception:  # Ansible itself has said so when it loaded the inventory
                 continue
             for name, value in content.items() if isinstance(content, dict) else ():
-                if secret or isinstance(value, EncryptedString):
+                if secret or isinstance(value, EncryptedString) or is_sops(content):
                     vaulted.add(str(name))
                 elif any(not self._templar.is_template(text) for text in texts(value)):
                     plain_files[str(name)] = path
@@ -359,6 +368,8 @@ class ActionModule(ActionBase):
         names = {name for name in view.raw if not name.startswith("ansible_")}
         names -= {"groups", "group_names", "hostvars", "inventory_dir", "inventory_file", "inventory_hostname", "inventory_hostname_short"}
         names -= {"omit", "playbook_dir", "play_hosts", "role_name", "role_names", "role_path", "environment"}
+        # The artifact of status.yml, which a workflow of AWX passes to the jobs that follow.
+        names -= {"platform_status"}
         return names - self._registered.get(view.name, set())
 
     def _options(self, view: HostView, role: str) -> dict[str, dict[str, t.Any]]:

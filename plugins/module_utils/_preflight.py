@@ -586,7 +586,7 @@ def judge_firewalls(others: t.Iterable[str]) -> list[Finding]:
 def judge_engine(foreign: t.Iterable[str]) -> list[Finding]:
     """Containers of an engine that is taken over would be gone after its next start."""
     mend = {
-        "docker-ce": "Remove it (apt-get remove docker-ce docker-ce-cli containerd.io), when nothing needs its containers any more.",
+        "docker-ce": "Set docker_engine: ce. Or remove it (apt-get remove docker-ce docker-ce-cli containerd.io), when nothing needs its containers any more.",
         DAEMON: "Put what is needed of it into docker_daemon_options, data-root above all, and move the file away.",
     }
     return [
@@ -686,6 +686,7 @@ class Wanted:
     tiers: t.Collection[str] | None = None
     stoppable: t.Collection[str] | None = None
     dry_run: bool = False
+    engine: str = "distribution"
 
 
 def look(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
@@ -709,7 +710,7 @@ def look(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
     findings += judge_machine(machine.machine, sys.version_info[:3], init)
     findings += judge_processor(machine.machine, _read("/proc/cpuinfo").partition("\n\n")[0].split(), wanted.tiers or ())
     findings += judge_kernel(kernel) + judge_kernel_release(machine.release, wanted.tiers or ())
-    findings += judge_firewalls(other_firewalls()) + judge_engine(foreign_engine())
+    findings += judge_firewalls(other_firewalls()) + judge_engine([item for item in foreign_engine() if item != f"docker-{wanted.engine}"])
     findings += judge_dry_run(installed(["python3-apt"])) if wanted.dry_run else []
     findings += judge_address(wanted.address, addresses)
     findings += judge_disk(spaces, wanted.minimum_disk_gib, wanted.minimum_inodes, space_of_images())

@@ -105,6 +105,11 @@ options:
     description: How the host is reached (C(ansible_host), C(ansible_user), C(ansible_port)), for the message when it cannot be.
     type: dict
     default: {}
+  engine:
+    description: Whose packages of Docker the platform uses.
+    type: str
+    default: distribution
+    version_added: 0.3.0
   supported:
     description: Operating systems that are accepted.
     type: list
@@ -280,6 +285,7 @@ def main() -> None:
             "memory_limits": {"type": "dict", "default": {}},
             "clock_tolerance": {"type": "float", "default": 5},
             "connection": {"type": "dict", "default": {}},
+            "engine": {"type": "str", "default": "distribution"},
             "supported": {
                 "type": "list",
                 "elements": "dict",
@@ -302,6 +308,7 @@ def main() -> None:
         tiers=params["tiers"],
         stoppable=params["stoppable"],
         dry_run=module.check_mode,
+        engine=params["engine"],
     )
     try:
         findings, facts = look(wanted)

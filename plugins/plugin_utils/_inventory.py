@@ -17,6 +17,8 @@ from ansible.inventory.manager import InventoryManager
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.places import HIDDEN, parsed_by_mistake
+
 # Far above real use. Each host takes a process on the controller for each task.
 MAX_HOSTS, MAX_APPLICATIONS = 1000, 200
 SOURCE_EXTENSIONS = (".yml", ".yaml", ".toml")
@@ -33,6 +35,9 @@ def check_size(variables: t.Mapping[str, t.Any]) -> None:
     if not count and not any(context.CLIARGS.get(name) for name in ("syntax", "listtasks", "listtags")):
         sources = ", ".join(variables.get("ansible_inventory_sources") or ()) or "none"
         raise AnsibleError(f"The inventory ({sources}) is missing, has no hosts or cannot be parsed. Check the path after -i, and the warnings above.")
+    for folder in parsed_by_mistake(variables.get("ansible_inventory_sources") or (), vars(constants)["INVENTORY_IGNORE_PATTERNS"]):
+        hidden = os.path.join(os.path.dirname(folder), HIDDEN)
+        raise AnsibleError(f"Ansible reads the files in {folder} as hosts. Move that directory into {hidden}, or hide it by ignore_patterns in ansible.cfg.")
     if count > MAX_HOSTS:
         raise AnsibleError(f"The inventory has {count} hosts. Accepted are at most {MAX_HOSTS}: give each platform an inventory of its own.")
 

@@ -20,7 +20,7 @@ from ansible.plugins import loader
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import COLLECTION, ROLES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.options import role_options
 
-OWN_LOOKUPS = ("app", "app_accounts", "backups", "catalog", "fast_path", "rollout")
+OWN_LOOKUPS = ("app", "app_accounts", "backups", "catalog", "fast_path", "rollout", "state")
 BUILTIN_LOOKUPS = ("env", "file", "first_found", "items", "template", "varnames", "vars")
 
 

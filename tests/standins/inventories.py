@@ -50,4 +50,4 @@ class Inventory:
 
 
 def found(output: str) -> set[str]:
-    return set(re.findall(r"^(?:ERROR|WARNING) ([A-Z_]+)", output, re.MULTILINE))
+    return set(re.findall(r"^(?:ERROR|WARNING) ([A-Z0-9_]+)", output, re.MULTILINE))

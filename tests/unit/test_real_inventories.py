@@ -218,8 +218,10 @@ def test_an_inventory_without_hosts_is_an_error(tmp_path, playbook, hosts):
     assert code != 0 and "is missing, has no hosts or cannot be parsed" in output, output
 
 
-# Two playbooks need no inventory.
-@pytest.mark.parametrize("path", sorted(path for path in REPOSITORY.glob("playbooks/*.yml") if path.stem not in ("awx", "lab")), ids=lambda path: path.stem)
+# Three playbooks need no inventory.
+@pytest.mark.parametrize(
+    "path", sorted(path for path in REPOSITORY.glob("playbooks/*.yml") if path.stem not in ("awx", "init", "lab")), ids=lambda path: path.stem
+)
 def test_each_playbook_checks_for_that_first(path):
     while "import_playbook" in (first := yaml.safe_load(path.read_text())[0]):
         path = path.parent / first["import_playbook"]

@@ -13,6 +13,7 @@ import functools
 import ipaddress
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.layout import LOCAL_VIP
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, show
@@ -81,7 +82,7 @@ def _check_vip(findings: Findings, hosts: Hosts, edges: t.Container[str], owners
             )
         if host in edges:
             address = as_address(values.get("platform_address"))
-            if address is not None and not _near(vip, address):
+            if address is not None and not _near(vip, address) and not (str(vip) == LOCAL_VIP and sum(name in edges for name in hosts) == 1):
                 findings.add(
                     "VIP_OTHER_NETWORK",
                     f"platform_vip {vip} does not seem to be in the network of {host} ({address}); a virtual address only works in the same network.",

@@ -33,6 +33,10 @@ def is_vaulted(path: str) -> bool:
         return False
 
 
+def is_sops(content: t.Mapping[str, t.Any]) -> bool:
+    return isinstance(content.get("sops"), dict) and "mac" in content["sops"]
+
+
 def read_optional(path: str) -> bytes | None:
     try:
         with open(path, "rb") as stream:

@@ -18,8 +18,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 
 # Roles that run on every host, in this order, before those of the host's tiers.
 COMMON_ROLES = ("platform", "host", "docker", "tls", "rollout")
-# This role configures a server outside the platform. Variables with its prefix belong to the inventory, or are passed to a job by AWX.
-AWX_ROLE = "awx"
+# These roles work outside the platform. Variables with their prefixes belong to the inventory, or are passed to a job by AWX.
+OUTSIDE_ROLES = ("awx", "init")
 
 
 def role_name(entry: Entry) -> str:
@@ -30,7 +30,7 @@ def role_name(entry: Entry) -> str:
 
 def all_roles(catalog: t.Mapping[str, Entry]) -> dict[str, Role]:
     """The roles of this collection, and those of the tiers from outside."""
-    roles = {name: role for name, role in load_roles(ROLES).items() if name != AWX_ROLE}
+    roles = {name: role for name, role in load_roles(ROLES).items() if name not in OUTSIDE_ROLES}
     return {**roles, **{role_name(entry): load_role(entry["path"]) for entry in catalog.values() if role_name(entry) not in roles}}
 
 

@@ -20,6 +20,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 
 # What is hidden for its name alone, also where no role says that it is a secret.
 SECRET_NAME = re.compile(r"_(?:password|passwd|passphrase|secret|secret_key|private_key|token)$|_leaf_key$")
+SOPS_PREFIX = "ENC[AES256_GCM,"
 SECRET_MINIMUM = 16
 SECRET_MINIMUMS = {"platform_ca_passphrase": 24, "minio_root_password": 24, "api_secret_key": 32, "mongodb_keyfile": 32, "backup_encryption_password": 32}
 COMMON_WORDS = (
@@ -138,7 +139,10 @@ def check_secrets(findings: Findings, hosts: Hosts, secrets: t.Iterable[str], ow
                 "accepted": f"{minimum_length(name)} or more random characters without white space",
                 "mend": f"Put a new value into the vault, for example from: openssl rand -base64 {max(24, minimum_length(name))}",
             }
-            if any(character.isspace() or not character.isprintable() for character in value):
+            if value.startswith(SOPS_PREFIX):
+                fields["mend"] = "In ansible.cfg, set vars_plugins_enabled = host_group_vars, community.sops.sops, in this order."
+                findings.add("SECRET_FORMAT", f"The secret {name} is still encrypted with SOPS.", host, **fields)
+            elif any(character.isspace() or not character.isprintable() for character in value):
                 where = "begins or ends with white space" if value != value.strip() else "has white space or control characters in it"
                 findings.add("SECRET_FORMAT", f"The secret {name} {where}.", host, **fields)
             elif misfit(name, value):

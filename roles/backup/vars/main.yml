@@ -149,12 +149,13 @@ __backup_escrow: >-
   {{ {'secrets': found.secrets,
       'pki': lookup('ansible.builtin.pipe', __backup_escrow_pki), 'inventory': lookup('ansible.builtin.pipe', __backup_escrow_inventory)}
      | to_json(sort_keys=true) }}
-__backup_vault: "{{ inventory_dir }}/group_vars/all/vault.yml"
+__backup_inventory: "{{ lookup('novacorrente.platform.state', 'inventory') }}"
+__backup_vault: "{{ __backup_inventory }}/group_vars/all/vault.yml"
 __backup_escrow_pki: >-
   tar --create --sort=name --mtime=@0 --exclude=./escrow-*.age --directory={{ platform_pki_dir | quote }} . | base64 --wrap=0
 # Without what a run writes beside it, and what is too large to be an inventory.
 __backup_escrow_inventory: >-
-  cd {{ inventory_dir | quote }} && find . -path ./pki -prune -o -path ./reports -prune -o -name '.?*' -prune -o -type f -size -1024k
+  cd {{ __backup_inventory | quote }} && find . -path ./pki -prune -o -path ./reports -prune -o -name '.?*' -prune -o -type f -size -1024k
   ! -name '*.age' ! -name verified_backup.json -print0 | sort --zero-terminated
   | tar --create --mtime=@0 --owner=0 --group=0 --null --files-from=- | base64 --wrap=0
 __backup_escrow_local: "{{ platform_pki_dir }}/escrow-{{ (__backup_escrow | hash('sha256'))[:16] }}.age"

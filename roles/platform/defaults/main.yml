@@ -13,8 +13,10 @@ platform_container_networks: 198.19.0.0/17
 platform_registry: "{{ groups['registry'][:1] | novacorrente.platform.addresses(hostvars) | first ~ ':5000' if groups['registry'] | default([]) else '' }}"
 platform_registry_username: platform
 platform_images: {}
-platform_pki_dir: "{{ inventory_dir }}/pki"
-platform_verified_backup: "{{ inventory_dir }}/verified_backup.json"
+platform_pki_dir: "{{ lookup('novacorrente.platform.state', 'pki') }}"
+platform_verified_backup: "{{ lookup('novacorrente.platform.state', 'verified_backup') }}"
+platform_state_hosts: []
+platform_inventory_source: ""
 # Empty until the role tls has made them.
 platform_ca_certificate: "{{ lookup('ansible.builtin.file', platform_pki_dir ~ '/ca.crt') if (platform_pki_dir ~ '/ca.crt') is file else '' }}"
 # Who is trusted, whichever of them issues: in the second phase of a CA's replacement they change places only.

@@ -103,12 +103,21 @@ argument_specs:
           - A tag can be moved, so that two hosts run different code under one name and a rollback is unreliable. For experiments only.
       platform_pki_dir:
         type: path
-        default: "{{ inventory_dir }}/pki"
-        description: Directory on the controller with the private CA and the certificates that it has issued. Never leaves the controller.
+        default: "{{ lookup('novacorrente.platform.state', 'pki') }}"
+        description: Directory on the controller with the private CA and the certificates that it has issued (C(docs/reference/state.md)).
       platform_verified_backup:
         type: path
-        default: "{{ inventory_dir }}/verified_backup.json"
+        default: "{{ lookup('novacorrente.platform.state', 'verified_backup') }}"
         description: File on the controller in which playbooks/restore_drill.yml writes down which backup was verified by a restore.
+      platform_state_hosts:
+        type: list
+        elements: str
+        default: []
+        description: Hosts that keep an encrypted copy of the CA and of the verified backups' record, so that a controller needs no lasting directory. One or three.
+      platform_inventory_source:
+        type: str
+        default: ""
+        description: The inventory's hosts file in the project, for jobs whose own inventory is generated. The job templates of C(playbooks/awx.yml) set it.
       platform_ca_passphrase:
         type: str
         required: true

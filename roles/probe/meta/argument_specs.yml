@@ -17,6 +17,10 @@ argument_specs:
         type: path
         default: "{{ ansible_playbook_python if probe_host == 'localhost' else '/usr/bin/python3' }}"
         description: Python of that host with aiohttp, and with pymongo, redis, neo4j and minio as far as the platform has these systems.
+      probe_address:
+        type: str
+        default: "{{ platform_vip | default('') }}"
+        description: The address at which the probe reaches the edge.
       probe_rates:
         type: dict
         default: {}
@@ -51,7 +55,7 @@ argument_specs:
         description: Seconds after which the probe ends by itself. It also does a minute after the playbook that started it on the controller is gone.
       probe_reports:
         type: path
-        default: "{{ inventory_dir }}/reports/{{ rollout.run }}"
+        default: "{{ lookup('novacorrente.platform.state', 'reports') }}/{{ rollout.run }}"
         description: Directory on the controller for C(samples.jsonl) and the reports C(report.html), C(report.md) and C(report.json).
       probe_journals:
         type: dict

@@ -7,5 +7,5 @@ rollout_gate_healthy_time: 30.0
 rollout_gate_deadline: 300.0
 rollout_start_deadline: 900
 rollout_probe: true
-rollout_reports: "{{ probe_reports | default(inventory_dir ~ '/reports/' ~ rollout.run) }}"
+rollout_reports: "{{ probe_reports | default(lookup('novacorrente.platform.state', 'reports') ~ '/' ~ rollout.run) }}"
 rollout_smtp_ca_file: ""

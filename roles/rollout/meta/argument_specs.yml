@@ -45,7 +45,7 @@ argument_specs:
       rollout_reports:
         description: Directory on the controller for the diagnostics of a failure. Beside the probe's reports, if the inventory says where these are.
         type: path
-        default: "{{ probe_reports | default(inventory_dir ~ '/reports/' ~ rollout.run) }}"
+        default: "{{ probe_reports | default(lookup('novacorrente.platform.state', 'reports') ~ '/' ~ rollout.run) }}"
       rollout_smtp_ca_file:
         type: str
         default: ""

@@ -16,5 +16,5 @@
     quiet: true
   vars:
     backup_oldest: "{{ backup_max_age | default('') | string or 86400 }}"
-    backup_file: "{{ platform_verified_backup | default(inventory_dir ~ '/verified_backup.json') }}"
+    backup_file: "{{ platform_verified_backup | default(lookup('novacorrente.platform.state', 'verified_backup')) }}"
     backup_last: "{{ (lookup('ansible.builtin.file', backup_file) | from_json)[backup_of] | default({}) if backup_file is file else {} }}"

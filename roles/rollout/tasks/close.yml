@@ -28,6 +28,16 @@
       ansible.builtin.set_fact:
         rollout_problems: "{{ rollout_problems + ['What users noticed is not known: ' ~ __rollout_cause] }}"
 
+- name: Keep the reports on the platform
+  ansible.builtin.copy:
+    src: "{{ item }}"
+    dest: "{{ hostvars[platform_state_hosts | first].platform_root | default('/srv/platform') }}/.state/reports/{{ rollout.run }}/"
+    mode: "0600"
+  loop: "{{ query('ansible.builtin.fileglob', rollout_reports ~ '/report.*', rollout_reports ~ '/*.tar.gz') if platform_state_hosts else [] }}"
+  delegate_to: "{{ platform_state_hosts | first | default(inventory_hostname) }}"
+  failed_when: false
+  ignore_unreachable: true
+
 - name: Sum up the rollout
   ansible.builtin.set_fact: {rollout_ending: "{{ lookup('novacorrente.platform.rollout', 'ending', report=probe_report | default({})) }}"}
 

@@ -97,7 +97,7 @@ exec "$@"
     code, shown = run_playbook(tmp_path, "playbooks/restore_drill.yml")
     options = dict(line.split("=") for line in (tmp_path / "options").read_text(encoding="utf-8").split() if "=" in line)
     assert fnmatch.fnmatch(options["--unit"], DRILLS)
-    assert (code == 0, "All is well." in shown, (tmp_path / "verified_backup.json").exists()) == (bool(said),) * 3, shown
+    assert (code == 0, "All is well." in shown, (tmp_path / ".platform/verified_backup.json").exists()) == (bool(said),) * 3, shown
     assert ("The drill was ended" in shown) == (not said)
 
 

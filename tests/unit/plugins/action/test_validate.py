@@ -100,7 +100,7 @@ def mistaken(complete: Inventory, tmp_path_factory: pytest.TempPathFactory) -> s
     def hosts(content: t.Any) -> None:
         content["all"]["hosts"]["data1"]["platform_zone"] = "d"
         content["all"]["hosts"]["data2"]["ansible_host"] = "192.0.2.31"
-        content["all"]["hosts"]["edge1"].update(ansible_host="127.0.0.1", ansible_port=1)
+        content["all"]["hosts"]["edge1"].update(ansible_host="127.0.0.1", ansible_port=1, ansible_user="operator")
         content["all"]["children"]["minio"]["hosts"] = {"data1": {}, "data2": {}}
         content["all"]["children"]["redis"]["hosts"] = {"data1": {}, "data2": {}}
         content["all"]["children"]["worker"]["hosts"] = {"app1": {}}
