@@ -23,10 +23,23 @@ LOGINS = {
     "minio_pipeline_secret_key",
     *(f"{tier}_{user}_password" for tier in ("mongodb", "neo4j") for user in ("api", "applier")),
 }
+# One run changes them. A secret that is in none of these tables is refused.
+AT_ONCE = {
+    "api_admin_password",
+    "api_secret_key",
+    "backup_minio_secret_key",
+    "backup_mongodb_password",
+    "backup_redis_password",
+    "backup_server_password",
+    "edge_vrrp_password",
+    "platform_registry_password",
+    "prometheus_password",
+}
+KNOWN = {*REDIS_USERS, *LOGINS, *AT_ONCE, "mongodb_admin_password", "mongodb_keyfile", "neo4j_password"}
 REFUSED = {
     "backup_encryption_password": "it opens the existing backups (docs/runbooks/backup-password-leaked.md)",
-    "minio_root_password": "all nodes of MinIO have to stop together (docs/guides/secrets.md)",
-    "platform_ca_passphrase": "the CA's keys have to be encrypted again (docs/guides/secrets.md)",
+    "minio_root_password": "all nodes of MinIO have to stop together (inventories/README.md)",
+    "platform_ca_passphrase": "the CA's keys have to be encrypted again (inventories/README.md)",
 }
 # Its members refuse each other's sessions until all have the new one, which the probe and the canary would take for a bad release.
 UNWATCHED = "api_secret_key"
@@ -38,7 +51,7 @@ class RotationError(Exception):
 
 
 def check_names(names: t.Sequence[str], accepted: t.Collection[str]) -> None:
-    accepted = sorted({*accepted, SEED} - REFUSED.keys())
+    accepted = sorted({*accepted, SEED} & KNOWN)
     for name in names:
         if name in REFUSED:
             raise RotationError(f"rotate_secrets names {name}, which this playbook does not change: {REFUSED[name]}.")

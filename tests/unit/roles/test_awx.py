@@ -26,7 +26,7 @@ PLAYBOOKS = REPOSITORY / "playbooks"
 DATA = read_yaml(str(REPOSITORY / "roles/awx/vars/main.yml"))
 TEMPLATES, QUESTIONS = DATA["__awx_templates"], DATA["__awx_questions"]
 SURVEYS = {name: {each["variable"]: each for each in survey(template, QUESTIONS)} for name, template in TEMPLATES.items()}
-OPTIONS = read_yaml(str(PLAYBOOKS / "internal/options.yml"))[0]["vars"]
+OPTIONS = read_yaml(str(PLAYBOOKS / "internal/options.yml"))[-1]["vars"]
 # They need no inventory, or write into its directory, which a job does not keep.
 NOT_FOR_JOBS = {"awx", "images", "init", "lab", "rotate_secrets", "secrets"}
 # Variables that a role or a plugin reads: the file that does, and the text by which a playbook gets there.

@@ -1,0 +1,108 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A user's project on hosts of its own in the lab: the collection is installed outside the checkout, and `init` writes the inventory."""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import pathlib
+import shutil
+import socket
+import ssl
+import tempfile
+import typing as t
+
+import app_images
+import lab_hosts
+import support
+import yaml
+from plays import write_files
+from projects import Machine
+
+HOSTS = {"new1": 55, "new2": 56, "new3": 57}
+DOMAIN = "shop.lab.test"
+# What the lab's small containers need.
+LAB_SETTINGS = ("platform_canary_seconds", "rollout_gate_healthy_time", "rollout_gate_interval", "edge_unlimited_networks", "mongodb_open_files", "probe_rates")
+SECONDS = 1800
+
+
+class Project:
+    """``addresses`` are those of empty hosts."""
+
+    def __init__(self, machine: Machine, addresses: list[str], log: str) -> None:
+        self.machine, self.addresses, self.log, self.runs = machine, addresses, log, 0
+        self.settings, images = (yaml.safe_load((support.INVENTORY / "group_vars/all" / name).read_text()) for name in ("lab.yml", "images.yml"))
+        self.sources = {image["name"]: image["source"] for image in images["registry_images"]}
+
+    def inventory(self, environment: str = "prod") -> pathlib.Path:
+        return self.machine.project / "inventories" / environment
+
+    def init(self, hosts: list[str], image: str, environment: str = "prod", **answers: t.Any) -> None:
+        """The lab has no Docker Hub, so all images come from its own layouts."""
+        sources = {name: self.sources[name] for name in ("haproxy", "keepalived", *answers.get("services", ()))} | {"nginx": self.sources["frontend"]}
+        code, shown = self.machine.init(
+            hosts=hosts,
+            environment=environment,
+            domain=DOMAIN,
+            image=f"oci:{app_images.layout(image)}:image",
+            user="operator",
+            operations_networks=self.settings["platform_operations_networks"],
+            sources=sources,
+            **answers,
+        )
+        assert code == 0, shown
+        shutil.copy(support.REPO / ".lab/known_hosts", self.inventory(environment) / ".known_hosts")
+        write_files(self.inventory(environment), {"group_vars/all/lab.yml": {name: self.settings[name] for name in LAB_SETTINGS}})
+
+    def edit(self, name: str, change: t.Callable[[t.Any], None], environment: str = "prod") -> None:
+        path = self.inventory(environment) / name
+        content = yaml.safe_load(path.read_text())
+        change(content)
+        path.write_text(yaml.safe_dump(content, width=1000))
+
+    def run(self, *words: str, **environment: str) -> support.Run:
+        """A command that has to succeed. Its output is kept in tests/output."""
+        code, shown = self.machine.run(*words, timeout=SECONDS, **environment)
+        self.runs += 1
+        write_files(support.OUTPUT, {f"{self.log}-{self.runs}.log": shown})
+        assert code == 0, f"tests/output/{self.log}-{self.runs}.log: {shown[-4000:]}"
+        return support.Run(code, shown, 0)
+
+    def play(self, playbook: str = "site.yml", *words: str, environment: str = "prod") -> support.Run:
+        run = self.run("ansible-playbook", playbook, "-i", f"inventories/{environment}", *words)
+        assert run.recap(), run.text
+        return run
+
+    def ca_file(self, environment: str = "prod") -> pathlib.Path:
+        return self.inventory(environment) / ".platform/pki/ca.crt"
+
+    def ask(self, address: str, path: str, method: str = "GET", environment: str = "prod") -> tuple[int, str]:
+        """Status and body, over TLS that the project's CA vouches for. Status 0 stands for no answer."""
+        trust = ssl.create_default_context(cafile=self.ca_file(environment))
+        with contextlib.closing(http.client.HTTPConnection(DOMAIN)) as connection:
+            try:
+                connection.sock = trust.wrap_socket(socket.create_connection((address, 443), 30), server_hostname=DOMAIN)
+                connection.request(method, path)
+                answer = connection.getresponse()
+                return answer.status, answer.read().decode(errors="replace")
+            except (OSError, http.client.HTTPException) as error:
+                return 0, repr(error)
+
+
+@contextlib.contextmanager
+def project(log: str, count: int, way: str = "archive") -> t.Iterator[Project]:
+    hosts = dict(list(HOSTS.items())[:count])
+    # A short path, which the sockets of SSH need.
+    with tempfile.TemporaryDirectory(prefix="e2e-") as folder:
+        home = pathlib.Path(folder)
+        write_files(home, {"lab/group_vars/all/vault.yml": (support.INVENTORY / "group_vars/all/vault.yml").read_text()})
+        lab_hosts.remove(HOSTS)
+        try:
+            lab_hosts.add(hosts, home / "lab")
+            made = yaml.safe_load((home / "lab/generated.yml").read_text())["all"]
+            login = {"ANSIBLE_PRIVATE_KEY_FILE": made["vars"]["ansible_ssh_private_key_file"], "ANSIBLE_SSH_CONTROL_PATH_DIR": f"{home}/cp"}
+            machine = Machine(home, environment=login)
+            machine.install(way)
+            yield Project(machine, [made["hosts"][name]["ansible_host"] for name in hosts], log)
+        finally:
+            lab_hosts.remove(HOSTS)
