@@ -27,6 +27,6 @@ def test_every_package_that_plugins_import_is_named() -> None:
     named = set(re.findall(r"(?m)^([a-z0-9_.-]+)", text))
     modules: set[str] = set().union(*(imported(path) for path in (REPOSITORY / "plugins").rglob("*.py")))
     assert {"minio", "cryptography"} <= modules
-    # ansible-core brings PyYAML; bson is a part of pymongo.
-    packages = {{"bson": "pymongo"}.get(module, module) for module in modules - {"ansible", "ansible_collections", "yaml"} - sys.stdlib_module_names}
+    # ansible-core brings Jinja and PyYAML; bson is a part of pymongo.
+    packages = {{"bson": "pymongo"}.get(module, module) for module in modules - {"ansible", "ansible_collections", "jinja2", "yaml"} - sys.stdlib_module_names}
     assert packages - named == set()

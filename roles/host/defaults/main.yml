@@ -1,6 +1,7 @@
 ---
 # Each variable is documented in meta/argument_specs.yml.
 host_packages: []
+host_pinned_clients: false
 host_apt_cache_hours: 24
 
 host_upgrades: true

@@ -17,6 +17,10 @@ argument_specs:
         elements: str
         default: []
         description: Further packages to install.
+      host_pinned_clients:
+        type: bool
+        default: false
+        description: Whether gates and backups use PyMongo and redis-py in pinned versions, which the host gets by pip, in place of the distribution's.
       host_apt_cache_hours:
         type: int
         default: 24

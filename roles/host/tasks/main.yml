@@ -74,6 +74,10 @@
   register: __host_installed
   when: __host_packages | difference(__host_local.packages | default([])) | length > 0
 
+- name: Install clients that do not depend on the distribution
+  ansible.builtin.include_tasks: clients.yml
+  when: host_pinned_clients | bool
+
 - name: Write the host's configuration
   novacorrente.platform.files:
     modes:

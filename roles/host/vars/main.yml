@@ -27,7 +27,8 @@ __host_packages_common: [ca-certificates, iproute2, nftables, openssh-server, pr
 __host_packages_machine: [chrony]
 __host_packages: >-
   {{ __host_packages_common + __host_packages_release + host_packages + ([] if __host_is_container else __host_packages_machine)
-     + (__host_tiers | map(attribute='packages') | flatten) }}
+     + (__host_tiers | map(attribute='packages') | flatten | reject('in', ['python3-pymongo', 'python3-redis'] if host_pinned_clients | bool else []) | list)
+     + (['python3-pip'] if host_pinned_clients | bool else []) }}
 
 # Never upgraded behind the operator's back: what restarts containers, and what needs a reboot to take effect.
 __host_upgrade_blacklist:

@@ -28,6 +28,7 @@ def test_an_exporter_that_cannot_be_had_is_told_of_and_costs_no_host(tmp_path: p
     files = {
         "hosts.json": {"all": {"vars": HERE, "children": groups}},
         "play.json": plays,
+        "internal/begin.yml": (REPOSITORY / "playbooks/internal/begin.yml").read_text(encoding="utf-8"),
         "prometheus.yml": (REPOSITORY / "playbooks/prometheus.yml").read_text(encoding="utf-8"),
         "internal/service.yml": service,
         "roles/stand_in/tasks/main.yml": [told],
