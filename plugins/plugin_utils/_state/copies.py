@@ -77,7 +77,7 @@ def check_answers(answers: t.Mapping[str, str | None], hosts: t.Sequence[str]) -
     if len(hosts) - len(silent) < majority(len(hosts)):
         raise StateError(
             f"{', '.join(silent)} did not answer, and {majority(len(hosts))} of the {len(hosts)} hosts in platform_state_hosts must. "
-            "Bring them back. If they are lost, take them out of platform_state_hosts."
+            "Check SSH, sudo and Python there. If they are lost, take them out of platform_state_hosts."
         )
 
 

@@ -26,7 +26,14 @@ ANSWERS = {
     "neo4j_rebuild": {"neo4j_rebuild_member": "node1"},
 }
 # They ask no host before they refuse, or have none in this project.
-WITHOUT_HOST = {"contract": "verified by a restore", "mongodb_finalize": "verified by a restore", "run_pipeline": "no hosts matched", "neo4j_rebuild": "FAILED"}
+WITHOUT_HOST = {
+    "ca_rotation": "makes the first CA",
+    "contract": "Demand the confirmation",
+    "mongodb_finalize": "verified by a restore",
+    "neo4j_rebuild": "FAILED",
+    "prometheus": "no hosts matched",
+    "run_pipeline": "no hosts matched",
+}
 SSH = '#!/bin/sh\necho "$*" >> "$HOME/ssh.log"\necho "The stand-in of ssh reaches no host." >&2\nexit 255\n'
 
 
