@@ -33,7 +33,8 @@
     src: "{{ item }}"
     dest: "{{ hostvars[platform_state_hosts | first].platform_root | default('/srv/platform') }}/.state/reports/{{ rollout.run }}/"
     mode: "0600"
-  loop: "{{ query('ansible.builtin.fileglob', rollout_reports ~ '/report.*', rollout_reports ~ '/*.tar.gz') if platform_state_hosts else [] }}"
+  loop: "{{ query('ansible.builtin.fileglob', rollout_reports ~ '/report.*', rollout_reports ~ '/*.tar.gz')
+    if platform_state_hosts and rollout_reports is directory else [] }}"
   delegate_to: "{{ platform_state_hosts | first | default(inventory_hostname) }}"
   failed_when: false
   ignore_unreachable: true
