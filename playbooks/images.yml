@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Records the digests of the platform's images in `group_vars/all/images.lock.yml`, and builds those that have no official image. It runs on the controller only.
+# Records the digests of the platform's images in `group_vars/all/images.lock.yml`, and builds those that have no official image.
+# It runs on the controller only.
 #   ansible-playbook playbooks/images.yml -i inventories/prod
 #   ansible-playbook playbooks/images.yml -i inventories/prod -e images_update=all
 # Run it after you add a tier or change `registry_sources`. Then commit the lock file and run `site.yml`.

@@ -1,16 +1,17 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Writes a project into the current directory: an inventory, its secrets, `ansible.cfg`, playbooks and workflows. It never replaces a file, and contacts no host.
+# Writes a project into the current directory: an inventory, its secrets, `ansible.cfg`, playbooks and workflows.
+# It never replaces a file, and contacts no host.
 #   ansible-playbook novacorrente.platform.init
 #   ansible-playbook novacorrente.platform.init -e @answers.yml
 # It asks for the answers that `-e` does not give. `roles/init/README.md` lists all of them.
-- name: Write a project  # noqa no-prompting -- each question has a variable, and none is asked without a terminal
+- name: Write a project
   hosts: localhost
   connection: local
   gather_facts: false
   become: false
   vars_prompt:
-    - name: init_hosts
+    - name: init_hosts  # noqa no-prompting -- each question has a variable, and none is asked without a terminal
       prompt: Addresses of the hosts (1, 3, or 5 and more), separated by commas
       default: ""
       private: false

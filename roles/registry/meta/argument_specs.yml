@@ -59,7 +59,8 @@ argument_specs:
       registry_push_to:
         type: str
         default: ""
-        description: A registry of yours and a path, such as C(ghcr.io/team), for the images that C(playbooks/images.yml) builds. It replaces the group C(registry).
+        description: >-
+          A registry of yours and a path, such as C(ghcr.io/team), for the images that C(playbooks/images.yml) builds. It replaces the group C(registry).
       registry_architecture:
         type: str
         choices: [amd64, arm64]

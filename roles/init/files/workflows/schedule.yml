@@ -52,4 +52,4 @@ jobs:
         run: tools/ci notify
         env:
           WEBHOOK_URL: ${{ secrets.WEBHOOK_URL }}
-          TEXT: "Daily jobs in ${{ matrix.environment }}: ${{ job.status }}. ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}"
+          TEXT: "Daily jobs failed in ${{ matrix.environment }}. ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}"
