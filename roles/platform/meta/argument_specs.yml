@@ -113,7 +113,7 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Hosts that keep an encrypted copy of the CA and of the verified backups' record, so that a controller needs no lasting directory. One or three.
+        description: Hosts that keep an encrypted copy of the CA and of the record of verified backups, so that a job needs no lasting directory. One or three.
       platform_inventory_source:
         type: str
         default: ""
