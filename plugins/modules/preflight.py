@@ -110,6 +110,11 @@ options:
     type: bool
     default: true
     version_added: 0.3.0
+  engine:
+    description: Whose packages of Docker the platform uses.
+    type: str
+    default: distribution
+    version_added: 0.3.0
   supported:
     description: Operating systems that are accepted.
     type: list
@@ -287,6 +292,7 @@ def main() -> None:
             "clock_tolerance": {"type": "float", "default": 5},
             "connection": {"type": "dict", "default": {}},
             "drift": {"type": "bool", "default": True},
+            "engine": {"type": "str", "default": "distribution"},
             "supported": {
                 "type": "list",
                 "elements": "dict",
@@ -309,6 +315,7 @@ def main() -> None:
         tiers=params["tiers"],
         stoppable=params["stoppable"],
         dry_run=module.check_mode,
+        engine=params["engine"],
     )
     try:
         findings, facts = look(wanted)

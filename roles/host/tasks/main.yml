@@ -79,6 +79,10 @@
   ansible.builtin.include_tasks: people.yml
   when: platform_people | length > 0 or 'platform_people' in ansible_facts.ansible_local
 
+- name: Install clients that do not depend on the distribution
+  ansible.builtin.include_tasks: clients.yml
+  when: host_pinned_clients | bool
+
 - name: Write the host's configuration
   novacorrente.platform.files:
     modes:
