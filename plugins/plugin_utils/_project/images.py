@@ -28,6 +28,7 @@ DEFAULT_SOURCES = {
     "neo4j": "docker.io/library/neo4j:5.26-community",
     "keepalived": "build:",
     "minio": "build:",
+    "postgresql": "build:",
 }
 SOURCE_FORMS = "an image such as ghcr.io/team/shop:1.0, build:<directory with a Dockerfile>, or oci:<directory>:<tag>"
 LOCAL = re.compile(r"build:[\w@+./ -]*|oci:[\w@+./ -]+(:[\w.-]+)?")
