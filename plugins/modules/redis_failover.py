@@ -201,7 +201,7 @@ class Failover:
                 if not self.new:
                     self.hand_over()
                 self.follow()
-                self.wait(self.unwritable, PATIENCE)
+            self.wait(self.unwritable, PATIENCE)
             outage = time.monotonic() - begin
             self.wait(self.unsettled, PATIENCE)
         except (RedisError, OSError) as exc:
@@ -210,14 +210,12 @@ class Failover:
 
     @contextlib.contextmanager
     def announced(self) -> t.Iterator[None]:
-        """Proxies leave a server alone while a channel has a subscriber there, which ends with this process. A new master refuses writes at first."""
-        with contextlib.ExitStack() as stack:
-            for server in self.look.servers.values() if self.notice else ():
-                with contextlib.suppress(RedisError, OSError):
-                    subscription = stack.enter_context(contextlib.closing(server.pubsub()))
-                    subscription.subscribe(CHANNEL)
-                    subscription.get_message(timeout=CATCH_UP)
-            time.sleep(self.notice)
+        """Proxies count the subscribers of a channel. That concerns this server only, and ends with this process."""
+        with contextlib.closing(self.own.pubsub()) as subscription:
+            if self.notice:
+                subscription.subscribe(CHANNEL)
+                subscription.get_message(timeout=CATCH_UP)
+                time.sleep(self.notice)
             yield
 
     def pause(self) -> None:

@@ -50,10 +50,13 @@ offers:
     single: true
     check:
       - option tcp-check
-      - tcp-check send "AUTH {username} {password}\r\nPUBSUB NUMSUB platform:hand-over\r\nROLE\r\nQUIT\r\n"
+      - tcp-check send "AUTH {username} {password}\r\nPUBSUB NUMSUB platform:hand-over\r\nINFO replication\r\nQUIT\r\n"
       # A master that is about to hand over would hold back commands and then drop them (module redis_failover).
       - tcp-check expect string "hand-over\r\n:0\r\n"
-      - tcp-check expect string master
+      - tcp-check expect string role:master
+      # A new master refuses writes until it has a replica. The first line waits for the end of the answer.
+      - tcp-check expect string repl_backlog_histlen
+      - tcp-check expect ! string min_slaves_good_slaves:0
 collector: {driver: redis, ports: {cache: 6379, queue: 6380}}
 extras:
   - when: platform_service_metrics
