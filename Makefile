@@ -16,9 +16,10 @@ export ANSIBLE_FORCE_COLOR ?= $(if $(CI),0,)
 heading = printf '\n==== %4d s  %s\n' "$$(( $$(date +%s) - $$MAKE_STARTED ))" "$(1)"
 env = . .cache/env
 inventory = inventories/lab
+unit_tests = pytest -q -m "not servers" -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true
 areas = $(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py))))
 
-.PHONY: help setup setup-test lab images converge pipeline show demo lint unit apps servers molecule e2e sources machines test test-all bench clean lock $(areas:%=test-%)
+.PHONY: help setup setup-test lab images converge pipeline show demo lint unit unit-roles unit-plugins apps servers molecule e2e machines test test-all bench clean lock $(areas:%=test-%)
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -63,9 +64,15 @@ lint: setup-test ## Check the sources: ansible-lint, ruff, mypy, documentation, 
 	@$(env); ansible-lint --offline --profile production
 	@$(env); tools/check-galaxy --quick
 
-unit: setup-test ## Run the collection's unit tests
-	@$(call heading,Unit tests)
-	@$(env); pytest -q -m "not servers" -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true tests/unit
+unit: unit-roles unit-plugins ## Run the collection's unit tests
+
+unit-roles: setup-test
+	@$(call heading,Unit tests of the roles)
+	@$(env); $(unit_tests) tests/unit/roles
+
+unit-plugins: setup-test
+	@$(call heading,Unit tests of the plugins)
+	@$(env); $(unit_tests) --ignore=tests/unit/roles tests/unit
 
 servers: setup-test images ## Run gates and settings against real servers and stand-ins on this machine
 	@$(call heading,Servers)
@@ -87,15 +94,12 @@ $(areas:%=test-%): test-%: setup-test
 	@$(call heading,End to end: $*)
 	@$(env); pytest -v -rP --durations=12 -m "$(if $(shell grep -l 'mark\.long' tests/e2e/$*/test_*.py),long)" $(if $(K),-k '$(K)') tests/e2e/$*
 
-# One processor checks the sources while the other makes hosts and images, and tests the apps.
-sources:
-	@$(MAKE) --no-print-directory TOGETHER= lint unit
-
 machines:
 	@$(MAKE) --no-print-directory TOGETHER= lab images apps
 
+# Two processors share the first parts, the longest first. Tests on the lab have the machine to themselves.
 test: setup-test ## A representative set: lint, unit, apps, Molecule, end to end
-	@$(MAKE) --no-print-directory -j2 TOGETHER=yes sources machines
+	@$(MAKE) --no-print-directory -j2 TOGETHER=yes machines lint unit
 	@$(MAKE) --no-print-directory molecule e2e
 
 # Hours: each part that has passed is left out when the same sources are tested again.

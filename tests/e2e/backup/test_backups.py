@@ -89,6 +89,7 @@ def restore(moment: int, *collections: str) -> str:
     return chosen
 
 
+@pytest.mark.long
 def test_a_point_in_time_restore_has_what_was_acknowledged_before_it_and_nothing_later() -> None:
     with replica_set.client() as client:
         writes, number = client["restore_test"]["writes"], 0
@@ -342,6 +343,7 @@ def test_a_repository_in_s3_restores_what_it_was_given(elsewhere: Store) -> None
     assert [bucket.name for bucket in elsewhere.client().list_buckets()] == ["platform-backup"]
 
 
+@pytest.mark.long
 def test_a_backup_of_a_bucket_has_each_object_that_was_there_and_no_deleted_one() -> None:
     """Names with accents are sorted in another way once they are encoded, and have two forms in Unicode, which are two objects."""
     here = own_store()

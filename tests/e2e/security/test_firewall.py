@@ -121,6 +121,7 @@ def test_an_outsider_finds_only_the_public_ports(outsider):
     assert {(support.vip(), 80), (support.vip(), 443), (support.address("data1"), 22)} <= found
 
 
+@pytest.mark.long
 def test_the_rules_hold_after_the_engine_restarted(outsider):
     host = support.group("api")[0]
     support.ssh(host, "systemctl restart docker")
@@ -133,6 +134,7 @@ def test_a_host_in_the_list_reaches_what_it_needs():
     assert "open" not in support.ssh(app, f"timeout 2 bash -c '</dev/tcp/{minio}/9001' && echo open || true")
 
 
+@pytest.mark.long
 def test_rules_that_were_flushed_by_hand_come_back():
     support.ssh("data1", "nft delete table inet platform")
     run = support.playbook("firewall-flushed", "--limit", "data1", playbook="playbooks/host.yml")

@@ -10,6 +10,8 @@ import pathlib
 import pytest
 import support
 
+pytestmark = pytest.mark.long
+
 HOST = "ops1"
 BASE = "/srv/platform-demo/demo"
 TIER = "label=novacorrente.tier=demo"
