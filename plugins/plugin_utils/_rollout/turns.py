@@ -16,7 +16,6 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contr
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT, NEW, RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import parallel
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import SILENT, Values
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.parallel import Turn
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import DONE, FAILED, UNCLEAR, WHOLE, Run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import (
     BACK,
@@ -31,6 +30,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.ste
     replaces_slot,
     step,
 )
+
+Turn = parallel.Turn
 
 # The kinds of turns. They differ in what a failure means (outcome.py).
 CHORE, REHEARSAL, START, MEMBER, CLUSTER, MIGRATION, MAINTENANCE = "chore", "rehearsal", "start", "member", "cluster", "migration", "maintenance"
