@@ -16,6 +16,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 
 # Lookups whose answer follows from their arguments, or is the same on all hosts.
 PLAIN_LOOKUP = re.compile(r"\blookup\('(ansible\.builtin\.(file|env)|novacorrente\.platform\.(hosts|catalog))'")
+# The paths of this one follow from the host's inventory.
+STATE_LOOKUP = re.compile(r"\blookup\('novacorrente\.platform\.state'")
 # With these a template can read variables that it does not name, or facts.
 OPAQUE = frozenset({"lookup", "query", "q", "vars", "ansible_facts"})
 EVERYWHERE = frozenset({"hostvars", "groups"})
@@ -51,5 +53,6 @@ class SharedValues:
 
     def _names(self, value: t.Any) -> set[str]:
         if id(value) not in self._named:
-            self._named[id(value)] = value, {name for text in templates_in(value) for name in names_in(PLAIN_LOOKUP.sub("(", text))}
+            texts = (PLAIN_LOOKUP.sub("(", STATE_LOOKUP.sub("(inventory_dir, platform_inventory_source", text)) for text in templates_in(value))
+            self._named[id(value)] = value, {name for text in texts for name in names_in(text)}
         return self._named[id(value)][1]

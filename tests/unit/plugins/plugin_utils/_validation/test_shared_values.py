@@ -21,6 +21,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
         ("{{ lookup('ansible.builtin.file', indirect) }}", 2),
         ("{{ lookup('vars', 'inventory_' ~ 'hostname') }}", 2),
         ("{{ ansible_facts.x }}", 2),
+        ("{{ lookup('novacorrente.platform.state', 'pki') }}", 1),
     ],
 )
 def test_a_value_is_shared_only_where_all_its_parts_are(text, times):
