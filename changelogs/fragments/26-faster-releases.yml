@@ -8,3 +8,4 @@ minor_changes:
   - Where no member stops, the probe no longer waits for answers to compare the latency with. Set ``probe_baseline_seconds`` to get them.
 bugfixes:
   - A run with ``--limit`` no longer replaces the escrow's records of the other hosts by empty ones.
+  - Variables with the prefix of a tier that the inventory does not have are no longer refused as unknown.

@@ -343,7 +343,9 @@ class ActionModule(ActionBase):
         known |= {row["name"] for entry in self._known.values() for row in entry["validation"]["variables"]}
         known |= {name for role in self._roles for name in self._role_files(role)[0]}
         hidden_options = secrets | {name for role in self._roles.values() for name, spec in role.options.items() if has_nested_secret(spec)}
-        prefixes = [role.name for role in self._roles.values() if role.options and role.name != APPLICATION_ROLE]
+        # The prefix of a tier that the inventory does not have may be that of the user's own role.
+        unused = {role_name(entry) for entry in self._known.values()} - {role for view in views for role in view.roles}
+        prefixes = [role.name for key, role in self._roles.items() if role.options and role.name != APPLICATION_ROLE and key not in unused]
         for view in views:
             missing: set[str] = set()
             for role in view.roles:

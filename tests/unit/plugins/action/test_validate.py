@@ -36,6 +36,8 @@ def test_the_production_example_has_no_findings(complete: Inventory) -> None:
 def test_three_hosts_run_everything_with_one_risk(complete: Inventory, tmp_path: pathlib.Path) -> None:
     inventory = complete.copy(tmp_path, "staging")
     shutil.copy(REPOSITORY / "inventories/small.yml", inventory.path / "hosts.yml")
+    # Of the user's own roles: the inventory has no such tiers.
+    (inventory.path / "group_vars/all/own.yml").write_text("postgresql_global_config_options: []\nlogstore_vendor: other\n")
     code, output = inventory.validate()
     assert code == 0 and found(output) == {"MINIO_TOO_FEW_NODES"}, output
     assert "Validation: 0 errors and 1 warning." in output
@@ -45,7 +47,8 @@ def test_without_a_vault_every_secret_is_named(tmp_path: pathlib.Path) -> None:
     code, output = Inventory(tmp_path).validate()
     assert code != 0 and found(output) == {"SECRET_MISSING"}
     for name in yaml.safe_load((REPOSITORY / "inventories/prod/group_vars/all/vault.yml.example").read_text(encoding="utf-8")):
-        assert f"The secret {name} is not defined." in output
+        # The example has no group postgresql.
+        assert (f"The secret {name} is not defined." in output) == ("postgresql" not in name)
     assert "playbooks/secrets.yml" in output
 
 
