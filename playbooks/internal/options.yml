@@ -11,7 +11,7 @@
   any_errors_fatal: true
   tags: [always]
   vars:
-    options_tiers: "{{ lookup('novacorrente.platform.rollout', 'tiers') }}"
+    options_tiers: "{{ lookup('novacorrente.platform.rollout', 'all_tiers') }}"
     options_accepted:
       tier: "{{ options_tiers }}"
       rollback_tier: "{{ options_tiers }}"

@@ -140,6 +140,10 @@ class Questions(Inputs):
     def ask_tiers(self) -> list[str]:
         return list(self.tiers)
 
+    def ask_all_tiers(self) -> list[str]:
+        """Also those that the run is not about."""
+        return list(selected(self.catalog))
+
     def ask_members(self) -> dict[str, list[str]]:
         return {tier: entry["hosts"] for tier, entry in self.tiers.items()}
 
