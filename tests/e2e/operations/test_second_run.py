@@ -40,7 +40,7 @@ def test_a_second_run_changes_nothing_and_stays_in_budget(options: list[str]):
 
 @pytest.mark.long
 def test_drift_is_repaired_although_unchanged_hosts_are_skipped():
-    file, scheduler = "/etc/security/limits.d/60-platform.conf", "docker ps -q --filter label=novacorrente.tier=scheduler"
+    file, scheduler = "/etc/sysctl.d/60-platform.conf", "docker ps -q --filter label=novacorrente.tier=scheduler"
     support.succeed("drift-before")
     assert "Stage the release]" not in support.succeed("drift-none").text
     content = support.ssh("edge2", f"cat {file} && echo '# by hand' >> {file}")
