@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measure a backup of a bucket, and its way back, beside the same job by hand (rclone, then restic); and the memory that a backup takes.
+"""Measure a backup of a bucket and its restore, beside the same job by hand (rclone, then restic); and the memory that a backup takes.
 
     tools/bench_backup.py [MIB]     a bucket of 2048 MiB by default, in objects of 16 MiB that cannot be compressed
 
