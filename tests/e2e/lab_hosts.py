@@ -9,10 +9,6 @@ import subprocess
 import typing as t
 
 import support
-import yaml
-
-# The last number of each address.
-OWN: dict[str, int] = yaml.safe_load((support.REPO / "roles" / "lab" / "defaults" / "main.yml").read_text())["lab_hosts"]
 
 
 def docker(*arguments: str) -> str:
@@ -39,12 +35,6 @@ def recreate() -> None:
 
 def add(hosts: dict[str, int], inventory: pathlib.Path) -> None:
     """Start hosts beside the lab's own, and tell an inventory that has the lab's vault how to reach them. `make lab` removes them."""
-    # The role replaces hosts that have an older image, or that another checkout has made.
-    image = docker("inspect", "--format={{.Id}}", f"{support.LAB}/host:latest")
-    assert docker("inspect", "--format={{.Image}}", f"{support.LAB}-ops1") == image, "the lab's hosts are out of date: run `make demo`"
-    variables = {"lab_hosts": {**OWN, **hosts}, "lab_inventory": str(inventory), "lab_root": present()["ops1"], "lab_secrets": []}
     assert (inventory / "group_vars" / "all" / "vault.yml").exists(), "without a vault the role would make a new lab"
+    variables = {"lab_hosts": hosts, "lab_add_only": True, "lab_inventory": str(inventory), "lab_secrets": []}
     support.succeed("more-hosts", "-e", json.dumps(variables), playbook="playbooks/lab.yml", inventory=pathlib.Path("localhost,"))
-    generated = yaml.safe_load((inventory / "generated.yml").read_text())
-    generated["all"]["hosts"] = {name: generated["all"]["hosts"][name] for name in hosts}
-    (inventory / "generated.yml").write_text(yaml.safe_dump(generated))

@@ -51,7 +51,7 @@ class Project:
             **answers,
         )
         assert code == 0, shown
-        shutil.copy(support.REPO / ".lab/known_hosts", self.inventory(environment) / ".known_hosts")
+        shutil.copy(self.machine.home / "lab/.known_hosts", self.inventory(environment) / ".known_hosts")
         write_files(self.inventory(environment), {"group_vars/all/lab.yml": {name: self.settings[name] for name in LAB_SETTINGS}})
 
     def edit(self, name: str, change: t.Callable[[t.Any], None], environment: str = "prod") -> None:

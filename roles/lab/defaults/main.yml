@@ -18,6 +18,7 @@ lab_hosts:
   data3: 33
   data4: 34
   ops1: 41
+lab_add_only: false
 lab_user: operator
 lab_boot_timeout: 120
 lab_secrets: "{{ query('novacorrente.platform.secret_names') }}"

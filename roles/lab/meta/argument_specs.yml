@@ -56,6 +56,10 @@ argument_specs:
           data4: 34
           ops1: 41
         description: Host names, and the last number of each address in O(lab_subnet).
+      lab_add_only:
+        type: bool
+        default: false
+        description: Leave the hosts alone that are not in O(lab_hosts), instead of removing them. The host keys are then stored in O(lab_inventory).
       lab_user:
         type: str
         default: operator

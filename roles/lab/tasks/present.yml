@@ -115,7 +115,7 @@
     dest: "{{ item.path }}"
     mode: "0644"
   loop:
-    - path: "{{ __lab_private }}/known_hosts"
+    - path: "{{ __lab_known_hosts }}"
       content: "{{ lookup('ansible.builtin.template', 'known_hosts.j2') }}"
     - path: "{{ lab_inventory }}/generated.yml"
       content: "{{ lookup('ansible.builtin.template', 'generated.yml.j2') }}"
@@ -130,6 +130,6 @@
     ansible_host: "{{ __lab_prefix }}.{{ lab_hosts[item] }}"
     ansible_user: "{{ lab_user }}"
     ansible_ssh_private_key_file: "{{ __lab_private }}/ssh/id_ed25519"
-    ansible_ssh_common_args: "-o UserKnownHostsFile={{ __lab_private }}/known_hosts -o IdentitiesOnly=yes"
+    ansible_ssh_common_args: "-o UserKnownHostsFile={{ __lab_known_hosts }} -o IdentitiesOnly=yes"
   loop: "{{ __lab_missing + __lab_stopped }}"
   changed_when: false

@@ -6,6 +6,7 @@ __lab_engine_default: "unix://{{ __lab_socket if __lab_socket is ansible.builtin
 __lab_prefix: "{{ lab_subnet | regex_replace('\\.0/24$', '') }}"
 __lab_private: "{{ lab_root }}/.lab"
 __lab_escrow: "{{ __lab_private }}/escrow-key.txt"
+__lab_known_hosts: "{{ lab_inventory ~ '/.known_hosts' if lab_add_only else __lab_private ~ '/known_hosts' }}"
 __lab_vault: "{{ lab_inventory }}/group_vars/all/vault.yml"
 
 # What belongs together: SSH key, vault password, vaulted secrets, and the hosts whose data these secrets open.
@@ -52,7 +53,9 @@ __lab_specification: "{{ {
   } | to_json(sort_keys=true) | hash('sha256') }}"
 
 # What is there, by host name, and what of it can stay.
-__lab_present: "{{ dict(__lab_engine.containers | map(attribute='Labels.novacorrente_lab_host') | zip(__lab_engine.containers)) }}"
+__lab_containers: "{{ __lab_engine.containers | selectattr('Labels.novacorrente_lab_host', 'in', lab_hosts) | list
+  if lab_add_only else __lab_engine.containers }}"
+__lab_present: "{{ dict(__lab_containers | map(attribute='Labels.novacorrente_lab_host') | zip(__lab_containers)) }}"
 __lab_kept: "{{ __lab_present | dict2items | selectattr('key', 'in', lab_hosts)
   | selectattr('value.Labels.novacorrente_lab_specification', 'equalto', __lab_specification) | map(attribute='key') | list }}"
 __lab_stale: "{{ __lab_present | dict2items | rejectattr('key', 'in', __lab_kept) | map(attribute='value') | map(attribute='Names')

@@ -9,22 +9,17 @@ from __future__ import annotations
 import contextlib
 import json
 import secrets
-import shutil
 import typing as t
 
-import app_images
-import lab_hosts
 import pytest
 import rollouts
+import small_platform
 import stores
 import support
 import visitors
-import yaml
 
 pytestmark = pytest.mark.long
 
-INVENTORY = support.REPO / ".lab" / "e2e-own-platform"
-DEPLOYED = INVENTORY.with_suffix(".deployed")
 HOSTS = {"own1": 51, "own2": 52, "own3": 53, "own4": 54}
 GROUPS = {
     "edge": ["own1", "own2"],
@@ -56,59 +51,13 @@ NOTES = {
         "MINIO_SECRET_KEY": "${s3.secret_key}",
     },
 }
-
-
-def write_inventory() -> None:
-    """The lab's settings and secrets with other hosts, another CA and only the images that these tiers need."""
-    shared, lab = INVENTORY / "group_vars" / "all", support.INVENTORY / "group_vars"
-    shared.mkdir(parents=True, exist_ok=True)
-    shutil.copy(lab / "all" / "vault.yml", shared)
-    shutil.copy(lab / "neo4j.yml", shared.parent)
-    network = support.vip().rpartition(".")[0]
-    registry = f"{network}.{HOSTS[GROUPS['registry'][0]]}:5000"
-    settings, images = (yaml.safe_load((lab / "all" / name).read_text()) for name in ("lab.yml", "images.yml"))
-    needed = images["platform_images"].keys() - {"api", "pipeline"}
-    layout = app_images.layout("notes:1")
-    digest = json.loads((layout / "index.json").read_text())["manifests"][0]["digest"]
-    notes = {"name": "notes", "tag": "1", "digest": digest, "source": f"oci:{layout}:image"}
-    settings |= {
-        "platform_name": f"{support.LAB}-own",
-        "platform_vip": f"{network}.101",
-        "platform_zones": [],
-        "platform_accept_risks": ["NEO4J_SINGLE"],
-        "platform_images": {name: f"{registry}/{images['platform_images'][name].partition('/')[2]}" for name in needed},
-        "registry_images": [*(image for image in images["registry_images"] if image["name"] in needed), notes],
-        # The registry is made by the same run, so it cannot resolve a tag beforehand.
-        "platform_apps": {"notes": {"image": f"{registry}/notes@{digest}", **NOTES}},
-    }
-    (shared / "main.yml").write_text(yaml.safe_dump(settings))
-    children = {group: {"hosts": dict.fromkeys(hosts)} for group, hosts in GROUPS.items()}
-    (INVENTORY / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": children}}))
-
-
-def remove() -> None:
-    DEPLOYED.unlink(missing_ok=True)
-    lab_hosts.remove(HOSTS)
-    shutil.rmtree(INVENTORY, ignore_errors=True)
+PLATFORM = small_platform.Platform("own", GROUPS, HOSTS, 101, {"notes": "notes:1"}, {"notes": NOTES})
 
 
 @pytest.fixture(scope="module", autouse=True)
 def converged_lab() -> t.Iterator[None]:
-    """The lab's own hosts are left alone."""
-    try:
-        if not (support.KEEP and INVENTORY.exists() and HOSTS.keys() <= lab_hosts.present().keys()):
-            remove()
-            write_inventory()
-            lab_hosts.add(HOSTS, INVENTORY)
-        write_inventory()
-        with support.using(INVENTORY):
-            if not DEPLOYED.exists():
-                support.succeed("own-platform", timeout=rollouts.ALL_TIERS)
-                DEPLOYED.touch()
-            yield
-    finally:
-        if not support.KEEP:
-            remove()
+    with PLATFORM.running(platform_accept_risks=["NEO4J_SINGLE"]):
+        yield
 
 
 def add(store: str, name: str) -> tuple[int, str]:

@@ -32,14 +32,14 @@ listen https
 
 @pytest.fixture(scope="module", autouse=True)
 def converged_lab(tmp_path_factory):
-    address, file = small_platform.address(102), tmp_path_factory.mktemp("balancer") / "haproxy.cfg"
+    address, file = small_platform.address(105), tmp_path_factory.mktemp("balancer") / "haproxy.cfg"
     servers = [f"    server {host} {small_platform.address(small_platform.HOSTS[host])}:8443\n" for host in small_platform.EDGE["edge"]]
     file.write_text(BALANCER + "".join(servers))
     options = [f"--network={support.LAB}", f"--ip={address}", "--user=0", "--entrypoint=haproxy", f"--volume={file}:/haproxy.cfg:ro"]
     made = lab_hosts.docker("run", "--detach", *options, f"{support.LAB}/haproxy:latest", "-db", "-f", "/haproxy.cfg").strip()
     settings = {"platform_vip": address, "edge_load_balancer_networks": [f"{address}/32"], "edge_proxy_protocol": True, "edge_load_balancer_seconds": 8}
     try:
-        with small_platform.running("balancer", small_platform.EDGE, **settings):
+        with small_platform.Platform("balancer", small_platform.EDGE).running(**settings):
             support.wait_for("the load balancer has a host", lambda: visitors.ask("/get")[0] == 200, 60)
             yield
     finally:

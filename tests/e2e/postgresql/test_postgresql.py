@@ -12,26 +12,20 @@ import datetime
 import json
 import secrets
 import shlex
-import shutil
 import subprocess
 import time
 import typing as t
 
-import app_images
-import lab_hosts
 import pytest
 import rollouts
+import small_platform
 import stores
 import support
 import visitors
-import yaml
 
 pytestmark = pytest.mark.long
 
-# molecule/postgresql/molecule.yml names it too.
-INVENTORY = support.REPO / ".lab" / "e2e-postgresql"
-DEPLOYED = INVENTORY.with_suffix(".deployed")
-HOSTS = {"pg1": 61, "pg2": 62, "pg3": 63, "pg4": 64}
+HOSTS = {"pg1": 65, "pg2": 66, "pg3": 67, "pg4": 68}
 MEMBERS = ["pg1", "pg2", "pg3"]
 GROUPS = {"postgresql": MEMBERS, **dict.fromkeys(["edge", "app", "registry", "backup", "prometheus", "ops"], ["pg4"])}
 SECRETS = ("postgresql_admin_password", "postgresql_member_password", "backup_postgresql_password", "vault_feeds_password")
@@ -51,61 +45,15 @@ FEEDS = {
     "secrets": {"ADMIN_PASSWORD": "{{ vault_feeds_password }}"},
     "before_deploy": "miniflux -migrate",
 }
-
-
-def write_inventory() -> None:
-    shared, lab = INVENTORY / "group_vars" / "all", support.INVENTORY / "group_vars" / "all"
-    shared.mkdir(parents=True, exist_ok=True)
-    shutil.copy(lab / "vault.yml", shared)
-    if not (shared / "own.yml").exists():
-        (shared / "own.yml").write_text(yaml.safe_dump({name: secrets.token_urlsafe(32) for name in SECRETS}))
-    network = support.vip().rpartition(".")[0]
-    registry = f"{network}.{HOSTS['pg4']}:5000"
-    settings, built = (yaml.safe_load((lab / name).read_text()) for name in ("lab.yml", "images.yml"))
-    images = [image for image in built["registry_images"] if image["name"] in ("frontend", "haproxy", "keepalived")]
-    for name in ("postgresql", "miniflux"):
-        layout = app_images.layout(f"{name}:1")
-        digest = json.loads((layout / "index.json").read_text())["manifests"][0]["digest"]
-        images.append({"name": name, "tag": "1", "digest": digest, "source": f"oci:{layout}:image"})
-    references = {image["name"]: f"{registry}/{image['name']}@{image['digest']}" for image in images}
-    settings |= {
-        "platform_name": f"{support.LAB}-pg",
-        "platform_vip": f"{network}.102",
-        "platform_zones": [],
-        "platform_accept_risks": ["EDGE_TOO_FEW_HOSTS"],
-        "platform_apps": {"feeds": {"image": references.pop("miniflux"), **FEEDS}},
-        "platform_images": references,
-        "registry_images": images,
-        "postgresql_memory_limit": "512m",
-    }
-    (shared / "main.yml").write_text(yaml.safe_dump(settings))
-    children = {group: {"hosts": dict.fromkeys(hosts)} for group, hosts in GROUPS.items()}
-    (INVENTORY / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": children}}))
-
-
-def remove() -> None:
-    DEPLOYED.unlink(missing_ok=True)
-    lab_hosts.remove(HOSTS)
-    shutil.rmtree(INVENTORY, ignore_errors=True)
+# molecule/postgresql/molecule.yml names its inventory.
+PLATFORM = small_platform.Platform("postgresql", GROUPS, HOSTS, 104, {"postgresql": "postgresql:1", "feeds": "miniflux:1"}, {"feeds": FEEDS})
 
 
 @pytest.fixture(scope="module", autouse=True)
 def converged_lab() -> t.Iterator[None]:
-    """The lab's own hosts are left alone."""
-    try:
-        if not (support.KEEP and INVENTORY.exists() and HOSTS.keys() <= lab_hosts.present().keys()):
-            remove()
-            write_inventory()
-            lab_hosts.add(HOSTS, INVENTORY)
-        write_inventory()
-        with support.using(INVENTORY):
-            if not DEPLOYED.exists():
-                support.succeed("postgresql-platform", timeout=rollouts.ALL_TIERS)
-                DEPLOYED.touch()
-            yield
-    finally:
-        if not support.KEEP:
-            remove()
+    given = {name: small_platform.secret(name) for name in SECRETS}
+    with PLATFORM.running(platform_accept_risks=["EDGE_TOO_FEW_HOSTS"], postgresql_memory_limit="512m", **given):
+        yield
 
 
 def psql(host: str, statement: str, seconds: int = 30) -> str:

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import json
 import re
-import secrets
 import shlex
 import subprocess
 
@@ -19,8 +18,9 @@ pytestmark = pytest.mark.long
 
 ALL = list(small_platform.HOSTS)
 GROUPS = {**small_platform.EDGE, "mongodb": ALL[:3], "redis": ALL[:3], "minio": ALL, "prometheus": ["small3"]}
+PLATFORM = small_platform.Platform("hardened", GROUPS)
 ROLES = {"ana": "admin", "carla": "viewer"}
-PASSWORDS = {name: secrets.token_hex(16) for name in ROLES}
+
 # Runs on small3, which every store admits. Prints for each service whether a read and a write succeed.
 ACCESS = """
 import json, ssl, sys, urllib.request, base64, pymongo, redis
@@ -59,10 +59,10 @@ def people(keys, *names):
 
 @pytest.fixture(scope="module", autouse=True)
 def converged_lab(keys):
-    given = {"platform_people": people(keys, *ROLES), "platform_people_passwords": PASSWORDS, "host_ssh_only_users": ["operator"]}
+    given = {"platform_people": people(keys, *ROLES), "platform_people_passwords": {name: small_platform.secret(name) for name in ROLES}}
     given["host_audit_exceptions"] = [{"check": "lynis *-*", "reason": "A container has the kernel, the resolver and the packages that it was given."}]
     # The lab's image of nginx has no ModSecurity.
-    with small_platform.running("hardened", GROUPS, platform_security_profile="strict", edge_waf_mode="off", **given):
+    with PLATFORM.running(platform_security_profile="strict", edge_waf_mode="off", host_ssh_only_users=["operator"], **given):
         yield
 
 
@@ -73,8 +73,17 @@ def ssh(keys, name, host, command):
 
 
 def access(name):
-    found = json.loads(support.ssh("small3", shlex.join(["python3", "-c", ACCESS, name, PASSWORDS[name], *map(support.address, ALL[:3])]), timeout=120))
-    signing = ["--aws-sigv4", "aws:amz:us-east-1:s3", "--user", f"person_{name}:{PASSWORDS[name]}", "--header", "x-amz-content-sha256: UNSIGNED-PAYLOAD"]
+    found = json.loads(
+        support.ssh("small3", shlex.join(["python3", "-c", ACCESS, name, small_platform.secret(name), *map(support.address, ALL[:3])]), timeout=120)
+    )
+    signing = [
+        "--aws-sigv4",
+        "aws:amz:us-east-1:s3",
+        "--user",
+        f"person_{name}:{small_platform.secret(name)}",
+        "--header",
+        "x-amz-content-sha256: UNSIGNED-PAYLOAD",
+    ]
     curl = ["curl", "--silent", "--output", "/dev/null", "--write-out", "%{http_code}", "--cacert", "/srv/platform/mongodb/live/tls/ca.crt", *signing]
     base = f"https://{support.address('small4')}:9000"
     asked = ([f"{base}/"], ["--request", "PUT", "--data", "a", f"{base}/probe/e2e-people"])
@@ -91,7 +100,7 @@ def test_a_second_run_changes_nothing():
 
 def test_the_audit_has_no_failure_and_lynis_gives_80():
     run = support.playbook("audit", playbook="playbooks/audit.yml", timeout=1500)
-    report = (small_platform.INVENTORY / "reports" / "audit.md").read_text()
+    report = (PLATFORM.inventory / "reports" / "audit.md").read_text()
     print(report)
     indexes = {host: int(index) for host, index in re.findall(r"(?m)^\| (\w+) \| (\d+) \|$", report)}
     assert (sorted(indexes), min(indexes.values()) >= 80) == (ALL, True), indexes
@@ -114,7 +123,7 @@ def test_the_platform_works_after_a_reboot():
 
 
 def test_a_removed_person_cannot_log_in_anywhere(keys):
-    small_platform.change(platform_people=people(keys, "carla"))
+    PLATFORM.change(platform_people=people(keys, "carla"))
     support.succeed("hardened-removed", timeout=rollouts.ALL_TIERS)
     assert {ssh(keys, "ana", host, "true") for host in ALL} == {255}
     assert (access("ana"), access("carla")) == (each_service(False, False), each_service(True, False))
