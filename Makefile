@@ -19,7 +19,7 @@ inventory = inventories/lab
 unit_tests = pytest -q -m "not servers" -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true
 areas = $(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py))))
 
-.PHONY: help setup setup-test lab images converge pipeline show demo lint unit unit-roles unit-plugins apps servers molecule e2e machines test test-all bench clean lock $(areas:%=test-%)
+.PHONY: help setup setup-test programs lab images converge pipeline show demo lint unit unit-roles unit-plugins apps servers molecule e2e machines test test-all bench clean lock $(areas:%=test-%)
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -32,6 +32,9 @@ setup: ## Install what is missing: OS packages, .venv, a Docker engine
 setup-test: ## The same, with what only tests need
 	@$(call heading,Set up this machine for tests)
 	@tools/setup.sh test
+
+programs: setup-test
+	@tools/programs.sh
 
 lab: setup ## Make the nine hosts
 	@$(call heading,Make the lab: nine hosts)
@@ -74,7 +77,7 @@ unit-plugins: setup-test
 	@$(call heading,Unit tests of the plugins)
 	@$(env); $(unit_tests) --ignore=tests/unit/roles tests/unit
 
-servers: setup-test images ## Run gates and settings against real servers and stand-ins on this machine
+servers: programs images ## Run gates and settings against real servers and stand-ins on this machine
 	@$(call heading,Servers)
 	@$(env); tools/check-servers
 
@@ -90,7 +93,7 @@ e2e: setup-test pipeline ## Run the end-to-end tests on the converged lab (make 
 	@$(call heading,End to end)
 	@$(env); pytest -v -rP --durations=12 -m "not long" tests/e2e
 
-$(areas:%=test-%): test-%: setup-test
+$(areas:%=test-%): test-%: programs
 	@$(call heading,End to end: $*)
 	@$(env); pytest -v -rP --durations=12 -m "$(if $(shell grep -l 'mark\.long' tests/e2e/$*/test_*.py),long)" $(if $(K),-k '$(K)') tests/e2e/$*
 
@@ -103,7 +106,7 @@ test: setup-test ## A representative set: lint, unit, apps, Molecule, end to end
 	@$(MAKE) --no-print-directory molecule e2e
 
 # Hours: each part that has passed is left out when the same sources are tested again.
-test-all: setup-test ## test, servers, every role's own Molecule scenario, the long end-to-end tests, other versions of Python and ansible-core, sanity, bench
+test-all: programs ## test, servers, every role's own Molecule scenario, the long end-to-end tests, other versions of Python and ansible-core, sanity, bench
 	@tools/once test $(MAKE) --no-print-directory test
 	@$(MAKE) --no-print-directory demo
 	@for file in $$(grep -l 'mark\.long' tests/e2e/*/test_*.py); do tools/once "$$(basename $$file .py)" pytest -v -rP --durations=12 -m long $$file; done

@@ -47,7 +47,7 @@
       private: false
       unsafe: true
     - name: init_services
-      prompt: "Data services: any of mongodb, redis, neo4j, minio"
+      prompt: "Data services: any of postgresql, mongodb, redis, neo4j, minio"
       default: ""
       private: false
       unsafe: true

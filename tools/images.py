@@ -103,8 +103,10 @@ PRODUCTS = [
     Image("frontend", ROOT / "apps/frontend", f"{PREFIX}/frontend:latest", True, weight=6),
 ]
 # Built only by name: the lab's inventory does not have them.
-OPTIONAL = [Image("postgresql", ROOT / "images/postgresql", f"{PREFIX}/postgresql:latest", True)]
+OPTIONAL = [Image(name, ROOT / "images" / name, f"{PREFIX}/{name}:latest", True) for name in ("nginx", "postgresql", "restic")]
 HOST = Image("host", ROOT / "images/lab-host", f"{PREFIX}/host:latest", weight=10)
+if os.environ.get("LAB_DISTRIBUTION") == "ubuntu":
+    HOST = dataclasses.replace(HOST, context=ROOT / "images/lab-host-ubuntu", siblings=("lab-host",))
 IMAGES = {image.name: image for image in [*BASES, HOST, *PRODUCTS, *OPTIONAL]}
 
 _print_lock = threading.Lock()

@@ -61,3 +61,26 @@ jobs:
           name: logs
           path: tests/output
           if-no-files-found: ignore
+
+  hosts:
+    name: a project on ${{ matrix.distribution }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    # Ubuntu hosts are not supported until this job has passed.
+    continue-on-error: ${{ matrix.distribution == 'ubuntu' }}
+    strategy:
+      fail-fast: false
+      matrix:
+        distribution: [debian, ubuntu]
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@a309ff8b426b58ec0e2a45f0f869d46889d02405 # v6.2.0
+        with:
+          python-version: "3.11"
+      - name: Deploy, back up and drill
+        run: make lab images test-install K=restricted
+        env:
+          LAB_IMAGES: registry
+          LAB_DISTRIBUTION: ${{ matrix.distribution }}

@@ -24,6 +24,7 @@
       novacorrente.platform.secret_rotation:
         step: "{{ rotation_step }}"
         inventory: "{{ inventory_dir }}"
+        pki: "{{ platform_pki_dir | default(lookup('novacorrente.platform.state', 'pki')) }}"
         names: "{{ rotate_secrets | default([]) }}"
         accepted: "{{ query('novacorrente.platform.secret_names') }}"
         members_changed: "{{ rollout.plan.changes | default(0) > 0 }}"

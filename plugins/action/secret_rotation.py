@@ -12,16 +12,19 @@ import typing as t
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._tree import read_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils import _rotation as rotation
 from ansible_collections.novacorrente.platform.plugins.plugin_utils import _secret_files as secret_files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._certificates import CertificateError, encrypted_again
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
 
 ARGUMENTS = {
     "step": {"type": "str", "choices": ["begin", "next", "end"], "required": True},
     "inventory": {"type": "path", "required": True},
+    "pki": {"type": "path"},
     "names": {"type": "raw", "default": []},
     "accepted": {"type": "list", "elements": "str", "default": []},
     "members_changed": {"type": "bool", "default": False},
@@ -66,6 +69,9 @@ class ActionModule(ActionBase):
             raise rotation.RotationError(f"{file.path} was replaced during the rotation. Restore it from before that, and run this again.")
         if record is None:
             record = {"names": names, "step": 0, "steps": self._plan(names, args["accepted"], values, file.path)}
+            record["passphrase"] = values.get(rotation.PASSPHRASE) if rotation.PASSPHRASE in names else None
+            if record["passphrase"]:
+                self._encrypt_keys(args["pki"], record["passphrase"], record["passphrase"])
         elif args["step"] == "begin" and names not in ([], record["names"]):
             raise rotation.RotationError(f"The rotation of {', '.join(record['names'])} is not finished. Run this without rotate_secrets first.")
         elif args["step"] == "next":
@@ -77,13 +83,29 @@ class ActionModule(ActionBase):
             file.update({RECORD: None})
         elif record["step"] != before:
             file.update({**{keys.get(name, name): value for name, value in current.items()}, RECORD: base64.b64encode(json.dumps(record).encode()).decode()})
+        if record.get("passphrase") and args["step"] == "begin":
+            self._encrypt_keys(args["pki"], record["passphrase"], current[rotation.PASSPHRASE])
         variables = rotation.variables(current, record["step"])
         return {"changed": args["step"] == "end" or record["step"] != before, "names": record["names"], "file": file.path, "variables": variables}
 
+    def _encrypt_keys(self, pki: str | None, old: str, new: str) -> None:
+        """With two equal passphrases it only checks that all keys open."""
+        if not pki or not os.path.isfile(os.path.join(pki, "ca.key")):
+            raise rotation.RotationError(f"{pki} does not have the CA's key. Run this on a controller that has it.")
+        for path in (os.path.join(folder, name) for folder, _folders, names in os.walk(pki) for name in names if not name.startswith(".")):
+            before = read_file(path) or b""
+            try:
+                after = encrypted_again(before, old, new)
+            except CertificateError:
+                raise rotation.RotationError(f"{rotation.PASSPHRASE} does not open a key in {path}. Move that file away if it is not the platform's.") from None
+            if after != before:
+                secret_files.replace(path, after)
+
     def _plan(self, names: list[str], accepted: list[str], values: dict[str, t.Any], path: str) -> list[rotation.Values]:
         rotation.check_names(names, accepted)
+        names = rotation.with_dependents(names, values)
         steps = rotation.steps(values, {name: secret_files.random_secret() for name in names}, self._redis_accounts)
-        for name in [*steps[0], *(["platform_ca_passphrase"] if rotation.SEED in names and rotation.SEED not in values else [])]:
+        for name in [*steps[0], *([rotation.PASSPHRASE] if rotation.SEED in names and rotation.SEED not in values else [])]:
             for host in self._variables["groups"]["all"]:
                 if (plain(self._variables["hostvars"][host].get(name)) or None) != (values.get(name) or None):
                     raise rotation.RotationError(f"{name} has another value for {host} than in {path}. Set it in that file only.")

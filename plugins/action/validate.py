@@ -24,7 +24,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.addresses import check_addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.apps import check_apps, check_same_apps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_clusters, check_groups
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_clusters, check_groups, check_unused_groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import ERROR
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller import (
     inventory_files,
@@ -175,6 +175,7 @@ class ActionModule(ActionBase):
         if unknown := [name for name in asked or () if name not in self._known and name not in catalog]:
             raise AnsibleActionFail(f"tiers names {', '.join(unknown)}. Accepted are: {', '.join({**self._known, **catalog})}.")
         check_groups(findings, groups, catalog, self._known, asked or extra)
+        check_unused_groups(findings, groups, self._known, inventory.flag)
         self._roles = all_roles({**self._known, **catalog})
         self._required = required_variables(catalog, self._roles)
         managed = managed_hosts(catalog, groups)

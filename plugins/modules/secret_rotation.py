@@ -39,6 +39,9 @@ options:
     description: The inventory's directory.
     type: path
     required: true
+  pki:
+    description: The CA's directory, whose keys are encrypted again for a new C(platform_ca_passphrase).
+    type: path
   names:
     description: The secrets to change, as a list or a text with commas.
     type: raw

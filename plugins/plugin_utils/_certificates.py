@@ -194,6 +194,21 @@ def encrypted(key: CaKey, passphrase: str) -> bytes:
     return key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, encryption)
 
 
+def encrypted_again(pem: bytes, old: str, new: str) -> bytes:
+    """A text whose encrypted keys all have the passphrase ``new``. Those that have it already stay as they are."""
+
+    def changed(found: re.Match[bytes]) -> bytes:
+        if found[1] != b"ENCRYPTED PRIVATE KEY":
+            return found[0]
+        try:
+            load_key(found[0], new)
+        except CertificateError:
+            return encrypted(load_key(found[0], old), new).strip()
+        return found[0]
+
+    return PRIVATE_KEY.sub(changed, pem)
+
+
 def describe(pem: bytes | None) -> str:
     """A certificate in a few lines, for a diff."""
     if pem is None:

@@ -14,6 +14,7 @@ import typing as t
 STEPS = 4
 SECOND = "redis_second_passwords"
 SEED = "platform_app_secret"
+PASSPHRASE = "platform_ca_passphrase"
 # Redis accepts two passwords for a user.
 REDIS_USERS = {f"redis_{user}_password": user for user in ("admin", "sentinel", "replication", "api", "pipeline")}
 # Their servers know one password for a user, so a new password comes with a new user name.
@@ -21,6 +22,7 @@ LOGINS = {
     SEED,
     "minio_api_secret_key",
     "minio_pipeline_secret_key",
+    "postgresql_member_password",
     *(f"{tier}_{user}_password" for tier in ("mongodb", "neo4j") for user in ("api", "applier")),
 }
 # One run changes them. A secret that is in none of these tables is refused.
@@ -29,17 +31,18 @@ AT_ONCE = {
     "api_secret_key",
     "backup_minio_secret_key",
     "backup_mongodb_password",
+    "backup_postgresql_password",
     "backup_redis_password",
     "backup_server_password",
     "edge_vrrp_password",
     "platform_registry_password",
+    "postgresql_admin_password",
     "prometheus_password",
 }
-KNOWN = {*REDIS_USERS, *LOGINS, *AT_ONCE, "mongodb_admin_password", "mongodb_keyfile", "neo4j_password"}
+KNOWN = {*REDIS_USERS, *LOGINS, *AT_ONCE, PASSPHRASE, "mongodb_admin_password", "mongodb_keyfile", "neo4j_password"}
 REFUSED = {
     "backup_encryption_password": "it opens the existing backups (docs/runbooks/backup-password-leaked.md)",
     "minio_root_password": "all nodes of MinIO have to stop together (inventories/README.md)",
-    "platform_ca_passphrase": "the CA's keys have to be encrypted again (inventories/README.md)",
 }
 # Its members refuse each other's sessions until all have the new one, which the probe and the canary would take for a bad release.
 UNWATCHED = "api_secret_key"
@@ -61,6 +64,11 @@ def check_names(names: t.Sequence[str], accepted: t.Collection[str]) -> None:
         raise RotationError(f"rotate_secrets names {UNWATCHED} beside others. Change it alone, because the probe is off for it.")
 
 
+def with_dependents(names: t.Sequence[str], stored: t.Mapping[str, t.Any]) -> list[str]:
+    """Without a secret of their own, the applications' passwords follow from the CA's passphrase, and have to change with it."""
+    return sorted({*names, *([SEED] if PASSPHRASE in names and not stored.get(SEED) else [])})
+
+
 def probe_password(admin: str) -> str:
     """As redis_acl_passwords derives it."""
     return hashlib.sha256(f"{admin}:probe".encode()).hexdigest()
@@ -78,7 +86,7 @@ def redis_passwords(values: t.Mapping[str, t.Any], names: t.Iterable[str], deriv
 
 def steps(old: t.Mapping[str, t.Any], new: t.Mapping[str, str], derived: t.Callable[[str], Values]) -> list[Values]:
     """For each step, all variables that any step sets. None removes one. ``derived`` gives the applications' Redis passwords for a seed."""
-    old = {**old, SEED: old.get(SEED) or old.get("platform_ca_passphrase")}
+    old = {**old, SEED: old.get(SEED) or old.get(PASSPHRASE)}
     if missing := [name for name in new if not old.get(name)]:
         raise RotationError(f"The file of secrets does not have {', '.join(missing)}. Secrets from a lookup are changed in their own store.")
     if old.get(SECOND) or old.get("neo4j_previous_password") or any(isinstance(old[name], list) and len(old[name]) > 1 for name in new):

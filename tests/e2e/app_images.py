@@ -28,6 +28,7 @@ IMAGES: dict[str, dict[str, str]] = {
     "go-httpbin:crashing": {"VERSION": "2.18.3", "MAX_DURATION": "never"},
     "celery:5.5.3": {"VERSION": "5.5.3"},
     "notes:1": {},
+    "nginx:frontend": {"FILES": f"{support.LAB}/frontend:latest"},
 }
 PROXIES = ("http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY")
 

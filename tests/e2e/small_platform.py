@@ -50,7 +50,8 @@ class Platform:
 
     def settings(self) -> dict[str, t.Any]:
         settings, built = (yaml.safe_load((LAB / "all" / name).read_text()) for name in ("lab.yml", "images.yml"))
-        images = [image for image in built["registry_images"] if image["name"] in {"frontend", "haproxy", "keepalived", *self.groups}]
+        needed = {"haproxy", "keepalived", *self.groups, *([] if "nginx" in self.images else ["frontend"])}
+        images = [image for image in built["registry_images"] if image["name"] in needed]
         for name, image in self.images.items():
             layout = app_images.layout(image)
             digest = json.loads((layout / "index.json").read_text())["manifests"][0]["digest"]

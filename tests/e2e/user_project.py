@@ -37,9 +37,10 @@ class Project:
     def inventory(self, environment: str = "prod") -> pathlib.Path:
         return self.machine.project / "inventories" / environment
 
-    def init(self, hosts: list[str], image: str, environment: str = "prod", **answers: t.Any) -> None:
-        """The lab has no Docker Hub, so all images come from its own layouts."""
-        sources = {name: self.sources[name] for name in ("haproxy", "keepalived", *answers.get("services", ()))} | {"nginx": self.sources["frontend"]}
+    def init(self, hosts: list[str], image: str, environment: str = "prod", more: t.Iterable[str] = (), **answers: t.Any) -> None:
+        """The lab has no Docker Hub, so all images come from its own layouts. ``more`` names optional ones."""
+        names = ("haproxy", "keepalived", "nginx", *answers.get("services", ()), *more)
+        sources = {name: self.sources.get(name) or f"oci:{app_images.layout(f'{name}:1')}:image" for name in names}
         code, shown = self.machine.init(
             hosts=hosts,
             environment=environment,

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A member of the edge on loopback: the role's own files, run by real nginx, ModSecurity and HAProxy in containers. Only ports and paths are replaced.
 
-EDGE_IMAGE names an image that has them all: images/nginx-waf, and Debian's package haproxy.
+EDGE_IMAGE names an image that has them all: images/nginx, and Debian's package haproxy.
 """
 
 from __future__ import annotations

@@ -98,6 +98,7 @@ class Platform:
         self.authority = Authority(home)
         uses = {mode: {"postgresql": {"database": "shop", "pooling": mode, "extensions": ["pg_trgm", "vector"]}} for mode in PROXIES}
         self.variables: dict[str, t.Any] = {
+            "platform_postgresql": True,
             **HERE,
             **SECRETS,
             "tier": "postgresql",

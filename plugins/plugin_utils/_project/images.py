@@ -21,12 +21,12 @@ LOCK_FILE = "group_vars/all/images.lock.yml"
 STORE = ".platform/images"
 # The series that the tests run. `build:` without a directory is the collection's own images/<name>.
 DEFAULT_SOURCES = {
-    "nginx": "docker.io/library/nginx:1.30",
     "haproxy": "docker.io/library/haproxy:3.0",
     "redis": "docker.io/library/redis:8.0",
     "mongodb": "docker.io/library/mongo:8.0-noble",
     "neo4j": "docker.io/library/neo4j:5.26-community",
     "keepalived": "build:",
+    "nginx": "build:",
     "minio": "build:",
     "postgresql": "build:",
 }

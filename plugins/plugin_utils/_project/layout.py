@@ -16,6 +16,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory i
 PROFILES = ("one_host", "three_hosts", "production")
 # By tier: the name under which applications use it, and the variables that the first application gets.
 SERVICES = {
+    "postgresql": ("postgresql", {"DATABASE_URL": "url"}),
     "mongodb": ("mongodb", {"MONGODB_URL": "url"}),
     "redis": ("redis", {"REDIS_URL": "url"}),
     "neo4j": ("neo4j", {"NEO4J_URL": "url", "NEO4J_USERNAME": "username", "NEO4J_PASSWORD": "password"}),
@@ -24,6 +25,7 @@ SERVICES = {
 # By group: the finding, and the number of hosts below which validation or the plan reports it.
 RISKS = {
     "edge": ("EDGE_TOO_FEW_HOSTS", 2),
+    "postgresql": ("POSTGRESQL_TOO_FEW_MEMBERS", 3),
     "mongodb": ("MONGODB_TOO_FEW_MEMBERS", 3),
     "redis": ("REDIS_TOO_FEW_NODES", 3),
     "neo4j": ("NEO4J_SINGLE", 2),
@@ -52,7 +54,7 @@ def profile_for(count: int) -> str:
 
 def data_hosts(services: t.Collection[str]) -> int:
     """How many hosts the profile production gives to data."""
-    return 4 if "minio" in services else 3 if {"mongodb", "redis"} & set(services) else len(services)
+    return 4 if "minio" in services else 3 if {"postgresql", "mongodb", "redis"} & set(services) else len(services)
 
 
 def host_range(profile: str, services: t.Collection[str]) -> tuple[int, int]:
@@ -72,7 +74,7 @@ def lay_out(profile: str, addresses: t.Sequence[str], services: t.Collection[str
     else:
         names = apps = data = numbered("node", len(addresses))
         edge, ops = names[:2], names[-1:]
-    members = {"mongodb": data[:3], "redis": data[:3], "neo4j": data[-1:], "minio": data}
+    members = {"postgresql": data[:3], "mongodb": data[:3], "redis": data[:3], "neo4j": data[-1:], "minio": data}
     groups = {
         "edge": edge,
         APP_GROUP: apps,

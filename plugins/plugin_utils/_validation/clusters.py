@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry, described
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry, Flags, described
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import too_few_code, zone_loss_code
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier, Tiers
@@ -56,6 +56,22 @@ def check_groups(findings: Findings, groups: Groups, catalog: t.Mapping[str, Ent
             accepted=f"an entry in platform_apps, or hosts in one of the groups {', '.join(sorted(taken - {'all', 'ungrouped'}))}",
             mend="Check the path after -i, and the names of the groups.",
         )
+
+
+def check_unused_groups(findings: Findings, groups: Groups, known: t.Mapping[str, Entry], flags: Flags) -> None:
+    """A group with the name of a tier that is off by default: it is the user's own, or the variable was forgotten."""
+    for name, entry in known.items():
+        switch = entry["enabled"]
+        if switch and not switch["default"] and (undecided := [host for host in groups.get(name, ()) if flags(host, switch["variable"]) is None]):
+            findings.add(
+                "GROUP_UNUSED",
+                f"The platform does not run {entry['title']} on the hosts of the group {name}.",
+                undecided,
+                variable=switch["variable"],
+                value="not set",
+                accepted="true or false",
+                mend=f"Set {switch['variable']}: true in group_vars/all to run it, or false if the group is for something else.",
+            )
 
 
 def check_clusters(findings: Findings, hosts: Hosts, tiers: Tiers) -> None:

@@ -1,6 +1,7 @@
 ---
 # Each variable is documented in meta/argument_specs.yml.
 backup_directory: "{{ platform_root }}/backup"
+backup_programs_image: "{{ platform_images.restic | default('') }}"
 backup_extra_repositories: []
 backup_s3_access_key: ""
 backup_s3_secret_key: ""

@@ -16,6 +16,10 @@ argument_specs:
         description:
           - Directory for the repository and, on the first host, for the sets that backups are made of.
           - It takes about twice the size of the platform's data, and what a drill restores as well.
+      backup_programs_image:
+        type: str
+        default: "{{ platform_images.restic | default('') }}"
+        description: An image built from C(images/restic), from which the hosts get restic, its server and rclone. Empty for the distribution's packages.
       backup_extra_repositories:
         type: list
         elements: str

@@ -14,6 +14,14 @@
   register: __backup_installed
   when: __backup_packages is not subset(__backup_local.packages | default([]))
 
+- name: Install restic and its server from their image
+  ansible.builtin.command:
+    argv: [/bin/sh, -c, "{{ lookup('ansible.builtin.file', 'install_programs.sh') }}", install, "{{ backup_programs_image }}"]
+    expand_argument_vars: false
+  register: __backup_copied
+  changed_when: "'changed' in __backup_copied.stdout_lines"
+  when: backup_programs_image != ''
+
 # Secrets belong to the server's user, all else to root: a service must not be able to change its own settings. A certificate lies with its key, so that both
 # are changed before the server looks.
 - name: Write what the server of the repository reads
@@ -64,8 +72,7 @@
     enabled: true
     state: started
   loop: "{{ __backup_services | difference(__backup_local.services | default([])) }}"
-  # A dry run on a bare host has not installed them.
-  when: not (ansible_check_mode and __backup_installed is changed)
+  when: not __backup_bare
 
 # Of a system that the platform no longer has, or of a host that is no longer the first.
 - name: Stop the timers that are not wanted

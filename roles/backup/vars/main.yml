@@ -2,7 +2,8 @@
 __backup_required_facts: [ansible_local]
 # What facts.d/platform.fact of the role host tells; nothing before its first run.
 __backup_local: "{{ ansible_facts.ansible_local.platform | default({}) }}"
-__backup_packages: "{{ ['restic', 'restic-rest-server', 'rclone', 'python3-pymongo', 'python3-redis']
+__backup_packages: "{{ ([] if backup_programs_image else ['restic', 'restic-rest-server', 'rclone'])
+  + ([] if host_pinned_clients | default(false) | bool else ['python3-pymongo', 'python3-redis'])
   + (['python3-psycopg2'] if 'postgresql' in __backup_tiers else []) }}"
 
 # The packages in files/, as the module files takes them.
@@ -14,8 +15,10 @@ __backup_program: >-
 # The first host fetches the backups, the others keep copies.
 __backup_fetches: "{{ inventory_hostname == groups['backup'][0] }}"
 
-# The package's user. A dry run on a bare host does not have it.
-__backup_user: "{{ 'root' if ansible_check_mode and __backup_installed is changed else 'restic-rest-server' }}"
+# A dry run on a bare host has not installed the server, nor made its user.
+__backup_bare: "{{ ansible_check_mode and (__backup_installed is changed
+  or (backup_programs_image != '' and 'restic-rest-server.service' not in __backup_local.services | default([]))) }}"
+__backup_user: "{{ 'root' if __backup_bare else 'restic-rest-server' }}"
 
 __backup_port: 8440
 __backup_server_settings: /etc/restic-rest-server/platform

@@ -32,7 +32,7 @@ argument_specs:
       init_services:
         type: raw
         default: ""
-        description: Data services that the application uses, any of C(mongodb), C(redis), C(neo4j) and C(minio).
+        description: Data services that the application uses, any of C(postgresql), C(mongodb), C(redis), C(neo4j) and C(minio).
       init_vip:
         type: str
         default: ""

@@ -300,6 +300,9 @@ argument_specs:
         type: str
         default: ""
         description: A tier or application whose members are restarted, one after the other, even where nothing about them changed. For the command line.
+      platform_postgresql:
+        type: bool
+        description: Whether the platform runs PostgreSQL on the hosts of the group C(postgresql). Without it that group is left alone.
       platform_observability:
         type: bool
         default: false

@@ -37,8 +37,6 @@ def test_a_collection_from_an_archive_grows_to_three_hosts_and_keeps_the_data() 
     with user_project.project("install-archive", 3) as project:
         first = project.addresses[0]
         project.init([first], "go-httpbin:2.17.1", services=["mongodb"])
-        # No host gets the distribution's PyMongo for its gate.
-        project.edit("group_vars/all/main.yml", lambda settings: settings.update(host_pinned_clients=True))
         project.play()
         assert project.ask(first, "/env")[0] == 200
         assert project.play().changed() == {}

@@ -24,7 +24,7 @@ def converged_lab() -> None:
     """The lab's own hosts are left alone."""
 
 
-ROTATED = ("redis_admin_password", "mongodb_admin_password", "platform_app_secret")
+ROTATED = ("redis_admin_password", "mongodb_admin_password", "platform_app_secret", "platform_ca_passphrase")
 # The application opens its other stores only when a request asks for them.
 UNUSED = {"NEO4J_URL": "bolt://127.0.0.1:1", "NEO4J_USER": "none", "NEO4J_PASSWORD": "none"}
 UNUSED |= {"MINIO_ENDPOINT": "127.0.0.1:1", "MINIO_ACCESS_KEY": "none", "MINIO_SECRET_KEY": "none"}

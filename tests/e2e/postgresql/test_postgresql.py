@@ -52,7 +52,7 @@ PLATFORM = small_platform.Platform("postgresql", GROUPS, HOSTS, 104, {"postgresq
 @pytest.fixture(scope="module", autouse=True)
 def converged_lab() -> t.Iterator[None]:
     given = {name: small_platform.secret(name) for name in SECRETS}
-    with PLATFORM.running(platform_accept_risks=["EDGE_TOO_FEW_HOSTS"], postgresql_memory_limit="512m", **given):
+    with PLATFORM.running(platform_postgresql=True, platform_accept_risks=["EDGE_TOO_FEW_HOSTS"], postgresql_memory_limit="512m", **given):
         yield
 
 

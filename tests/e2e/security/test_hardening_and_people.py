@@ -18,7 +18,7 @@ pytestmark = pytest.mark.long
 
 ALL = list(small_platform.HOSTS)
 GROUPS = {**small_platform.EDGE, "mongodb": ALL[:3], "redis": ALL[:3], "minio": ALL, "prometheus": ["small3"]}
-PLATFORM = small_platform.Platform("hardened", GROUPS)
+PLATFORM = small_platform.Platform("hardened", GROUPS, images={"httpbin": "go-httpbin:2.18.3", "nginx": "nginx:1"})
 ROLES = {"ana": "admin", "carla": "viewer"}
 
 # Runs on small3, which every store admits. Prints for each service whether a read and a write succeed.
@@ -61,8 +61,7 @@ def people(keys, *names):
 def converged_lab(keys):
     given = {"platform_people": people(keys, *ROLES), "platform_people_passwords": {name: small_platform.secret(name) for name in ROLES}}
     given["host_audit_exceptions"] = [{"check": "lynis *-*", "reason": "A container has the kernel, the resolver and the packages that it was given."}]
-    # The lab's image of nginx has no ModSecurity.
-    with PLATFORM.running(platform_security_profile="strict", edge_waf_mode="off", host_ssh_only_users=["operator"], **given):
+    with PLATFORM.running(platform_security_profile="strict", host_ssh_only_users=["operator"], **given):
         yield
 
 

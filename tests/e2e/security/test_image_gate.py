@@ -3,8 +3,6 @@
 
 from __future__ import annotations
 
-import shutil
-
 import advisories
 import app_images
 import pytest
@@ -12,7 +10,7 @@ import rollouts
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-pytestmark = [pytest.mark.long, pytest.mark.skipif(not all(map(shutil.which, ("syft", "osv-scanner", "cosign"))), reason="needs syft, osv-scanner and cosign")]
+pytestmark = pytest.mark.long
 
 KEY = ec.generate_private_key(ec.SECP256R1()).public_key().public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo).decode()
 EXPIRED = [{"id": "TEST-1", "reason": "Not reachable.", "expires": "2020-01-01"}]

@@ -18,7 +18,7 @@ from waf_samples import PORTUGUESE, SAMPLES
 
 pytestmark = pytest.mark.long
 
-IMAGE = "nginx-waf:1"
+IMAGE = "nginx:frontend"
 # Runs on a host of the lab: holds unfinished requests open, sends some more, and prints how often each status came.
 CLIENT = """
 import collections, http.client, json, socket, ssl, sys, time
@@ -39,16 +39,10 @@ print(json.dumps(found))
 
 
 @pytest.fixture(scope="module")
-def settings(tmp_path_factory):
+def settings():
     """The example's frontend on the image with ModSecurity."""
-    folder = tmp_path_factory.mktemp("images")
-    (folder / "nginx-waf").mkdir()
-    (folder / "nginx-waf/Dockerfile").write_text((support.REPO / "images/nginx-waf/Dockerfile").read_text())
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(app_images, "FOLDER", folder)
-        patch.setitem(app_images.IMAGES, IMAGE, {"FILES": f"{support.LAB}/frontend:latest"})
-        app_images.push(IMAGE)
-        digest = json.loads((app_images.layout(IMAGE) / "index.json").read_text())["manifests"][0]["digest"]
+    app_images.push(IMAGE)
+    digest = json.loads((app_images.layout(IMAGE) / "index.json").read_text())["manifests"][0]["digest"]
     return {
         "edge_nginx_image": f"{app_images.reference(IMAGE).rpartition(':')[0]}@{digest}",
         "platform_security_profile": "strict",

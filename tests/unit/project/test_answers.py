@@ -83,7 +83,7 @@ def test_names_that_yaml_knows_stay_text() -> None:
 
 
 def test_the_default_images_are_those_of_the_tests() -> None:
-    bases = {name: REPOSITORY / "images" / name for name in ("haproxy", "redis", "mongodb")} | {"nginx": REPOSITORY / "apps/frontend"}
+    bases = {name: REPOSITORY / "images" / name for name in ("haproxy", "redis", "mongodb")}
     for name, folder in bases.items():
         base = images.DEFAULT_SOURCES[name].removeprefix("docker.io/library/").removesuffix("-noble")
         assert re.search(rf"(?m)^FROM {re.escape(base)}$", (folder / "Dockerfile").read_text()), name
@@ -91,7 +91,7 @@ def test_the_default_images_are_those_of_the_tests() -> None:
 
 
 def test_an_image_needs_a_source_and_a_built_one_a_registry() -> None:
-    assert list(images.wanted(["frontend|nginx"], {}, images.Destination())) == ["nginx"]
+    assert list(images.wanted(["frontend|nginx"], {}, OWN)) == ["nginx"]
     assert list(images.wanted(["frontend|nginx"], {"frontend": "build:web"}, OWN)) == ["frontend"]
     with pytest.raises(ImageError, match="api has no default"):
         images.wanted(["api"], {}, OWN)

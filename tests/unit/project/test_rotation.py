@@ -13,11 +13,13 @@ import typing as t
 
 import pytest
 import redis
+from cryptography.hazmat.primitives.asymmetric import ec
 from plays import HERE, REPOSITORY, write_files
 from ports import free_ports
 from projects import Machine
 from templates import render
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils import _certificates as certificates
 from ansible_collections.novacorrente.platform.plugins.plugin_utils import _rotation as rotation
 from ansible_collections.novacorrente.platform.plugins.plugin_utils import _secret_files as secret_files
 
@@ -54,6 +56,23 @@ def test_what_is_refused(names: list[str], old: dict[str, t.Any], told: str) -> 
     with pytest.raises(rotation.RotationError, match=told):
         rotation.check_names(names, [*OLD, "api_secret_key", "backup_encryption_password"])
         rotation.steps({**OLD, **old}, dict.fromkeys(names, "new"), lambda _seed: {})
+
+
+def test_a_new_passphrase_of_the_ca_takes_the_applications_along_unless_they_have_a_secret() -> None:
+    assert rotation.with_dependents([rotation.PASSPHRASE], OLD) == [rotation.SEED, rotation.PASSPHRASE]
+    assert rotation.with_dependents([rotation.PASSPHRASE], {**OLD, rotation.SEED: "own"}) == [rotation.PASSPHRASE]
+
+
+def test_keys_are_encrypted_again_and_that_can_be_repeated() -> None:
+    keys = [ec.generate_private_key(ec.SECP256R1()) for _key in range(2)]
+    # The second one is from a run that was interrupted.
+    text = b"certificate\n" + certificates.encrypted(keys[0], "old") + certificates.encrypted(keys[1], "new")
+    after = certificates.encrypted_again(text, "old", "new")
+    opened = [certificates.load_key(pem, "new").public_key() for pem in certificates.private_keys(after)]
+    assert opened == [key.public_key() for key in keys] and after.startswith(b"certificate\n")
+    assert certificates.encrypted_again(after, "old", "new") == after
+    with pytest.raises(certificates.CertificateError):
+        certificates.encrypted_again(text, "other", "new")
 
 
 def test_a_file_keeps_its_comments_and_other_values() -> None:

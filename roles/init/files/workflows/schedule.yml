@@ -47,6 +47,16 @@ jobs:
           SSH_KEY: ${{ secrets.SSH_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
           SOPS_AGE_KEY: ${{ secrets.SOPS_AGE_KEY }}
+      # The runner needs the scanners: see docs/guides/scan-images.md of the collection.
+      - name: Scan the images that run
+        if: "!cancelled() && vars.SCAN_IMAGES == 'true'"
+        run: tools/ci run "$ENVIRONMENT"
+        env:
+          PLAYBOOK: scan_images
+          ENVIRONMENT: ${{ matrix.environment }}
+          SSH_KEY: ${{ secrets.SSH_KEY }}
+          VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
+          SOPS_AGE_KEY: ${{ secrets.SOPS_AGE_KEY }}
       - name: Notify
         if: failure()
         run: tools/ci notify

@@ -43,6 +43,15 @@ def test_three_hosts_run_everything_with_one_risk(complete: Inventory, tmp_path:
     assert "Validation: 0 errors and 1 warning." in output
 
 
+@pytest.mark.parametrize(("given", "codes"), [("", {"GROUP_UNUSED"}), ("platform_postgresql: false\n", set())])
+def test_a_group_postgresql_of_the_users_own_is_left_alone(complete: Inventory, tmp_path: pathlib.Path, given: str, codes: set[str]) -> None:
+    inventory = complete.copy(tmp_path, "staging")
+    (inventory.path / "own.yml").write_text("postgresql:\n  hosts:\n    db1: {ansible_host: 192.0.2.200}\n")
+    (inventory.path / "group_vars/all/own.yml").write_text(f"{given}postgresql_version: 15\n")
+    code, output = inventory.validate()
+    assert code == 0 and found(output) & {"GROUP_UNUSED", "VARIABLE_UNKNOWN"} == codes, output
+
+
 def test_without_a_vault_every_secret_is_named(tmp_path: pathlib.Path) -> None:
     code, output = Inventory(tmp_path).validate()
     assert code != 0 and found(output) == {"SECRET_MISSING"}
