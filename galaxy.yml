@@ -52,6 +52,7 @@ build_ignore:
   - images/base
   - images/haproxy
   - images/lab-host
+  - images/lab-host-ubuntu
   - images/mongodb
   - images/neo4j
   - images/redis

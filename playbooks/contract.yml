@@ -9,6 +9,15 @@
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 
+- name: Refuse a platform without the example API
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'none' if groups['api'] | default([]) else 'managed') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Refuse a platform without the example API
+      ansible.builtin.fail: {msg: "Nothing was changed. This playbook is about the example API, and the group api has no hosts."}
+      run_once: true
+
 - name: Check what is asked for
   hosts: api:neo4j
   gather_facts: false

@@ -20,7 +20,7 @@
       maintenance_packages: [none, docker, all]
       maintenance_reboot: [if_needed, "true", "false"]
     # Patterns of hosts. Ansible passes over names that it does not know.
-    options_hosts: [maintenance_hosts, neo4j_rebuild_member, gate_from, gate_target]
+    options_hosts: [maintenance_hosts, neo4j_rebuild_member, gate_from, gate_target, remove_host]
     # An empty one of these would be taken for a no, or for no host.
     options_clear: [restore_safety_copy, rollout_probe, rollout_keeper]
     options_names: "{{ options_accepted | list + options_hosts + options_clear + ['rollout_forced_because'] }}"

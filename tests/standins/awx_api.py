@@ -8,6 +8,7 @@ AWX ignores a field that it does not know. The stand-in refuses it, so that a mi
 The field lists are those of awx/api/serializers.py. The tag 24.6.1 was not at hand. Execution environments, projects, inventories and job templates
 are as in commit 31e11444ef7f of ansible/awx, the others as in commit 1524cc040b86 of the fork adrisala/awx. The inputs of credentials are from
 AWX's managed credential types, those of notifications from awx/main/notifications/, and the rules for surveys from the view JobTemplateSurveySpec.
+Users, teams and roles have what the modules of awx.awx send and read.
 """
 
 from __future__ import annotations
@@ -56,12 +57,18 @@ FIELDS = {
         webhook_service webhook_credential skip_tags job_tags""",
     "workflow_job_template_nodes": f"{LAUNCH} workflow_job_template unified_job_template all_parents_must_converge identifier",
     "workflow_approval_templates": f"{NAMED} timeout",
+    "users": "username first_name last_name email is_superuser is_system_auditor password",
+    "teams": f"{NAMED} organization",
+    "roles": "name",
 }
+ROLES = {"teams": "admin member read", "job_templates": "admin execute read", "workflow_job_templates": "admin execute read approval"}
 # Read-only fields that awx.awx sends.
 READ_ONLY = {"job_templates": {"organization"}, "workflow_job_template_nodes": {"type"}}
 UNIFIED = ("projects", "inventory_sources", "job_templates", "workflow_job_templates", "workflow_approval_templates")
 NOTIFIED = [f"notification_templates_{event}" for event in ("started", "success", "error")]
 RELATIONS = {
+    "organizations": ["users"],
+    "roles": ["users", "teams"],
     "job_templates": ["credentials", *NOTIFIED],
     "workflow_job_templates": [*NOTIFIED, "notification_templates_approvals"],
     "workflow_job_template_nodes": ["success_nodes", "failure_nodes", "always_nodes"],
@@ -131,7 +138,18 @@ class Awx:
 
     def create(self, kind: str, body: Object) -> Object:
         blank: Object = {**dict.fromkeys(FIELDS[kind].split()), **{name: [] for name in RELATIONS.get(kind, ())}}
-        return self.store({**blank, "id": len(self.objects) + 1, "kind_": kind, "survey_": {}}, body)
+        roles = {name: self.create("roles", {"name": name})["id"] for name in ROLES.get(kind, "").split()}
+        return self.store({**blank, "id": max(self.objects, default=0) + 1, "kind_": kind, "survey_": {}, "roles_": roles}, body)
+
+    def holders(self, kind: str, name: str, role: str) -> set[str]:
+        """The users and teams that have a role of an object."""
+        found = self.objects[self.named(kind, name)["roles_"][role]]
+        return {self.objects[number].get("username") or self.objects[number]["name"] for number in found["users"] + found["teams"]}
+
+    def delete_user(self, number: int) -> None:
+        del self.objects[number]
+        for each in (*self.all("organizations"), *self.all("roles")):
+            each["users"] = [other for other in each["users"] if other != number]
 
     def store(self, old: Object, body: Object) -> Object:
         kind = old["kind_"]
@@ -174,7 +192,9 @@ class Awx:
         if target := stored.get("unified_job_template"):
             related["unified_job_template"] = f"/api/v2/{self.objects[target]['kind_']}/{target}/"
         kind = "inventory" if stored["kind_"] == "inventories" else stored["kind_"].removesuffix("s")
-        return {**found, "type": kind, "url": url, "related": related, "summary_fields": {}, "scm_revision": ""}
+        summary = {"object_roles": {f"{name}_role": {"id": number} for name, number in stored["roles_"].items()}}
+        password = {"password": HIDDEN} if "password" in found else {}
+        return {**found, **password, "type": kind, "url": url, "related": related, "summary_fields": summary, "scm_revision": ""}
 
     def page(self, found: t.Iterable[Object]) -> Object:
         results = [self.shown(each) for each in found]
@@ -183,9 +203,9 @@ class Awx:
     def matches(self, stored: Object, key: str, value: str) -> bool:
         if key == "organization__name":
             return bool(self.objects[stored["organization"]]["name"] == value)
-        if key == "name__startswith":
-            return bool(stored["name"].startswith(value))
-        demand(key in ("name", "identifier", "organization", "inventory", "credential_type", "unified_job_template", "workflow_job_template"), key)
+        if key in ("name__startswith", "username__startswith"):
+            return bool(stored[key.partition("__")[0]].startswith(value))
+        demand(key in ("name", "username", "identifier", "organization", "inventory", "credential_type", "unified_job_template", "workflow_job_template"), key)
         return str(stored.get(key)) == value
 
     def answer(self, method: str, address: str, body: Object) -> tuple[int, Object | None]:
@@ -197,14 +217,18 @@ class Awx:
             self.writes.append(f"{method} {url.path}")
             if kind in self.forbidden:
                 raise Refusal("You do not have permission to perform this action.", 403)
-        if not rest and method == "GET":
+        if method == "GET" and (not rest or rest[1:] == ["users"]):
             query = [(key, value) for key, value in urllib.parse.parse_qsl(url.query) if key != "page_size"]
-            return 200, self.page(each for each in self.all(kind) if all(self.matches(each, *pair) for pair in query))
+            listed = [self.objects[number] for number in self.objects[int(rest[0])]["users"]] if rest else self.all(kind)
+            return 200, self.page(each for each in listed if all(self.matches(each, *pair) for pair in query))
         if not rest:
             return 201, self.shown(self.create(kind, body))
         stored = self.objects[int(rest[0])]
         if rest[1:]:
             return self.answer_below(method, stored, rest[1], body)
+        if (method, kind) == ("DELETE", "users"):
+            self.delete_user(stored["id"])
+            return 204, None
         demand(method in ("GET", "PATCH"), f"Unexpected {method}.")
         return 200, self.shown(stored if method == "GET" else self.store(stored, body))
 
@@ -219,6 +243,10 @@ class Awx:
             approval = self.create("workflow_approval_templates", body)
             stored["unified_job_template"] = approval["id"]
             return 201, self.shown(approval)
+        if (stored["kind_"], part) == ("organizations", "users"):
+            user = self.create("users", body)
+            stored["users"].append(user["id"])
+            return 201, self.shown(user)
         demand(part in RELATIONS.get(stored["kind_"], ()), f"Unknown relation {part}.")
         if method == "GET":
             return 200, self.page(self.objects[number] for number in stored[part])

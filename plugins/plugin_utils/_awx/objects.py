@@ -11,6 +11,7 @@ from __future__ import annotations
 import posixpath
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.people import people_objects
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.settings import Values, completed, problems
 
 Object = dict[str, t.Any]
@@ -160,6 +161,13 @@ class Objects:
         told, registry, git = self.settings, self.registry_login(), self.git_login()
         schedules, nodes = self.schedules(), self.nodes()
         needed = {each.get("unified_job_template") for each in (*schedules, *nodes)}
+        jobs = [
+            (each, key)
+            for each in self.environments
+            for key in self.templates
+            if each["templates"] is None or key in each["templates"] or self.job(each["name"], key) in needed
+        ]
+        lowest = {self.job(each["name"], key): self.templates[key].get("for", "admin") for each, key in jobs}
         image = {"name": self.name, "image": told["awx_image"], "pull": told["awx_image_pull"]}
         project = {"name": self.name, "scm_url": told["awx_project_url"], "scm_branch": told["awx_project_branch"], "default_environment": self.name}
         return {
@@ -172,15 +180,11 @@ class Objects:
             "projects": [{**project, **uses(git)}],
             "inventories": [{"name": f"{self.name} {each['name']}"} for each in self.environments],
             "inventory_sources": [self.inventory_source(each) for each in self.environments],
-            "job_templates": [
-                self.job_template(each, key)
-                for each in self.environments
-                for key in self.templates
-                if each["templates"] is None or key in each["templates"] or self.job(each["name"], key) in needed
-            ],
+            "job_templates": [self.job_template(each, key) for each, key in jobs],
             "schedules": schedules,
             "workflows": self.workflows(),
             "nodes": nodes,
+            **people_objects(told, lowest, [each["name"] for each in self.workflows()]),
         }
 
 

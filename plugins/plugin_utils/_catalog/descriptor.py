@@ -58,6 +58,7 @@ MEMBERS: Spec = {
     "minimum": whole("Fewest members that validation accepts without an accepted risk.", 1),
     "noun": text("Last word of the finding's code where there are fewer.", "HOSTS"),
     "why": text("Why fewer are not enough.", "one of them may be lost or under maintenance at any time"),
+    "fixed": flag("Its members are fixed at the first start, so remove_host.yml refuses their hosts."),
 }
 
 VERSIONS: Spec = {

@@ -22,8 +22,13 @@ awx_schedules:
   - {template: certificates, every: day, at: "04:15"}
   - {template: drift, every: day, at: "06:00"}
   - {template: restore_drill, every: sunday, at: "07:00"}
+  - {template: scan_images, every: day, at: "05:00", enabled: "{{ image_scan_gate | default(false) | bool }}"}
 
 awx_notifications: []
+
+awx_manage_people: "{{ platform_people is defined }}"
+awx_people: "{{ platform_people | default([]) }}"
+awx_people_passwords: "{{ platform_people_passwords | default({}) }}"
 
 awx_workflow: [staging, prod]
 awx_approval_timeout: 86400

@@ -131,6 +131,7 @@ argument_specs:
           - {template: certificates, every: day, at: "04:15"}
           - {template: drift, every: day, at: "06:00"}
           - {template: restore_drill, every: sunday, at: "07:00"}
+          - {template: scan_images, every: day, at: "05:00", enabled: "{{ image_scan_gate | default(false) | bool }}"}
         options:
           template:
             description: A job template without required questions.
@@ -153,6 +154,25 @@ argument_specs:
             description: Whether the schedule is active.
             type: bool
             default: true
+      awx_manage_people:
+        description: Whether the organization's users C(person_*) are created and deleted. By default they are where C(platform_people) is set.
+        type: bool
+        default: "{{ platform_people is defined }}"
+      awx_people:
+        description: The people, as in C(platform_people).
+        type: list
+        elements: dict
+        default: "{{ platform_people | default([]) }}"
+        options:
+          name: {description: The user is C(person_<name>)., type: str, required: true}
+          role: {description: Decides which jobs the person may launch., type: str, required: true, choices: [viewer, deployer, admin]}
+          keys: {description: Not used here., type: list, elements: str, no_log: false}
+          state: {description: V(absent) deletes the user., type: str, choices: [absent]}
+      awx_people_passwords:
+        description: Passwords by the name of a person. Who has none gets no user.
+        type: dict
+        default: "{{ platform_people_passwords | default({}) }}"
+        no_log: true
       awx_notifications:
         description: Who is notified of jobs and of the workflow.
         type: list

@@ -177,3 +177,7 @@
       loop: "{{ [] if __awx_incomplete else __awx.nodes }}"
       loop_control: {label: "{{ item.identifier }}"}
       register: __awx_made_links
+
+    - name: Give people access
+      ansible.builtin.include_tasks: people.yml
+      when: awx_manage_people | bool

@@ -40,6 +40,9 @@ __awx_questions:
   restore_end: {title: Remove, help: "With true, the restored servers are removed now.", choices: *boolean, default: "false"}
   restore_confirm: &confirm {title: Confirmation, help: This cannot be undone. Type the inventory's platform_name., required: true}
   contract_confirm: *confirm
+  stop_confirm: {title: Confirmation, help: This is an outage. Type the inventory's platform_name., required: true}
+  stop_tier: {title: Tiers, help: "Tiers or applications to stop, separated by commas, or all.", required: true}
+  remove_host: {title: Host, help: A host that is in the inventory and in none of its groups., required: true}
   mongodb_finalize_confirm: *confirm
   mongodb_finalize_burn_in: {title: Burn-in, help: Seconds that the new version must have been in use., default: 604800, min: 0, max: 31536000}
   neo4j_rebuild_member: {title: Member, help: The host whose graph is emptied and rebuilt., required: true}
@@ -49,40 +52,45 @@ __awx_questions:
   run_timeout: {title: Timeout, help: Seconds to wait for the end of the run., default: 300, min: 1, max: 86400}
 
 # The job templates. `playbook` is the template's name unless given. `changes` overrides parts of its questions. With `check` a dry run is offered at launch.
+# `for` is the lowest role of platform_people that may launch it; by default only admins may.
 __awx_templates:
   site:
+    for: deployer
     description: Converge the whole platform.
     survey: [platform_restart, rollout_policy, rollout_forced_because]
     check: true
   rolling_update:
+    for: deployer
     description: Validate, then roll out one tier.
     survey: [tier, platform_restart, rollout_policy, rollout_forced_because]
     check: true
   tier:
+    for: deployer
     description: Roll out one tier without validation.
     survey: [tier, platform_restart, rollout_policy, rollout_forced_because]
     check: true
   rollback:
+    for: deployer
     description: Roll back to the last known good release set that differs from what runs.
     survey: [rollback_tier, rollback_failed_only, rollout_policy, rollout_forced_because]
   maintenance:
     description: Upgrade packages and reboot, one host at a time.
     survey: [maintenance_hosts, maintenance_packages, maintenance_reboot, rollout_policy, rollout_forced_because]
     check: true
-  validate: {description: Check the inventory and the hosts., survey: [validate_online]}
+  validate: {for: viewer, description: Check the inventory and the hosts., survey: [validate_online]}
   # plan.yml refuses an empty tier, and repair.yml takes an empty repair_lock for a name. So each has a template with and one without the question.
-  plan: {description: Show what a rollout would do.}
-  plan_tier: {description: Show what a rollout of one tier would do., playbook: plan, survey: [tier]}
-  repair: {description: Undo what a dead rollout left open.}
+  plan: {for: viewer, description: Show what a rollout would do.}
+  plan_tier: {for: viewer, description: Show what a rollout of one tier would do., playbook: plan, survey: [tier]}
+  repair: {for: deployer, description: Undo what a dead rollout left open.}
   repair_lock: {description: "Release the lock of a run that seems to be alive, and undo what it left open.", playbook: repair, survey: [repair_lock]}
-  drift: {description: Fail if a member does not run what the inventory asks for.}
+  drift: {for: viewer, description: Fail if a member does not run what the inventory asks for.}
   scan_images: {description: Check the running images for known vulnerabilities.}
   audit: {description: Audit the hosts and write a report.}
-  status: {description: Report the health of the platform.}
-  gate: {description: Ask the gate of one tier., survey: [tier, gate_phase, gate_target, gate_from, gate_wait, gate_healthy_deadline]}
+  status: {for: viewer, description: Report the health of the platform.}
+  gate: {for: viewer, description: Ask the gate of one tier., survey: [tier, gate_phase, gate_target, gate_from, gate_wait, gate_healthy_deadline]}
   certificates: {description: Renew the certificates that are due., survey: [rollout_policy, rollout_forced_because]}
   ca_rotation: {description: Replace the private CA., survey: [ca_rotation_pause]}
-  backup: {description: Back up now., survey: [backup_tier]}
+  backup: {for: deployer, description: Back up now., survey: [backup_tier]}
   restore_drill:
     description: Verify the backups by a restore beside the platform.
     survey: [restore_to]
@@ -103,10 +111,17 @@ __awx_templates:
     survey: [restore_to, restore_confirm]
     changes:
       restore_to: {default: newest}
+  rebuild:
+    description: Build a cluster again from its backup, after the loss of its quorum.
+    survey: [restore_tier, restore_to, restore_confirm]
+    changes:
+      restore_to: {default: newest}
+  stop: {description: Stop all members of some tiers., survey: [stop_tier, stop_confirm]}
+  remove_host: {description: Take a host out of the platform., survey: [remove_host]}
   contract: {description: Remove the data that only older releases of the API need., survey: [contract_confirm]}
   mongodb_finalize: {description: Finalize an upgrade of MongoDB., survey: [mongodb_finalize_burn_in, mongodb_finalize_confirm]}
   neo4j_rebuild: {description: Rebuild a member of Neo4j., survey: [neo4j_rebuild_member, neo4j_rebuild_from, neo4j_rebuild_outage]}
-  run_pipeline: {description: Run the data pipeline now., survey: [run_tables, run_timeout]}
+  run_pipeline: {for: deployer, description: Run the data pipeline now., survey: [run_tables, run_timeout]}
   host: {description: Prepare the hosts. A step of site., check: true}
   tls: {description: Issue certificates of the private CA. A step of site., check: true}
   docker: {description: Prepare the container engine. A step of site., check: true}

@@ -30,16 +30,26 @@ JOBS: list[tuple[str, dict[str, object]]] = [
     ("maintenance", {"maintenance_reboot": "false"}),
     ("backup", {}),
     ("status", {}),
+    ("audit", {}),
+    # It finds no host.
+    ("run_pipeline", {}),
     ("restore_drill", {}),
     ("mongodb_finalize", {"mongodb_finalize_confirm": NAME, "mongodb_finalize_burn_in": 1}),
     ("restore_beside", {"restore_tier": "mongodb"}),
     ("restore_beside", {"restore_end": "true"}),
     ("restore", {"restore_tier": "mongodb", "restore_to": "newest", "restore_confirm": NAME}),
     ("ca_rotation", {}),
+    ("stop", {"stop_tier": "mongodb", "stop_confirm": NAME}),
+    ("rebuild", {"restore_tier": "mongodb", "restore_confirm": NAME}),
     ("disaster_recovery", {"restore_confirm": NAME}),
 ]
-# They are about the example application, which this platform does not have: they refuse, or find no host.
-WITHOUT_SUBJECT = {"run_pipeline": {}, "contract": {"contract_confirm": NAME}, "neo4j_rebuild": {"neo4j_rebuild_member": "node1"}}
+# This platform has no example application, no host to spare and no database of advisories. So these refuse, and say why.
+WITHOUT_SUBJECT: dict[str, tuple[dict[str, object], str]] = {
+    "contract": ({"contract_confirm": NAME}, "example API"),
+    "neo4j_rebuild": ({"neo4j_rebuild_member": "node1"}, "neo4j"),
+    "remove_host": ({"remove_host": "node1"}, "still in the groups"),
+    "scan_images": ({}, "database"),
+}
 
 
 def test_every_template_runs_without_a_lasting_directory() -> None:
@@ -48,6 +58,8 @@ def test_every_template_runs_without_a_lasting_directory() -> None:
         project.init([address], "go-httpbin:2.17.1", services=["mongodb"])
         greeting = {"HTTPBIN_ENV_GREETING": "{{ greeting | default('first') }}"}
         project.edit("group_vars/all/apps.yml", lambda apps: apps["platform_apps"]["web"]["env"].update(greeting))
+        exceptions = [{"check": "lynis *-*", "reason": "A container has the kernel, the resolver and the packages that it was given."}]
+        project.edit("group_vars/all/main.yml", lambda settings: settings.update(host_audit_exceptions=exceptions, image_scan_update_database=False))
         # A job has no built images, so the registry is filled once from here.
         project.play()
         password = machine.home / ".config/novacorrente/platform/vault-password"
@@ -57,10 +69,12 @@ def test_every_template_runs_without_a_lasting_directory() -> None:
         awx = Awx(machine, "prod", password, "-u operator")
 
         failed = {}
-        for template, answers in [("site", {}), *JOBS, *WITHOUT_SUBJECT.items()]:
+        for template, answers in [("site", {}), *JOBS, *((name, answers) for name, (answers, _reason) in WITHOUT_SUBJECT.items())]:
             code, shown = awx.launch(template, **answers)
             write_files(support.OUTPUT, {f"install-awx-job-{awx.jobs}-{template}.log": shown})
-            if (code != 0 and template not in WITHOUT_SUBJECT) or re.search("is undefined|Traceback", shown):
+            expected = code != 0 and WITHOUT_SUBJECT[template][1] in shown if template in WITHOUT_SUBJECT else code == 0
+            print(f"{template}: exit code {code}")
+            if not expected or re.search("is undefined|Traceback", shown):
                 failed[template] = shown[-1500:]
         assert failed == {}
         # The controller's copy of the CA is from before its rotation.

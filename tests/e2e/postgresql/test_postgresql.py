@@ -22,6 +22,7 @@ import small_platform
 import stores
 import support
 import visitors
+import yaml
 
 pytestmark = pytest.mark.long
 
@@ -36,7 +37,8 @@ FEEDS = {
     "routes": ["/v1"],
     "uses": {"postgresql": {"database": "feeds", "pooling": "transaction"}},
     "env": {
-        "DATABASE_URL": "${postgresql.url}",
+        # Its driver, lib/pq, needs this with transaction pooling.
+        "DATABASE_URL": "${postgresql.url}?binary_parameters=yes",
         "LISTEN_ADDR": "0.0.0.0:8080",
         "CREATE_ADMIN": "1",
         "ADMIN_USERNAME": "reader",
@@ -129,14 +131,15 @@ def test_status_and_metrics_name_the_primary():
     values = support.hostvars("pg4")
     login = f"user = platform:{values['prometheus_password']}"
     url = f"https://{support.address('pg4')}:9090/api/v1/query"
-    query = "query=patroni_primary == 1 and on (member) pg_up == 1"
-    command = ["curl", "--silent", "--fail", "--config", "-", "--cacert", "/etc/prometheus/platform/ca.crt", "--data-urlencode", query, url]
 
-    def named() -> list[str]:
+    def named(query: str = "patroni_primary == 1 and on (member) pg_up == 1") -> list[str]:
+        command = ["curl", "--silent", "--fail", "--config", "-", "--cacert", "/etc/prometheus/platform/ca.crt", "--data-urlencode", f"query={query}", url]
         done = subprocess.run(support.ssh_command("pg4", shlex.join(command)), input=login, capture_output=True, text=True, timeout=60, cwd=support.REPO)
-        return [row["metric"]["member"] for row in json.loads(done.stdout)["data"]["result"]] if done.returncode == 0 else []
+        return [row["metric"].get("member", "") for row in json.loads(done.stdout)["data"]["result"]] if done.returncode == 0 else []
 
     support.wait_for("Prometheus knows the primary", lambda: named() == [primary()], 60, 5)
+    panels = yaml.safe_load((support.REPO / "roles/postgresql/meta/dashboard.yml").read_text())["panels"]
+    assert [panel["title"] for panel in panels if not named(panel["query"])] == []
 
 
 def test_a_rolling_restart_takes_the_primary_last_and_fails_no_request():

@@ -43,6 +43,8 @@ KEY = PRIVATE.private_bytes(serialization.Encoding.PEM, serialization.PrivateFor
 LOCKED = PRIVATE.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.BestAvailableEncryption(b"Zq7")).decode()
 PROD = {"name": "prod", "ssh_key": KEY}
 GIVEN = {
+    "awx_people": [],
+    "awx_people_passwords": {},
     "awx_url": "https://awx.example.org/",
     "awx_token": "Zq7",
     "awx_image": "registry.example.org:5000/ee:1",

@@ -103,7 +103,7 @@ def test_everything_is_created_and_a_second_run_changes_nothing(tmp_path: pathli
         return sorted(awx.objects[number].get("identifier") or awx.objects[number]["name"].removeprefix(f"{NAME} ") for number in numbers)
 
     templates = yaml.safe_load((REPOSITORY / "roles/awx/vars/main.yml").read_text())["__awx_templates"]
-    assert len(awx.all("job_templates")) == len(templates) + 4 and len(awx.all("schedules")) == 6
+    assert len(awx.all("job_templates")) == len(templates) + 5 and len(awx.all("schedules")) == 8
     restore = awx.named("job_templates", f"{NAME} prod: restore")
     assert [each["variable"] for each in restore["survey_"]["spec"]] == templates["restore"]["survey"] and restore["survey_enabled"]
     assert names([restore["inventory"], *restore["credentials"]]) == ["prod", "prod SSH", "prod vault"]
@@ -140,6 +140,31 @@ def test_check_mode_changes_by_hand_and_new_secrets(tmp_path: pathlib.Path, awx:
     awx.named("credentials", "Platform prod vault")["inputs"]["vault_password"] = "an old one"
     assert changes(run(tmp_path, awx, SMALL, "-e", "awx_update_secrets=true")) == 3
     assert awx.objects == wanted
+
+
+@needs_collection
+def test_people_get_the_jobs_of_their_roles_and_lose_them(tmp_path: pathlib.Path, awx: Awx) -> None:
+    def with_people(**roles: str) -> dict[str, t.Any]:
+        return {
+            **SMALL,
+            "awx_environments": [{"name": "prod", "ssh_key": KEY, "templates": ["status", "site", "restore"]}],
+            "platform_people": [{"name": name, "role": role, "keys": []} for name, role in roles.items()],
+            "platform_people_passwords": {name: f"Zq7-{name}" for name in roles if name != "dora"},
+        }
+
+    def members() -> list[set[str]]:
+        return [awx.holders("teams", f"Platform {role}s", "member") for role in ("viewer", "deployer", "admin")]
+
+    awx.answer("POST", "/api/v2/organizations/1/users/", {"username": "somebody"})
+    assert changes(run(tmp_path, awx, with_people(ana="admin", bea="deployer", caio="viewer", dora="admin"))) > 0 and awx.refusals == []
+    assert members() == [{"person_caio"}, {"person_bea"}, {"person_ana"}]
+    assert [len(awx.holders("job_templates", f"Platform prod: {job}", "execute")) for job in ("status", "site", "restore")] == [3, 2, 1]
+    assert awx.holders("job_templates", "Platform prod: restore", "execute") == {"Platform admins"}
+
+    assert changes(run(tmp_path, awx, with_people(bea="viewer", caio="viewer"))) == 2
+    assert members() == [{"person_bea", "person_caio"}, set(), set()]
+    assert {user["username"] for user in awx.all("users")} == {"somebody", "person_bea", "person_caio"}
+    assert changes(run(tmp_path, awx, with_people(bea="viewer", caio="viewer"))) == 0
 
 
 @needs_collection

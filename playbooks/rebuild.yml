@@ -1,0 +1,76 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Builds a cluster again from its backup, after most of its members were lost for good. The writes since that backup are discarded.
+#   ansible-playbook playbooks/rebuild.yml -i inventories/prod -e restore_tier=mongodb -e restore_confirm=<platform_name>
+# It stops the members that are left, moves their data into a directory `.lost` on the same disk, and runs `disaster_recovery.yml` for these tiers.
+# A Neo4j behind the outbox is emptied together with MongoDB. If the run fails after the data were moved, go on with `disaster_recovery.yml`.
+#
+# Options:
+# - `restore_tier` (required): the tiers, separated by commas.
+# - `restore_confirm` (required): the value of `platform_name`.
+# - `restore_to`: a time in UTC, such as `2026-12-17T14:30:00Z`. Default: `newest`.
+- name: Check the options
+  import_playbook: internal/options.yml
+  vars: {options_whole: true}
+
+- name: Check what is asked for
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  vars_files: [backup.yml]
+  roles: [novacorrente.platform.platform]
+  tasks:
+    - name: Find the tiers to empty
+      ansible.builtin.set_fact:
+        rebuild: "{{ lookup('novacorrente.platform.teardown', 'rebuild', tiers=restore_tier | default('')) }}"
+      run_once: true
+
+    - name: Refuse unknown tiers and a missing confirmation
+      ansible.builtin.fail:
+        msg: >-
+          Nothing was changed.
+          {{ rebuild.problems | join(' ') or 'This replaces the data by those of the backup. Confirm it with -e restore_confirm=' ~ platform_name ~ '.' }}
+      when: rebuild.problems | length > 0 or restore_confirm | default('') != platform_name or 'backup' not in __platform_catalog
+      run_once: true
+
+    # Hosts may be as empty as to have no Python.
+    - name: Find the members and the repositories
+      ansible.builtin.raw: "ls -d {{ platform_root | quote }}/*/releases {{ (backup_home ~ '/repositories/backup') | quote }} 2>/dev/null || true"
+      register: rebuild_found
+      check_mode: false
+      changed_when: false
+
+    - name: Refuse to go on without a repository
+      ansible.builtin.fail:
+        msg: Nothing was changed. No backup host has a repository, and backup_extra_repositories names none.
+      when:
+        - groups['backup'] | map('extract', hostvars, ['rebuild_found', 'stdout']) | select('search', '/repositories/backup') | length == 0
+        - hostvars[groups['backup'][0]].backup_extra_repositories | default([]) | length == 0
+      run_once: true
+
+- name: Take the lock of the platform
+  import_playbook: internal/open.yml
+
+- name: Set the old members aside
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  vars_files: [../roles/rollout/vars/main.yml]
+  tasks:
+    - name: Set this host's members aside
+      block:
+        - name: Stop each member, and move its data
+          ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: set_aside.yml}
+          loop: "{{ rebuild.tiers | select('in', rebuild_found.stdout | regex_findall('([^/]+)/releases')) }}"
+          loop_control: {loop_var: aside_tier}
+      rescue:
+        - name: Note the failure
+          ansible.builtin.set_fact:
+            rollout_problems: ["{{ inventory_hostname }}: {{ __rollout_cause }}"]
+
+- name: Report and release the lock
+  import_playbook: internal/close.yml
+
+- name: Build and restore the tiers
+  import_playbook: disaster_recovery.yml
