@@ -29,7 +29,7 @@
           - contract_confirm | default('') == platform_name | default('novacorrente')
           - (groups['api'] + groups['neo4j'] | default([])) | difference(ansible_play_hosts_all) == []
         fail_msg: >-
-          Nothing was changed. There is no way back to older releases of the API after this; say that you want it by
+          Nothing was changed. No rollback to older releases of the API is possible after this; say that you want it by
           -e contract_confirm={{ platform_name | default('novacorrente') }}, and do not use --limit, as all members are asked what they run.
         quiet: true
       run_once: true

@@ -81,7 +81,7 @@
               finalize_burn_in | int == 0
               or (finalize_since | int > 0 and finalize_now | int - finalize_since | int >= finalize_burn_in | int)
             fail_msg: >-
-              Nothing was changed. The release of MongoDB must have been in use for {{ finalize_burn_in }} s; on {{ item }} it was proven
+              Nothing was changed. The release of MongoDB must have been in use for {{ finalize_burn_in }} s; on {{ item }} it passed its final gate
               {{ (finalize_now | int - finalize_since | int) ~ ' s ago' if finalize_since | int else 'at no time that is written down' }}.
               To do without: -e mongodb_finalize_burn_in=0.
             quiet: true

@@ -74,7 +74,7 @@
         success_msg: "{{ lookup('ansible.builtin.file', drill_reports ~ '/latest.md').splitlines() }}"
         fail_msg: "{{ (drill_done.stderr | default('') or drill_ended).splitlines() }}"
       vars:
-        drill_ended: The drill was ended before it had proven anything, as a restore does that cannot wait. Run it again.
+        drill_ended: The drill was ended before it had verified anything, as a restore does that cannot wait. Run it again.
 
 - name: Save the CA on the hosts
   import_playbook: internal/state_save.yml

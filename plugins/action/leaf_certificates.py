@@ -98,7 +98,7 @@ class ActionModule(ActionBase):
                 self._issue(due, ca, key, common_name, args["passphrase"], now)
             for item, entry in zip(due, diff, strict=False):
                 written = not self._task.check_mode
-                entry["after"] = describe(read_file(item.path)) if written else f"(issued anew: {item.reason})\n"
+                entry["after"] = describe(read_file(item.path)) if written else f"(issued again: {item.reason})\n"
         except CertificateError as exc:
             raise AnsibleActionFail(f"leaf_certificates: {exc}") from exc
         except OSError as exc:

@@ -80,7 +80,7 @@ options:
     type: int
     default: 2
   interval:
-    description: Seconds between two looks at a healthy system. One that is not healthy yet is looked at five times a second.
+    description: Seconds between two polls at a healthy system. One that is not healthy yet is polled five times a second.
     type: float
     default: 2.0
   min_healthy_time:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: in_networks
-short_description: Whether an address lies in one of some networks
+short_description: Whether an address is in one of some networks
 version_added: 0.1.0
 author:
   - Nova Corrente platform team (@novacorrente)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: rollback_set
-short_description: Find the release set to go back to
+short_description: Find the release set to roll back to
 version_added: 0.2.0
 author:
   - Nova Corrente platform team (@novacorrente)
@@ -22,7 +22,7 @@ options:
     type: dict
     required: true
   tiers:
-    description: Tiers that are to go back. All of them where it is left out.
+    description: Tiers that are to be rolled back. All of them where it is left out.
     type: list
     elements: str
 seealso:

@@ -11,7 +11,7 @@ version_added: 0.2.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:
-  - Gathers the fact C(<tier>_release) of all members, for the filters that plan a rollout or the way back.
+  - Gathers the fact C(<tier>_release) of all members, for the filters that plan a rollout or a rollback.
 positional: groups, hostvars, acts_on
 options:
   _input:

@@ -39,7 +39,7 @@ options:
     default: {}
   policy:
     description:
-      - V(strict) refuses where a gate finds a fault that the rollout does not mend, or a host did not answer. Empty means the same.
+      - V(strict) refuses where a gate finds a fault that the rollout does not fix, or a host did not answer. Empty means the same.
       - V(no_worse) leaves such faults as they are, as long as the cluster can lose the members that have to stop.
       - V(forced) leaves that to the caller too. What a gate could not see is refused by all, and so is a version of MongoDB that cannot start on the data.
     type: str
@@ -92,7 +92,7 @@ _value:
           C(starts_first), whether a new release starts beside the old one;
           C(baseline), the keys of what the gate found, which policy V(no_worse) tolerates later.
         - C(members) has by host its C(state) (V(silent) where it did not answer), whether it is a C(leader), C(why) something is done to it,
-          and in C(stays) why it cannot go back to its last proven release, or nothing.
+          and in C(stays) why it cannot roll back to its last known good release, or nothing.
       type: dict
     text:
       description: The same for a person.

@@ -43,7 +43,7 @@ _value:
   type: dict
   contains:
     ok:
-      description: Whether every member and every cluster is well.
+      description: Whether every member and every cluster is healthy.
       type: bool
     tiers:
       description: By tier, by cluster, the verdict, margin and reasons of its gate.
@@ -133,15 +133,15 @@ def text_of(members: t.Sequence[Values], tiers: t.Mapping[str, t.Mapping[str, Va
             lines.extend(f"    {reason}" for reason in gate["reasons"])
     faults = [f"    {item['tier']} {item['host']}: {fault}" for item in members for fault in item["faults"]]
     if faults:
-        lines += ["", "Members that are not well:", *faults]
-    lines += ["", "All is well." if ok else "Not all is well."]
+        lines += ["", "Members that are not healthy:", *faults]
+    lines += ["", "Everything is healthy." if ok else "Not everything is healthy."]
     return "\n".join(lines)
 
 
 def row_of(item: Values) -> tuple[str, ...]:
     days = item["certificate_days"]
     cells = (item["version"], item["role"], item["lag"], item["release"], "" if days is None else str(days), item["last_backup"])
-    return (item["tier"], item["host"], "not well" if item["faults"] else "well", *(cell or UNKNOWN for cell in cells))
+    return (item["tier"], item["host"], "not healthy" if item["faults"] else "healthy", *(cell or UNKNOWN for cell in cells))
 
 
 def margin_text(margin: t.Any) -> str:

@@ -54,7 +54,7 @@ class DataDirectories:
             if not os.path.ismount(mount):
                 raise TreeError(
                     f"directories: {path!r} has its data on a disk of its own, and nothing is mounted on {mount!r}. Mount that disk, or an empty one in its "
-                    f"place. If the data are to lie elsewhere from now on, remove {self.mount_list}. Then run again."
+                    f"place. If the data are to be stored elsewhere from now on, remove {self.mount_list}. Then run again."
                 )
 
     def known_mounts(self) -> dict[str, str]:

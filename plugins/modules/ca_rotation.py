@@ -14,7 +14,7 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - A new CA comes in three phases, each complete on all hosts before the next. In V(trust) both CAs are trusted and the old one issues. In
-    V(leaves) the new one issues. In V(forget) only the new one is trusted. V(none) is what lies before and after.
+    V(leaves) the new one issues. In V(forget) only the new one is trusted. V(none) is the state before and after.
   - Which phase it is follows from O(ca_certificate), which holds the certificates that are trusted, that of the issuing CA first, and O(ca_key).
     Nothing else is remembered, so that a run killed at any moment is taken up by the next.
   - Runs on the controller, in Ansible's own process, whatever host the task is for. C(playbooks/ca_rotation.yml) uses it.

@@ -14,8 +14,8 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - Reads the containers of one tier from the engine of the host, again and again while O(min_healthy_time) runs. A container that runs and is healthy,
-    but was started anew in between, has to prove itself from the beginning.
-  - V(preflight) wants what runs to be well, and the coming images and their room to be on the host. A host without any container of the tier is new
+    but was restarted in between, has to prove itself from the beginning.
+  - V(preflight) wants what runs to be healthy, and the coming images and their room to be on the host. A host without any container of the tier is new
     and passes. V(before) wants the coming images; the target may be in any state, and what the tier loses without it is what the tier's own gate knows.
     V(after) and V(final) want all containers healthy, of the expected release and images.
   - That a container is healthy is not that its service is; ask the tier's own gate too.
@@ -29,7 +29,7 @@ notes:
   - C(CONTAINER_MISSING) a service has no container. Run C(docker compose up) for the release.
   - C(CONTAINER_CREATED), C(CONTAINER_STARTING) it is on its way. Wait.
   - C(CONTAINER_RESTARTING), C(CONTAINER_CRASHES) it ends and the engine starts it again. See the lines of its log.
-  - C(CONTAINER_RESTARTED) it was started anew while it was watched. Wait; find out who did.
+  - C(CONTAINER_RESTARTED) it was restarted while it was watched. Wait; find out who did.
   - C(CONTAINER_NOT_STARTED) it cannot be started, such as for a port that another holds or a command that is not there. See the text.
   - C(CONTAINER_STOPPED), C(CONTAINER_PAUSED) somebody stopped it, or it ended. Start it.
   - C(CONTAINER_OOM) it ran out of its memory limit. Raise the limit or find the leak.
@@ -47,7 +47,7 @@ options:
     description: The tier whose containers are meant. Where it has two slots, those in the current one.
     type: str
   root:
-    description: Directory under which all tiers lie.
+    description: Directory under which all tiers are stored.
     type: path
     default: /srv/platform
   containers:
@@ -86,7 +86,7 @@ options:
     type: bool
     default: false
   log_lines:
-    description: How many lines of the log of a container that is not well are shown.
+    description: How many lines of the log of a container that is not healthy are shown.
     type: int
     default: 10
 seealso:
@@ -108,7 +108,7 @@ EXAMPLES = r"""
     expect_version: "{{ platform_release.release }}"
     not_before: "{{ restarted_at }}"
 
-# From the command line, a look at what runs:
+# From the command line, a check of what runs:
 # ansible data1 -b -m novacorrente.platform.container_gate -a 'tier=redis wait=false'
 """
 
@@ -143,7 +143,7 @@ margin:
   returned: always
   type: int
 progress:
-  description: How many containers are well, in phase V(after).
+  description: How many containers are healthy, in phase V(after).
   returned: always
   type: float
 elapsed:

@@ -15,7 +15,7 @@ author:
 description:
   - Puts into one archive on the host what the engine knows of the tier's containers, the end of their logs, the last events of the host's journal, disks,
     memory, and what the kernel killed for lack of memory. What cannot be had is missing there, and its error is in its place.
-  - Containers that were replaced are gone with their logs, so it is to be used before a member is taken back.
+  - Containers that were replaced are gone with their logs, so it is to be used before a member is rolled back.
   - Values of environment variables are left out. Whatever is in a file of the platform that only its owner may read is replaced by C(<secret>) everywhere,
     and so is what looks like a credential.
 attributes:
@@ -40,7 +40,7 @@ options:
     type: str
     required: true
   root:
-    description: Directory under which all tiers lie.
+    description: Directory under which all tiers are stored.
     type: path
     default: /srv/platform
   told:

@@ -90,7 +90,7 @@ options:
     type: int
     default: 10
   root:
-    description: Directory under which all tiers lie.
+    description: Directory under which all tiers are stored.
     type: path
     default: /srv/platform
 seealso:
@@ -216,7 +216,7 @@ def leave(module: AnsibleModule, journal: Journal, address: str) -> None:
     stop(module, "keepalived", 5)
     if not answers(address, module.params["port"]):
         repair(journal, ["edge.handover"])
-        module.fail_json(msg=f"No other host took {address} within {PATIENCE} s, so this one has taken it back.")
+        module.fail_json(msg=f"No other host took {address} within {PATIENCE} s, so this one has it again.")
     finish(module)
 
 

@@ -58,7 +58,7 @@ options:
     type: dict
     default: {}
   extra_files:
-    description: Files that lie elsewhere on the controller, at most 8 MiB each.
+    description: Files that are stored elsewhere on the controller, at most 8 MiB each.
     type: list
     elements: dict
     default: []
@@ -100,7 +100,7 @@ options:
         default: root
   validate:
     description:
-      - Commands that judge a file before it takes its place, by path relative to the tree. Each is a list of arguments in which
+      - Commands that check a file before it takes its place, by path relative to the tree. Each is a list of arguments in which
         C(%s) stands for the temporary file.
     type: dict
     default: {}

@@ -68,7 +68,7 @@ options:
     type: str
     default: a rollout
   root:
-    description: Directory under which all tiers lie.
+    description: Directory under which all tiers are stored.
     type: path
     default: /srv/platform
 notes:

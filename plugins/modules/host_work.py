@@ -64,7 +64,7 @@ options:
     type: str
     default: ''
   root:
-    description: Directory under which all tiers lie, and the journal.
+    description: Directory under which all tiers are stored, and the journal.
     type: path
     default: /srv/platform
 """

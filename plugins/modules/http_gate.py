@@ -26,14 +26,14 @@ notes:
   - C(HTTP_TLS) (fail) the certificate is expired, of another authority or for another name. Renew it, or correct O(ca_file) or the server name.
   - C(HTTP_STATUS) (wait for 5xx, 408, 425 and 429, else fail) not ready, or the wrong O(path).
   - C(HTTP_SLOW) (wait) slower than O(max_latency).
-  - C(HTTP_DEPENDENCY) (wait) a dependency of the member is down. Mend the dependency, the member is not to blame.
+  - C(HTTP_DEPENDENCY) (wait) a dependency of the member is down. Fix the dependency, the member is not to blame.
   - C(HTTP_DEPENDENCY_UNKNOWN) (unknown) the answer does not name a dependency of O(dependencies).
   - C(HTTP_VERSION) (fail) another version than O(expect_version) runs.
   - C(HTTP_VERSION_UNKNOWN) (unknown) the answer does not tell a version. See O(version_key) and O(version_header).
   - C(HTTP_VERSIONS_DIFFER) (fail) a rollout was not finished. Run it again.
   - C(HTTP_NOT_RESTARTED) (fail) the process is older than O(not_before).
   - C(HTTP_START_UNKNOWN) (unknown) the answer does not tell a time of start. See O(started_key).
-  - C(HTTP_TOO_FEW) (as the members that are missing) too few healthy members would remain. Mend those first, or force with a reason.
+  - C(HTTP_TOO_FEW) (as the members that are missing) too few healthy members would remain. Fix those first, or force with a reason.
   - C(HTTP_THROUGH) (as the answer) the load balancer does not serve.
   - C(HTTP_NOT_SERVED) (wait) the load balancer does not send requests to the target yet. Is it drained?
   - C(HTTP_NO_SUCH_MEMBER) (fail) O(target) is not in O(members).

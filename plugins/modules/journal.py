@@ -46,7 +46,7 @@ options:
     type: float
     default: 0
   root:
-    description: Directory under which all tiers lie.
+    description: Directory under which all tiers are stored.
     type: path
     default: /srv/platform
 seealso:

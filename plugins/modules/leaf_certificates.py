@@ -14,13 +14,13 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - Compares the leaf certificates that a host needs with the files on the controller, and issues those that are missing, state other names,
-    addresses or usages, come from another CA, or end soon. Each is signed by the private CA whose encrypted key lies on the controller.
+    addresses or usages, come from another CA, or expire soon. Each is signed by the private CA whose encrypted key is stored on the controller.
   - Runs on the controller, in Ansible's own process, whatever host the task is for. All certificates of a platform take a second; the
     same by three modules a certificate takes minutes on a small controller.
   - Keys are EC P-256. Certificate and key (PKCS#8, encrypted with O(passphrase)) share one file of mode 0600 that is written at
     once, so that a run killed at any moment leaves the old pair or the new one.
   - Fails where the CA has ended and warns where it soon will.
-  - Without the CA's key, certificates that end soon are left as they are, with a warning. Where others are due, it fails.
+  - Without the CA's key, certificates that expire soon are left as they are, with a warning. Where others are due, it fails.
 requirements:
   - cryptography (on the controller; ansible-core brings it)
 attributes:
@@ -92,7 +92,7 @@ options:
     type: int
     default: 20
   renew_days:
-    description: A certificate with fewer days left is issued anew.
+    description: A certificate with fewer days left is issued again.
     type: int
     default: 30
   ca_warn_days:
@@ -130,7 +130,7 @@ issued:
       type: str
       sample: it has 29 days left, fewer than 30
 waiting:
-  description: Sentences about certificates that end soon and could not be renewed without the CA's key.
+  description: Sentences about certificates that expire soon and could not be renewed without the CA's key.
   returned: always
   type: list
   elements: str

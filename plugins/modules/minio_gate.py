@@ -79,7 +79,7 @@ notes:
   - V(MINIO_STARTING), a node runs and is not initialised. If it stays so, its log says what it waits for, most often for other nodes.
   - V(MINIO_QUORUM), a node sees too few drives for writing. The cluster is down. Bring nodes or drives back.
   - V(MINIO_HEALING), drives are being filled again. Wait. No node may go meanwhile; phases V(after) and V(final) do not wait for them.
-  - V(MINIO_DRIVES), drives of a node that runs can't be used. V(offline) and V(unformatted) mend by themselves, anything else needs a person.
+  - V(MINIO_DRIVES), drives of a node that runs can't be used. V(offline) and V(unformatted) recover by themselves, anything else needs a person.
   - V(MINIO_CUT_OFF), a node is ready but others can't reach it. Look at the network and the certificates between the nodes.
   - V(MINIO_NEEDED), without the target the cluster could not write. Bring the others back. If it says that the layout can never spare a node,
     restart all nodes at once in an announced outage.

@@ -166,7 +166,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Settle buckets and users of the cluster
+- name: Configure buckets and users of the cluster
   novacorrente.platform.minio_settings:
     endpoints: [192.0.2.31:9000, 192.0.2.32:9000]
     ca_certificate: "{{ lookup('ansible.builtin.file', 'pki/ca.crt') }}"

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 ---
 module: mongodb_gate
-short_description: Whether a member of a MongoDB replica set may go, is back, or the set is well
+short_description: Whether a member of a MongoDB replica set may go, is back, or the set is healthy
 version_added: 0.2.0
 author:
   - Nova Corrente platform team (@novacorrente)
@@ -59,13 +59,13 @@ notes:
     it is always so; V(forced) accepts the outage there.
   - C(MDB_WRITE_MAJORITY), C(MDB_ARBITER) too few data-bearing members would be left for writes with majority. With an arbiter that is so in a
     set of three; V(forced) accepts the outage of such writes.
-  - C(MDB_MARGIN) the set could still lose one more member, if the others were well. Bring them back, or accept it by O(policy).
+  - C(MDB_MARGIN) the set could still lose one more member, if the others were healthy. Bring them back, or accept it by O(policy).
   - C(MDB_SUCCESSOR) nobody could become primary. Wait for a secondary to catch up.
   - C(MDB_SUCCESSOR_VERSION) the successor is still to be updated. Take that one first.
   - C(MDB_STILL_PRIMARY) the target has not handed over yet. Step it down without force; force may lose writes.
   - C(MDB_RESTART) the old process still runs.
   - C(MDB_VERSION), C(MDB_VERSIONS) not the expected version, or more than one.
-  - C(MDB_INITIAL_SYNC) all data are copied anew. If that was not planned, the data directory was lost; else set O(initial_sync_expected).
+  - C(MDB_INITIAL_SYNC) all data are copied again. If that was not planned, the data directory was lost; else set O(initial_sync_expected).
   - C(MDB_INITIAL_SYNC_FAILED) the copying failed. See the member's log.
   - C(MDB_ROLLBACK) writes were rolled back. Look at the files under C(rollback/) in the data directory.
   - C(MDB_PROBE) the written document did not arrive. See RV(reasons) for why.
@@ -87,7 +87,7 @@ options:
         type: str
         required: true
   login_user:
-    description: User to log in as. Without one only members that need no login can be judged.
+    description: User to log in as. Without one only members that need no login can be checked.
     type: str
   login_password:
     description: Password of O(login_user).
@@ -136,7 +136,7 @@ options:
   changed_before:
     description:
       - In phase V(after), members that had the same change before O(target). What is wrong with one of them speaks against the change.
-      - Where O(target) is well and only other members are not, the gate waits for them, and is V(unknown) at its deadline with O(policy=strict).
+      - Where O(target) is healthy and only other members are not, the gate waits for them, and is V(unknown) at its deadline with O(policy=strict).
     type: list
     elements: str
     default: []
@@ -185,7 +185,7 @@ EXAMPLES = r"""
     key_file: /srv/platform/mongodb/current/secrets/keyfile
     ca_file: /srv/platform/mongodb/live/tls/ca.crt
 
-# From the command line, a look at the set as it is:
+# From the command line, a check of the set as it is:
 # ansible data1 -m novacorrente.platform.mongodb_gate -e @members.yml -a '{"members": "{{ mongodb_members }}", "login_user": "gate",
 #   "login_password": "{{ mongodb_gate_password }}", "ca_file": "/srv/platform/mongodb/live/tls/ca.crt", "wait": false}'
 """

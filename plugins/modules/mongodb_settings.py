@@ -242,7 +242,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Settle the set
+- name: Configure the set
   novacorrente.platform.mongodb_settings:
     set_name: platform
     ca_file: /srv/platform/mongodb/live/tls/ca.crt

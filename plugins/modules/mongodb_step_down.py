@@ -56,7 +56,7 @@ options:
     type: path
     required: true
   root:
-    description: Directory under which all tiers lie. The change is written to the journal there, as C(stepped_down).
+    description: Directory under which all tiers are stored. The change is written to the journal there, as C(stepped_down).
     type: path
     required: true
 notes:

@@ -17,7 +17,7 @@ description:
   - With O(edition=community) members are independent. Where they are kept equal by an outbox, the lag of a member is the distance between the newest
     number of the outbox and the number stored in C((:Outbox {id:'position'}).number). The restart of a single member is an outage, which
     needs O(min_available=0) or force.
-  - With O(edition=enterprise) each database is judged by the vendor's checks of C(/dbms/cluster/status), by C(SHOW SERVERS) and C(SHOW DATABASES) as
+  - With O(edition=enterprise) each database is checked by the vendor's checks of C(/dbms/cluster/status), by C(SHOW SERVERS) and C(SHOW DATABASES) as
     the other members see them, and by C(dbms.cluster.statusCheck), which replicates an entry that changes no data. Needs Neo4j 5.24 or later.
   - With O(subject=applier) only the lag behind the outbox is checked, in either edition, and a member that is down is left out.
   - In phase V(preflight) O(expect_version) is the version that is planned, and must be reachable in place from the one that runs.
@@ -35,7 +35,7 @@ notes:
   - C(NEO_DATABASE_FAILED) (fail) a database is dirty, quarantined, or not in the state requested. The message of the server is in the text.
   - C(NEO_NO_DATABASE) (fail) O(database) does not exist there.
   - C(NEO_EDITION) (fail) the server is of another edition than O(edition).
-  - C(NEO_LAG) (wait) more than O(max_lag) behind. Is the applier running? In phase V(final) a Community member that catches up is well.
+  - C(NEO_LAG) (wait) more than O(max_lag) behind. Is the applier running? In phase V(final) a Community member that catches up is healthy.
   - C(NEO_NOT_APPLIED) (wait) a new applier has not applied the records that were waiting for it. Look at its log.
   - C(NEO_AHEAD) (wait) the member has applied more than the outbox holds. If it stays, MongoDB has lost records; rebuild the member.
   - C(NEO_DIVERGED) (fail) the member has changes that MongoDB lost, and the API does not read it. Run C(playbooks/neo4j_rebuild.yml).
@@ -166,7 +166,7 @@ options:
       - V(0) accepts the outage of a single member. RV(observed) then has the key C(outage), which a plan announces.
     type: int
   interval:
-    description: Seconds between two looks at a healthy system. One look is up to three requests to a member.
+    description: Seconds between two polls at a healthy system. One poll is up to three requests to a member.
     type: float
     default: 3.0
 """

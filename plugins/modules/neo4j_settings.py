@@ -14,7 +14,7 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - Compares the users, constraints and indexes of Neo4j servers with what is wanted, and changes the difference only.
-  - In the Community edition each member is a server of its own and is settled for itself; in the Enterprise edition the members are one
+  - In the Community edition each member is a server of its own and is configured by itself; in the Enterprise edition the members are one
     cluster. Either way it is one module execution.
   - Users, constraints and indexes that are not named are left alone.
   - A password cannot be read back. It is tested by a login, and set where the server refuses that.
@@ -151,7 +151,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Settle two Community members
+- name: Configure two Community members
   novacorrente.platform.neo4j_settings:
     members: [192.0.2.31:7687, 192.0.2.32:7687]
     ca_certificate: "{{ lookup('ansible.builtin.file', 'pki/ca.crt') }}"

@@ -73,7 +73,7 @@ options:
     type: list
     elements: str
   root:
-    description: Directory under which all tiers lie, and the journal that tells what a rollout left open.
+    description: Directory under which all tiers are stored, and the journal that tells what a rollout left open.
     type: path
     default: /srv/platform
   directories:

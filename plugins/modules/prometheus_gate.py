@@ -14,7 +14,7 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - Asks instant queries of Prometheus and compares each value with what is good and what is bad. A value that is neither, and whatever cannot be relied on,
-    is V(unknown), so that a person decides and nothing is taken back.
+    is V(unknown), so that a person decides and nothing is rolled back.
   - Phase V(after) is about O(target), phase V(before) about all members but O(target), the others about all members. Metrics of scope V(service) always count.
   - TLS is always verified.
 notes:
@@ -79,7 +79,7 @@ options:
     type: str
     default: up
   scrape_interval:
-    description: Seconds between two scrapes, and at least between two looks of the gate.
+    description: Seconds between two scrapes, and at least between two polls of the gate.
     type: float
     default: 15.0
   since:

@@ -90,7 +90,7 @@ options:
     default: 0.0
     version_added: 0.3.0
   root:
-    description: Directory under which all tiers lie. Each change is written to the journal there, as C(failed_over).
+    description: Directory under which all tiers are stored. Each change is written to the journal there, as C(failed_over).
     type: path
     required: true
 notes:

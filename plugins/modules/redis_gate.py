@@ -126,7 +126,7 @@ notes:
   - V(REDIS_SENTINELS_DISAGREE), Sentinels name different masters by the same epoch. Look at their logs. Do not restart anything before it is clear.
   - V(REDIS_SENTINEL_MISSING), a Sentinel does not watch this master. Its configuration was lost, or O(masters[].name) is wrong.
   - V(REDIS_SENTINEL_QUORUM), a Sentinel could not have the master replaced. Its own words follow. Bring the other Sentinels back.
-  - V(REDIS_SENTINEL_COUNT) and V(REDIS_SENTINEL_REPLICAS), a Sentinel knows other members than there are. Too few mend within seconds after a start, for
+  - V(REDIS_SENTINEL_COUNT) and V(REDIS_SENTINEL_REPLICAS), a Sentinel knows other members than there are. Too few is over within seconds after a start, for
     too many use C(SENTINEL RESET) on one Sentinel after the other.
   - V(REDIS_SENTINEL_SEES), a Sentinel has the target as down or disconnected. It notices a return within a second or two.
   - V(REDIS_LOADING), V(REDIS_SYNC), V(REDIS_LAG) and V(REDIS_STUCK), a server is not there yet. If it does not get there, its log and the master's say why,
@@ -241,7 +241,7 @@ margin:
   type: int
   sample: 1
 progress:
-  description: How far the target, or all servers, are on their way back, summed up over the replications. None before a change.
+  description: How far the target, or all servers, have caught up, summed up over the replications. None before a change.
   returned: always
   type: float
 elapsed:

@@ -57,7 +57,7 @@ options:
     type: str
     required: true
   root:
-    description: Directory under which all tiers lie.
+    description: Directory under which all tiers are stored.
     type: path
     default: /srv/platform
   owner:
@@ -67,7 +67,7 @@ options:
   directories:
     description:
       - Directories that must exist, such as those for data.
-      - One that was on a mounted file system is refused while that is not mounted, and not made anew on the disk below.
+      - One that was on a mounted file system is refused while that is not mounted, and not created again on the disk below.
     type: list
     elements: dict
     default: []
@@ -114,7 +114,7 @@ options:
     elements: str
     default: []
   validate:
-    description: Commands that judge the staged release in the target image before it can be activated.
+    description: Commands that check the staged release in the target image before it can be activated.
     type: list
     elements: dict
     default: []
@@ -167,7 +167,7 @@ options:
         required: true
   release:
     description:
-      - Release to activate, one that lies on the host. By default the one that was staged last.
+      - Release to activate, one that is stored on the host. By default the one that was staged last.
       - With O(state=reverted) the release that was to be activated. Where the member never came to it, what runs stays.
     type: str
   set:
@@ -175,7 +175,7 @@ options:
     type: str
   restarted_since:
     description:
-      - Seconds since the epoch. A member with a container that was started before is V(changed), and O(state=active) makes such containers anew.
+      - Seconds since the epoch. A member with a container that was started before is V(changed), and O(state=active) recreates such containers.
       - V(0) asks for no restart.
     type: float
   wait_timeout:
@@ -183,7 +183,7 @@ options:
     type: int
     default: 180
   keep_releases:
-    description: How many releases to keep beside the current and the previous one, and those of the last three proven sets.
+    description: How many releases to keep beside the current and the previous one, and those of the last three last known good sets.
     type: int
     default: 3
   services:
@@ -217,7 +217,7 @@ EXAMPLES = r"""
     tier: redis
   when: platform_release.state != 'current'
 
-- name: Go back to the release before
+- name: Roll back to the release before
   novacorrente.platform.release:
     state: reverted
     tier: redis
@@ -228,7 +228,7 @@ EXAMPLES = r"""
     tier: api
   when: platform_release.starts_first
 
-- name: Write down that the release is proven
+- name: Record the release as last known good
   novacorrente.platform.release:
     state: proven
     tier: redis
@@ -262,7 +262,7 @@ current:
   type: str
   sample: 52fd4c0a1b7e8d90
 renews:
-  description: Whether a certificate that lies there for the servers is replaced, whatever else differs.
+  description: Whether a certificate that is stored there for the servers is replaced, whatever else differs.
   returned: when O(state=staged)
   type: bool
 serving:
@@ -271,7 +271,7 @@ serving:
   type: bool
   version_added: 0.3.0
 unfinished:
-  description: Whether a run that was killed, or could not judge the member, has left a switch that did not come to its end.
+  description: Whether a run that was killed, or could not check the member, has left a switch that did not come to its end.
   returned: when O(state=staged)
   type: bool
 current_version:
@@ -337,7 +337,7 @@ migrates:
   returned: when used inside a role
   type: bool
 settles:
-  description: Whether the role has something to settle once a cluster (C(tasks/settle.yml)).
+  description: Whether the role has something to configure once for each cluster (C(tasks/settle.yml)).
   returned: when used inside a role
   type: bool
   sample: true
@@ -527,7 +527,7 @@ class Release:
         # Where nothing was switched since the last staging, what runs stays.
         back = self.last_switch.way_back() or ended or here
         if not back.release or not os.path.isdir(self.releases.path(back.release)):
-            raise TreeError(f"tier: {self.tier!r} has no release before {here.release or 'this one'} on this host to go back to.")
+            raise TreeError(f"tier: {self.tier!r} has no release before {here.release or 'this one'} on this host to roll back to.")
         if back != here and not any(c.well and (c.release, c.slot) == back for c in containers):
             # It was stopped meanwhile, and is started in the free slot as any other.
             services = self.releases.recorded(back.release).get("services", [])
@@ -559,7 +559,7 @@ class Release:
         """Write down that the current release passed the final gate as part of a release set."""
         release, earlier = self.releases.here().release, self.releases.proven()
         if not release:
-            raise TreeError(f"tier: {self.tier!r} has no current release on this host that could be proven.")
+            raise TreeError(f"tier: {self.tier!r} has no current release on this host that could be recorded as last known good.")
         files = self.releases.files
         proven = add_proven(earlier, self.params["set"], release, lambda before: describe_tree(files(before), files(release)))
         changed = proven != earlier
@@ -639,7 +639,7 @@ class Release:
         if there != self.params["owner"]:
             raise TreeError(
                 f"owner: is {self.params['owner']!r}, but the member of tier {self.tier!r} on this host runs as {there!r}, and so belong its data; accepted "
-                f"is {there!r}. To change it, stop the member (docker compose down in {base}/current), give what lies under {base} that belongs to "
+                f"is {there!r}. To change it, stop the member (docker compose down in {base}/current), give what is stored under {base} that belongs to "
                 f"{there} to the new user, and run again."
             )
 
@@ -706,7 +706,7 @@ class Release:
             self.live.take_back(owner)
             raise TreeError(
                 f"tier {self.tier}: the new live files were refused by {' '.join(step['command'])!r} in service {step['service']} "
-                f"(exit code {code}) and taken back: {(out + err).strip()[-2000:]}"
+                f"(exit code {code}) and rolled back: {(out + err).strip()[-2000:]}"
             )
 
     def reload(self, steps: list[dict[str, t.Any]]) -> None:

@@ -13,8 +13,8 @@ version_added: 0.1.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:
-  - The lock is a file on one host of the platform, the keeper, and names who holds it. Delegate the task to the keeper.
-  - A holder on this controller is dead when his process is gone or the machine has started anew, one on another when ten of his heartbeats are missing,
+  - The lock is a file on one host of the platform, the lock host, and names who holds it. Delegate the task to the lock host.
+  - A holder on this controller is dead when his process is gone or the machine has restarted, one on another when ten of his heartbeats are missing,
     or without these after O(lease) seconds. A dead holder's lock is taken over, with a warning. A living holder's is refused.
   - Who lost the lock learns it when he renews it.
 attributes:
@@ -59,7 +59,7 @@ options:
     type: int
     default: 14400
   root:
-    description: Directory under which all tiers lie.
+    description: Directory under which all tiers are stored.
     type: path
     default: /srv/platform
   holder:

@@ -15,7 +15,7 @@ author:
 description:
   - Reads for each tier on a host which release is current, how its containers are, and how many days its certificate has left. One
     module execution for all tiers.
-  - It tells what the host itself can see. Whether a cluster is well is for the gates to say, such as M(novacorrente.platform.redis_gate).
+  - It tells what the host itself can see. Whether a cluster is healthy is for the gates to say, such as M(novacorrente.platform.redis_gate).
 attributes:
   check_mode:
     support: full
@@ -40,7 +40,7 @@ options:
     elements: str
     required: true
   root:
-    description: Directory under which all tiers lie.
+    description: Directory under which all tiers are stored.
     type: path
     default: /srv/platform
   backups:
@@ -55,7 +55,7 @@ EXAMPLES = r"""
     tiers: "{{ group_names }}"
   register: members
 
-- name: Say which are not well
+- name: Say which are not healthy
   ansible.builtin.debug:
     msg: "{{ members.tiers | dict2items | selectattr('value.faults') | map(attribute='key') }}"
 """
@@ -71,7 +71,7 @@ tiers:
       type: str
       sample: 8d4f2a61c0b7
     previous:
-      description: The release to go back to, empty where there is none.
+      description: The release to roll back to, empty where there is none.
       type: str
       sample: 5b1e77a90d3c
     faults:

@@ -113,7 +113,7 @@ def main() -> t.NoReturn:
                 found.append(port)
         except OSError as exc:
             silent[str(port)] = str(exc)
-    reasons = [f"port {port} shows a certificate of the CA" for port in found] + [f"port {port} cannot be judged: {why}" for port, why in silent.items()]
+    reasons = [f"port {port} shows a certificate of the CA" for port in found] + [f"port {port} cannot be checked: {why}" for port, why in silent.items()]
     if reasons:
         module.fail_json(msg=f"{address}: {'; '.join(reasons)}", ports=found, silent=silent)
     module.exit_json(changed=False, ports=found, silent=silent)

@@ -16,7 +16,7 @@ description:
   - Checks, on the controller and without any host, every variable of every host of the platform against the argument specs of the roles that
     will run there, with the roles' defaults resolved as the roles will see them; the topology (each cluster survives the loss of any one
     host, and of any one zone where zones are given); ports, addresses and networks; images; secrets; and the private CA.
-  - Never stops at the first finding. Each finding has a stable code, the hosts, the variable, its value, what is accepted, and how to mend it;
+  - Never stops at the first finding. Each finding has a stable code, the hosts, the variable, its value, what is accepted, and how to fix it;
     the same finding on several hosts is one. Secrets are shown by their length only.
   - Errors whose code is in the variable C(platform_accept_risks) become warnings, where the code allows it.
   - With O(checked) and O(preflight) it checks nothing again, but adds what the hosts said about themselves to an earlier result.
@@ -128,7 +128,7 @@ findings:
       type: str
       sample: 4 or more nodes
     mend:
-      description: How to mend it.
+      description: How to fix it.
       type: str
       sample: Add hosts to the group minio.
     accepted_risk:

@@ -206,7 +206,7 @@ def steady(container: Container, snapshot: Snapshot, question: Question, earlier
         yield Reason("CONTAINER_CRASHES", FAIL, text, container.service)
     last = same(container, earlier.last)
     if last is not None and last.status == container.status == "running" and (last.pid, last.started) != (container.pid, container.started):
-        yield Reason("CONTAINER_RESTARTED", WAIT, "was started anew while it was watched.", container.service)
+        yield Reason("CONTAINER_RESTARTED", WAIT, "was restarted while it was watched.", container.service)
 
 
 def same(container: Container, snapshot: Snapshot | None) -> Container | None:

@@ -515,7 +515,7 @@ def readiness(scene: Scene, question: Question, going: Post | None) -> t.Iterato
         if facts.index_builds is None:
             yield Reason("MDB_INDEX_BUILD", UNKNOWN, "does not tell whether it builds indexes.", post.name)
         elif facts.index_builds:
-            yield Reason("MDB_INDEX_BUILD", WAIT, f"builds {facts.index_builds} indexes; a shutdown would be refused or take them back.", post.name)
+            yield Reason("MDB_INDEX_BUILD", WAIT, f"builds {facts.index_builds} indexes; a shutdown would be refused or abort them.", post.name)
     everyone = [*heard, going] if going and going.status and going.state in (PRIMARY, SECONDARY) else heard
     yield from compatibility(everyone, question)
     if question.phase == PREFLIGHT:
@@ -628,7 +628,7 @@ def departure(scene: Scene, question: Question, target: Post | None) -> t.Iterat
         elect, write = remaining(scene, target)
         worst = max((shortage(elect, scene.majority + spare), shortage(write, scene.write_majority + spare)), key=SEVERITY.index)
         if worst != PASS:
-            text = f"without {question.target} no further member may be lost; the set could bear {best} if all were well."
+            text = f"without {question.target} no further member may be lost; the set could bear {best} if all were healthy."
             yield Reason("MDB_MARGIN", worst, text, forceable=True)
     if target is None or target.seat.votes == 0:
         return
@@ -738,9 +738,9 @@ def arriving(scene: Scene, target: Post, number: int, status: Status | None) -> 
 
 def syncing(scene: Scene, target: Post, text: str) -> t.Iterator[Reason]:
     if scene.limits.initial_sync_expected:
-        yield Reason("MDB_INITIAL_SYNC", WAIT, f"copies all data anew: {text}.", target.name)
+        yield Reason("MDB_INITIAL_SYNC", WAIT, f"copies all data again: {text}.", target.name)
     else:
-        text = f"copies all data anew ({text}), which was not planned: was its data directory lost?"
+        text = f"copies all data again ({text}), which was not planned: was its data directory lost?"
         yield Reason("MDB_INITIAL_SYNC", FAIL, text, target.name, forceable=True)
 
 

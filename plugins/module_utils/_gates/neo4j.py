@@ -173,7 +173,7 @@ def outbox_unknown(snapshot: Snapshot) -> Reason:
 
 def lag_reasons(name: str, member: Member, snapshot: Snapshot, limits: Limits) -> list[Reason]:
     if member.diverged:
-        text = "has changes that MongoDB lost, so the API does not read it: build it anew by playbooks/neo4j_rebuild.yml"
+        text = "has changes that MongoDB lost, so the API does not read it: rebuild it with playbooks/neo4j_rebuild.yml"
         return [Reason("NEO_DIVERGED", FAIL, text, name)]
     if snapshot.newest is None:
         return [outbox_unknown(snapshot)]

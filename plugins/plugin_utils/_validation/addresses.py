@@ -133,7 +133,7 @@ def _check_networks(findings: Findings, hosts: Hosts, owners: t.Mapping[t.Any, l
         if used:
             findings.add(
                 "NETWORK_OVERLAP",
-                f"The containers' pool {pool} overlaps with {listing(used)}; what lies there could not be reached from a container.",
+                f"The containers' pool {pool} overlaps with {listing(used)}; what is there could not be reached from a container.",
                 host,
                 variable="platform_container_networks",
                 value=show(text),

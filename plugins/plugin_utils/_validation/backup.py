@@ -42,7 +42,7 @@ def check_backup(findings: Findings, name: str, tier: Tier, members: t.Sequence[
                 variable="backup_escrow_recipient",
                 value=show(values["backup_escrow_recipient"]),
                 accepted="a public key, and age on the controller",
-                mend="Install age on the controller. For AWX and ansible-navigator, build the image anew: execution-environment.yml has it.",
+                mend="Install age on the controller. For AWX and ansible-navigator, rebuild the image: execution-environment.yml has it.",
             )
         places = [str(place) for place in values.get("backup_extra_repositories") or [] if str(place).startswith("s3:")]
         for place in places:

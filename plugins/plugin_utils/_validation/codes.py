@@ -116,7 +116,7 @@ CODES: dict[str, Code] = {
     "SECRET_WEAK": Code(ERROR, False, "A secret is short, common or has too little variety."),
     "SECRET_FORMAT": Code(ERROR, False, "A secret has characters in it, or more of them, than its system takes."),
     "SECRET_REUSED": Code(ERROR, False, "Two secrets have the same value."),
-    "SECRET_PLAIN": Code(WARNING, False, "A secret lies in the inventory as plain text."),
+    "SECRET_PLAIN": Code(WARNING, False, "A secret is stored in the inventory as plain text."),
     "ACCESS_KEY_INVALID": Code(ERROR, False, "A MinIO access key is not one that MinIO accepts."),
     "CA_UNREADABLE": Code(ERROR, False, "The private CA's certificate or key cannot be read."),
     "CA_EXPIRED": Code(ERROR, False, "The private CA's certificate has expired."),

@@ -5,7 +5,7 @@
 - name: Check that age is there
   ansible.builtin.assert:
     that: lookup('ansible.builtin.pipe', 'command -v age || true') | length > 0
-    fail_msg: The controller has no program age, which encrypts what goes into escrow. Install it, or build the execution environment anew.
+    fail_msg: The controller has no program age, which encrypts what goes into escrow. Install it, or rebuild the execution environment.
     quiet: true
   run_once: true
 

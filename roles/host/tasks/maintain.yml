@@ -29,6 +29,6 @@
 - name: Note that the host still waits for a reboot
   ansible.builtin.set_fact:
     host_waits: >-
-      {{ inventory_hostname }} has started anew and still waits for a reboot: {{ host_afterwards.due.reboot | join('; ') }}. If its boot loader is set
+      {{ inventory_hostname }} has restarted and still waits for a reboot: {{ host_afterwards.due.reboot | join('; ') }}. If its boot loader is set
       to an older kernel (GRUB_DEFAULT), change that and reboot it by maintenance_reboot=true, or remove the newer one.
   when: (host_afterwards.due | default({})).reboot | default([]) | length > 0

@@ -15,4 +15,4 @@
     # It may be what this rollout mends.
     - name: Leave it to the gate
       ansible.builtin.debug:
-        msg: "{{ __neo4j_new | join(', ') }}: not settled yet. {{ ansible_failed_result.msg | default('') }}"
+        msg: "{{ __neo4j_new | join(', ') }}: not configured yet. {{ ansible_failed_result.msg | default('') }}"

@@ -9,7 +9,7 @@
     that: without_backup | default('') | length > 0 or (backup_last.verified | default(0) | int >= backup_last.time | default(1) | int
       and now().timestamp() - backup_last.time | int < backup_oldest | int)
     fail_msg: >-
-      Nothing was changed. There is no way back from this but a backup, and it must have been verified by a restore and be at most
+      Nothing was changed. Only a backup can undo this, and it must have been verified by a restore and be at most
       {{ backup_oldest }} s old: {{ backup_file }} says {{ backup_last or 'nothing' }}.
       playbooks/restore_drill.yml verifies the newest one and writes it down there.
       Without a backup: -e without_backup='<reason>'.

@@ -23,7 +23,7 @@
         for tier in {{ rollout_do.of | join(' ') }}; do
         flock --wait={{ __rollout_backup_patience }} $tier.lock true || echo "A backup of $tier still runs. The rollout has waited for it, and goes on.";
         test ! -e $tier-base.lock || flock --nonblock $tier-base.lock true ||
-        echo "A new base of $tier is being dumped. It is not waited for, and begins anew where its member restarts."; done
+        echo "A new base of $tier is being dumped. It is not waited for, and starts again where its member restarts."; done
       resumed: rm -f {{ rollout_do.of | map('regex_replace', '$', '.rollout') | join(' ') }}
 
 - name: Note that the backup host does not answer

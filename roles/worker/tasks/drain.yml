@@ -17,7 +17,7 @@
       ansible.builtin.assert:
         that: groups['worker'] | length == 1 or __worker_well != [inventory_hostname] or rollout_policy | default('strict') == 'forced'
         fail_msg: >-
-          Without it no worker is well. Bring back {{ groups['worker'] | difference(__worker_well) | join(', ') }} first,
+          Without it no worker is healthy. Bring back {{ groups['worker'] | difference(__worker_well) | join(', ') }} first,
           or announce the outage and run with -e rollout_policy=forced and rollout_forced_because.
         quiet: true
       vars:

@@ -39,7 +39,7 @@ def test_a_healthy_platform_is_well_and_told(tmp_path):
     assert all("master" in role or "replica" in role for role in roles["redis"])
     assert all(gate["margin"] is not None and gate["margin"] >= 1 for tier in ("minio", "mongodb", "redis") for gate in report["tiers"][tier].values())
     assert sorted(report["tiers"]["redis"]) == ["cache", "queue"]
-    assert "All is well." in run.text
+    assert "Everything is healthy." in run.text
     print(f"{run.seconds:.1f} s\n{report['text']}")
 
 

@@ -178,7 +178,7 @@ def test_another_user_is_refused_while_the_member_is_there():
 def test_live_files_that_the_server_refuses_are_taken_back():
     # The validation of the demo looks at the certificate, too.
     answer = demo("live-refused", ok=False, demo_setting="three", demo_certificate="broken", demo_state="active")
-    assert "were refused by" in answer["text"] and "taken back" in answer["text"]
+    assert "were refused by" in answer["text"] and "rolled back" in answer["text"]
     assert support.ssh(HOST, "docker exec demo-web-1 cat /live/tls/tls.crt").count("broken") == 0
 
 

@@ -35,7 +35,7 @@ def test_a_reboot_that_does_not_help_is_told_and_not_repeated(tmp_path: pathlib.
     _code, shown = run_playbook(tmp_path, tmp_path / "play.json")
     # A problem is told at the end, and the other hosts have their work.
     assert len(re.findall(r"failed=0", shown)) == 2, shown
-    assert re.findall(r"(\w+) has started anew and still waits for a reboot: kernel 1 runs, 2 is installed\.", shown) == ["one"], shown
+    assert re.findall(r"(\w+) has restarted and still waits for a reboot: kernel 1 runs, 2 is installed\.", shown) == ["one"], shown
     places = (pathlib.Path("/etc/machine-id"), pathlib.Path("/proc/sys/kernel/random/boot_id"))
     identity = ",".join(place.read_text("ascii").strip() for place in places) if all(place.exists() for place in places) else ""
     assert f"<{identity}>" in shown, shown

@@ -141,7 +141,7 @@ def renew(settings: Settings) -> Json:
         except Exception as exc:  # whatever a client raises is a base that was not made
             shutil.rmtree(folder, ignore_errors=True)
             if rolled_until(settings, "mongodb"):
-                return {"problem": "", "deferred": f"A rollout came between, the next run begins anew. {said(exc)}"}
+                return {"problem": "", "deferred": f"A rollout came between, the next run starts again. {said(exc)}"}
             write(answer, json.dumps({"failed": f"No new base: {said(exc)}"}))
             return {"problem": said(exc)}
         for path in settings.repositories:
@@ -188,7 +188,7 @@ def may_remove(times: t.Sequence[float], removed: int, now: float, sure: bool = 
     """Snapshots with wrong times are how somebody, or a wrong clock, has the good ones removed. Raises Failure."""
     ahead = [moment for moment in times if moment > now + FUTURE]
     if ahead:
-        raise Failure("FUTURE", f"{len(ahead)} snapshots lie ahead of now, the last at {iso(max(ahead))}. Nothing is removed until a person has removed these.")
+        raise Failure("FUTURE", f"{len(ahead)} snapshots are dated in the future, the last at {iso(max(ahead))}. Nothing is removed until you remove these.")
     if not sure and removed > max(3, math.floor(len(times) * MOST_REMOVED)):
         raise Failure(
             "TOO_MANY",
@@ -292,7 +292,7 @@ METRICS = {
     "backup_snapshots": ("snapshots", "Snapshots in the repository after the last removal of old ones."),
     "backup_repository_check_timestamp_seconds": ("checked", "When the repository was last read and found whole."),
     "backup_repository_damaged": ("damaged", "1 since damage was found, until the whole repository was read and had none."),
-    "restore_drill_last_success_timestamp_seconds": ("drill_success", "When a restore was last proven."),
+    "restore_drill_last_success_timestamp_seconds": ("drill_success", "When a restore was last verified."),
     "restore_drill_last_result": ("drill_result", "1 while the last drill found nothing wrong."),
     "restore_drill_rpo_seconds": ("rpo", "What a loss of all hosts at the time of the last drill would have cost, by the ledger."),
     "restore_drill_rto_seconds": ("rto", "How long the last drill took to restore the system."),

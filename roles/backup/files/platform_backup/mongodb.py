@@ -170,7 +170,7 @@ def new_slice(member: pymongo.MongoClient[t.Any], home: pathlib.Path, after: tup
         if position(next(found, {"ts": (0, 0)})["ts"]) != after:
             raise Failure(
                 "CHAIN_BROKEN",
-                "No member's oplog holds the entry at which the last slice ended: the members were synchronised or restored anew, that entry was rolled back, "
+                "No member's oplog holds the entry at which the last slice ended: the members were synchronised or restored, that entry was rolled back, "
                 "or the oplog is too small.",
             )
         with open(home / f"{name}.new", "wb") as stream:
@@ -232,7 +232,7 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
     notes, failed, reached = [], "", end_of(bases, slices) if bases else None
     if previous and not whole(home, previous):
         bases, slices = [], []
-        notes.append("TRUNCATED: files of the set are not as they were written. All begins anew.")
+        notes.append("TRUNCATED: files of the set are not as they were written. All starts again.")
     with connect(config, ca_file, source(config, ca_file, end_of(bases, slices) if bases else None)) as member:
         try:
             slices += new_slice(member, home, end_of(bases, slices), committed(member)) if bases else []

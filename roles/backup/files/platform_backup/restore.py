@@ -163,7 +163,7 @@ def build_graph(settings: Settings, restored: t.Mapping[str, Restored], scratch:
         return neo4j.Graph()
     report = restored["mongodb"].report
     if not settings.tiers.get("api") or (settings.tiers["neo4j"]["edition"] != "community" and "neo4j" not in restored):
-        report["notes"] = ["the graph is not proven: that takes the API's image and, of Neo4j Enterprise, a backup that could be restored"]
+        report["notes"] = ["the graph is not verified: that takes the API's image and, of Neo4j Enterprise, a backup that could be restored"]
         return neo4j.Graph()
     try:
         with timed(report["phases"], "graph"):
@@ -271,7 +271,7 @@ def into_place(
     if only and "neo4j" in tiers:
         raise Failure("WHOLE", "Nothing was changed. The graph is restored as a whole. `platform-backup beside neo4j` gives a server to copy parts from.")
     if any(source_of(settings, tier) != tier for tier in tiers):
-        raise Failure("FOLLOWS", "Nothing was changed. The graph follows from MongoDB: restore that by playbooks/restore.yml, which builds the graph anew.")
+        raise Failure("FOLLOWS", "Nothing was changed. The graph follows from MongoDB: restore that by playbooks/restore.yml, which rebuilds the graph.")
     with locked(settings.directory / "restore.lock"), room(settings), scratch_in(settings) as scratch:
         recovered = {tier: when for tier, when in recovery(settings).items() if when and tier in tiers and recovers}
         tiers = [tier for tier in tiers if tier not in recovered]

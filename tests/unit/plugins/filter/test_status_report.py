@@ -26,10 +26,10 @@ def test_a_healthy_platform():
     found = report(gates=gates)
     assert found["ok"]
     assert "redis cache: pass, can lose 1 more" in found["text"]
-    assert found["text"].endswith("All is well.")
+    assert found["text"].endswith("Everything is healthy.")
     lines = found["text"].splitlines()
-    assert lines[1].split() == ["redis", "data1", "well", "8.0.3", "master", "-", "r1", "81", "-"]
-    assert lines[2].split() == ["redis", "data2", "well", "8.0", "replica", "12", "bytes", "r1", "81", "-"]
+    assert lines[1].split() == ["redis", "data1", "healthy", "8.0.3", "master", "-", "r1", "81", "-"]
+    assert lines[2].split() == ["redis", "data2", "healthy", "8.0", "replica", "12", "bytes", "r1", "81", "-"]
 
 
 def test_the_last_backup_of_a_tier_is_told_with_its_members():

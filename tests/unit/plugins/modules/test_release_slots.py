@@ -357,7 +357,7 @@ def test_live_files_that_a_server_refuses_are_taken_back_before_it_reads_them(ho
     params: dict[str, t.Any] = {"slots": None, "validate": [{"service": "api", "command": ["check"]}], "reload": [{"service": "api", "command": ["reload"]}]}
     host.roll("one", live="good", **params)
     host.stage("one", live="broken", **params)
-    with pytest.raises(TreeError, match="refused by 'check' in service api .* and taken back: broken"):
+    with pytest.raises(TreeError, match="refused by 'check' in service api .* and rolled back: broken"):
         host.call("activate")
     assert host.read == ""
     assert host.stage("one", live="good", **params)["reasons"] == ["an earlier run did not finish its reload"]

@@ -274,7 +274,7 @@ def test_a_dump_that_a_rollout_ends_is_no_failure(cluster: Cluster) -> None:
         raise Failure("GONE", "")
 
     cluster.meanwhile = rolled
-    assert "begins anew" in part("jobs").renew(cluster.settings)["deferred"]
+    assert "starts again" in part("jobs").renew(cluster.settings)["deferred"]
     assert "deferred" in part("jobs").renew(cluster.settings) and cluster.dumps == 2
     mark.unlink()
     assert cluster.back_up(5)[0] == ""

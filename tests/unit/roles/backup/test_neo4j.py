@@ -51,7 +51,7 @@ def test_an_enterprise_graph_is_named_as_not_proven(tmp_path: pathlib.Path) -> N
     settings = settings_in(tmp_path, tiers=tiers)
     assert restore.build_graph(settings, {"mongodb": restore.Restored(tmp_path, None, found)}, None) == part("neo4j").Graph()
     assert found["wrong"] == []
-    assert "the graph is not proven" in part("report").markdown({"time": NOW, "seconds": 3.0, "systems": {"mongodb": found}, "wrong": []})
+    assert "the graph is not verified" in part("report").markdown({"time": NOW, "seconds": 3.0, "systems": {"mongodb": found}, "wrong": []})
 
 
 class Vendor:
