@@ -184,7 +184,7 @@ def test_a_schedule_becomes_a_rule(every: str, rule: str) -> None:
 def test_templates_that_a_schedule_or_the_workflow_needs_are_always_there() -> None:
     found = objects(awx_environments=[{**each, "templates": []} for each in GIVEN["awx_environments"]], awx_playbook_directory=".")
     playbooks = {each["playbook"] for each in found["job_templates"] if each["inventory"] == "Platform prod"}
-    assert playbooks == {"site.yml", "rollback.yml", "certificates.yml", "drift.yml", "restore_drill.yml"}
+    assert playbooks == {"site.yml", "rollback.yml", "certificates.yml", "drift.yml", "restore_drill.yml", "scan_images.yml"}
 
 
 @pytest.mark.parametrize(("stored", "differs"), [({}, False), ({"password": HIDDEN}, False), ({"url": "https://example.org/other"}, True)])
