@@ -64,7 +64,7 @@ class ActionModule(ActionBase):
             return {**result, "failed": True, "msg": ["Nothing was written.", *refused.args]}
         self._root = os.path.abspath(args["directory"])
         inventory = f"inventories/{answers.environment}"
-        catalog = build(own_sources(), files.layout_of(answers).groups)
+        catalog = build(own_sources(), files.layout_of(answers).groups, lambda _host, variable: variable in files.switches_of(answers) or None)
         needs = controller.needs_of([*(os.path.join(ROLES, name) for name in ("platform", "app")), *(entry["path"] for entry in catalog.values())])
         if answers.secret_store == "sops":
             needs = {**needs, "collections": [*needs["collections"], "community.sops"]}

@@ -124,6 +124,9 @@ def unready(proxy: Proxy) -> t.Iterator[Reason]:
             continue
         if NOT_HTTP in (health.result, smoke.result if health.passed and health.seconds >= WARM_UP else ""):
             yield Reason("CONTAINER_NOT_READY", FAIL, "does not answer in plain HTTP. Check the key port.", name)
+        elif (health.result == STATUS and not health.status) or (health.passed and smoke.result == STATUS and not smoke.status):
+            # HAProxy clears the status while its next check runs.
+            yield Reason("CONTAINER_NOT_READY", WAIT, "is being checked again.", name)
         elif health.result == STATUS:
             passing = health.status >= 500 or health.status in PASSING_STATUS
             yield Reason("CONTAINER_NOT_READY", WAIT if passing else FAIL, f"answers {health.status} on the path of the key health; accepted is 2xx.", name)

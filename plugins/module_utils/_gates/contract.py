@@ -295,7 +295,7 @@ def deadline_text(code: str, dials: Dials) -> str:
 def summary(system: str, question: Question, outcome: Outcome) -> str:
     """The outcome for a person: verdict first, then what was found, then what can be lost."""
     about = f" of {question.target}" if question.target else ""
-    lines = [f"{system} gate {question.phase}{about}: {outcome.verdict.upper()} after {outcome.elapsed:.1f} s and {outcome.polls} looks."]
+    lines = [f"{system} gate {question.phase}{about}: {outcome.verdict.upper()} after {outcome.elapsed:.1f} s and {outcome.polls} polls."]
     lines += [f"  {reason.verdict:7} {reason}" for reason in outcome.reasons]
     lines += [f"  overruled by policy {question.policy}: {reason}" for reason in outcome.evaluation.tolerated]
     margin = outcome.evaluation.margin

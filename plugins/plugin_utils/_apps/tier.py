@@ -38,7 +38,7 @@ def with_applications(
     unwanted = {name for name, source in examples.items() if any(app["hosts"] == name for app in apps) and source.descriptor["images"][0] not in images}
     kept = [source for source in sources if source.name not in unwanted]
     taken = {source.name for source in sources} - set(examples)
-    providers = services.providers_of(build(kept, groups))
+    providers = services.providers_of(build(kept, groups, flags))
     catalog = build([*kept, *(source_of(app, path, groups, providers) for app in apps if app["name"] not in taken)], groups, flags)
     return catalog, [*(problem for _app, problems in parsed for problem in problems), *misfits(apps, groups, catalog, taken, domain)]
 

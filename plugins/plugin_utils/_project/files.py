@@ -15,7 +15,7 @@ import typing as t
 import jinja2
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, write_temporary
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import ROLES
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import ROLES, own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, layout
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import Answers
 
@@ -46,6 +46,11 @@ def layout_of(answers: Answers) -> layout.Layout:
     return layout.lay_out(answers.profile, answers.hosts, answers.services, registry=not answers.push_to)
 
 
+def switches_of(answers: Answers) -> list[str]:
+    """The variables that turn on those of the services that are off by default."""
+    return [source.descriptor["enabled"]["variable"] for source in own_sources() if source.name in answers.services and "enabled" in source.descriptor]
+
+
 def wrapper(playbook: str) -> bytes:
     name = playbook.removesuffix(".yml")
     return f"---\n- name: Run the platform's playbook {name}\n  import_playbook: novacorrente.platform.{name}\n".encode()
@@ -71,6 +76,7 @@ def files_of(answers: Answers, packages: t.Sequence[str]) -> list[TreeFile]:
         "layout": layout_of(answers),
         "uses": dict(layout.SERVICES[name] for name in answers.services),
         "sources": sources_of(answers),
+        "switches": switches_of(answers),
         "local_vip": layout.LOCAL_VIP,
         "packages": packages,
     }

@@ -31,6 +31,8 @@ def found(now, phase="after", first=None, canary=False, hints=None):
         (Check(False, "L4CON"), Check(), "wait", "the key port"),
         (Check(False, "L7RSP"), Check(), "fail", "plain HTTP"),
         (Check(False, "L7STS", 503), Check(), "wait", "answers 503"),
+        (Check(False, "L7STS"), Check(), "wait", "checked again"),
+        (OK, Check(False, "L7STS"), "wait", "checked again"),
         (Check(False, "L7STS", 404), Check(), "fail", "the key health"),
         (Check(False, "L7STS", 301), Check(), "fail", "answers 301"),
         (OK, Check(False, "L7TOUT"), "wait", "has not answered the smoke test"),

@@ -8,6 +8,7 @@ from applications import DOMAIN, catalog_with
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import leftovers, spec, tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import descriptor, firewall, routing
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
 
 WEB = {"port": 80, "routes": ["/web"]}
 
@@ -96,3 +97,9 @@ def test_what_the_inventory_no_longer_has_is_left_over_and_keeps_its_firewall_ru
     kept = leftovers.with_leftovers(catalog, facts)
     assert (rules(catalog, "a2"), "a2" in rules(catalog, "d1")[27017]) == ({}, False)
     assert ("e1" in rules(kept, "a2")[9100], "e1" in rules(kept, "a2")[9201], "a2" in rules(kept, "d1")[27017]) == (True, True, True)
+
+
+def test_an_application_is_a_client_of_a_tier_that_a_variable_turns_on():
+    apps, groups = {"web": {"image": "example.org/web:1", "hosts": "app", "uses": ["postgresql"]}}, {"app": ["a"], "postgresql": ["b"]}
+    found, problems = tier.with_applications(own_sources(), apps, "", groups, {}, DOMAIN, lambda _host, name: name == "platform_postgresql" or None)
+    assert (problems, found["postgresql"]["clients"]) == ([], ["web"])
