@@ -4,7 +4,8 @@ minor_changes:
   - "``playbooks/images.yml`` records the digests of the platform's images in a lock file, and builds those that have no official image."
   - "With ``platform_state_hosts``, hosts keep an encrypted copy of the CA, so that a job needs no lasting directory."
   - "``playbooks/rotate_secrets.yml`` changes secrets with one command. Secrets can be stored with SOPS."
-  - "``docker_engine: ce`` installs docker-ce. ``host_pinned_clients`` makes gates independent of the distribution's PyMongo and redis-py."
+  - "``docker_engine: ce`` installs docker-ce. ``host_pinned_clients`` and the image ``restic`` make gates and backups independent of the
+    distribution's PyMongo, redis-py and restic."
   - "Validation names all packages that the controller lacks (``CONTROLLER_PACKAGES``), and warns where host keys are not checked (``HOST_KEYS_UNCHECKED``)."
 bugfixes:
   - "The CA, reports and the record of verified backups go to ``.platform`` in the inventory's directory, which Ansible does not parse. Existing ones stay

@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - prometheus - ``platform_observability`` turns on the parts below. Each has a switch of its own, and all are off by default.
+  - prometheus - ``platform_observability`` turns on the parts below. Each has a switch of its own. New projects have them on.
   - prometheus - ``platform_alert_routing`` sends alerts by severity to e-mail, chat, ntfy, PagerDuty and webhooks. It adds an on-call rotation with
     escalation, a dead man's switch, and a cluster of Alertmanagers.
   - prometheus - ``platform_uptime`` measures each application against an objective, with burn-rate alerts and monthly reports.

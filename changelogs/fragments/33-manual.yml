@@ -2,4 +2,5 @@
 minor_changes:
   - docs - the manual has a runbook for each alert and common incident, a page for each playbook, an escalation procedure, a production checklist and training.
   - prometheus - the collection's alerts link to their runbooks in the annotation ``runbook_url``.
-  - Some task and play names use standard words now. Update scripts that match them, such as with ``--start-at-task``.
+  - "``playbooks/remove_host.yml`` takes a host out, ``playbooks/stop.yml`` stops tiers, and ``playbooks/rebuild.yml`` restores a cluster that lost its quorum."
+  - Task names and messages use standard words, such as ``healthy`` in the text of ``status.yml``. Update scripts that match them. Codes and keys stay.

@@ -35,6 +35,12 @@ platform_operations_networks:
 # platform_alert_smtp_username: pipeline
 # platform_alert_email_to: [data@example.org]
 
+# -- Monitoring and security -----------------------------------------------------------------------------------------------------------------
+# Dashboards, uptime, central logs, on-call and self-healing (docs/guides/monitoring.md).
+platform_observability: true
+# Hardening and the web application firewall. The frontend's image needs ModSecurity for it (docs/guides/protect-the-edge.md).
+# platform_security_profile: strict
+
 # -- Rollouts ----------------------------------------------------------------------------------------------------------------------------
 # The first new member of the API or the workers is watched before the others follow. News of rollouts go where the runs' alerts go.
 # platform_canary_seconds: 60
