@@ -12,7 +12,14 @@
   hosts: backup[0]
   gather_facts: false
   become: true
+  vars_files: [backup.yml]
   tasks:
+    # A drill checks a backup by the ledger, whose timer has not run in a platform's first minute. A backup takes what is some seconds old.
+    - name: Write the first entry of the ledger
+      ansible.builtin.shell:
+        cmd: platform-backup ledger; sleep 4
+        creates: "{{ backup_home }}/ledger.jsonl"
+
     - name: Make the backups
       ansible.builtin.command:
         argv: "{{ ['platform-backup', 'run'] + (backup_tier | default('') | split(',') | select | list) }}"
