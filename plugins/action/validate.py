@@ -51,6 +51,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.patience import check_patience
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.people import check_people
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import check_preflight_result
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.prometheus import check_monitored_names
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import count_levels, report, summary
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.resources import check_ports, memory_of, ports_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import accept_risks, check_risks, risks_of
@@ -206,6 +207,7 @@ class ActionModule(ActionBase):
         check_patience(findings, hosts)
         check_people(findings, hosts)
         check_zones(findings, hosts)
+        check_monitored_names(findings, {} if asked else hosts, catalog)
         check_clusters(findings, hosts, tiers)
         check_ports(findings, hosts, tiers)
         self._check_images(findings, hosts, tiers, online)

@@ -11,8 +11,10 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._observability.receivers import KINDS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._observability.rota import moment_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._observability.uptime import request_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller import is_time_zone
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
@@ -101,3 +103,14 @@ def check_prometheus(findings: Findings, name: str, tier: Tier, members: t.Seque
     for host in members:
         for variable, value, accepted in problems(hosts[host]):
             findings.add("VARIABLE_VALUE", f"{variable} is {value}.", host, variable=variable, value=value, accepted=accepted, mend=f"Change {variable}.")
+
+
+def check_monitored_names(findings: Findings, hosts: Hosts, catalog: t.Mapping[str, Entry]) -> None:
+    """The variables that name tiers and applications."""
+    known = {"healing_excluded": list(catalog), "prometheus_uptime_objectives": [name for name, entry in catalog.items() if request_of(entry)]}
+    for host, values in hosts.items():
+        for variable, names in known.items():
+            given = values.get(variable)
+            if unknown := [str(name) for name in given if name not in names] if isinstance(given, list | t.Mapping) else []:
+                fields = {"variable": variable, "value": show(unknown), "accepted": ", ".join(names) or "no name", "mend": f"Correct {variable}."}
+                findings.add("VARIABLE_VALUE", f"{variable} names {', '.join(unknown)}, which the platform does not monitor.", host, **fields)
