@@ -11,8 +11,14 @@
   vars: {options_needed: [remove_host], options_whole: true}
 
 - name: Check the inventory without the host
-  import_playbook: validate.yml
-  vars: {validate_online: false}
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    # The hosts are asked later, by site.yml: this one would report its members.
+    - name: Check the inventory
+      novacorrente.platform.validate:
+      run_once: true
 
 - name: Find what the host runs
   hosts: "{{ remove_host }}"

@@ -3,6 +3,9 @@
 # Checks the images that run for known vulnerabilities and for signatures, and writes their SBOMs. It changes nothing. Run it daily.
 #   ansible-playbook playbooks/scan_images.yml -i inventories/prod
 # With findings it fails, and raises the alert ImagesVulnerable. The `image_scan_*` variables of the role image_scan apply.
+- name: Begin the run
+  import_playbook: internal/begin.yml
+
 - name: Scan the images that run
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false

@@ -5,7 +5,7 @@
     that:
       - neo4j_edition == 'community'
       - neo4j_applier | bool
-      - inventory_hostname in groups['neo4j']
+      - inventory_hostname in groups['neo4j'] | default([])
       - not __neo4j_from or __neo4j_from in __neo4j_others
       - not __neo4j_from or __neo4j_serving | length > 0 or neo4j_rebuild_outage | default(false) | bool
     fail_msg: >-

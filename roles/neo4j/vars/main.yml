@@ -1,7 +1,7 @@
 ---
 # What the rebuild of a member is asked for (playbooks/neo4j_rebuild.yml says it), and what follows from that.
 __neo4j_from: "{{ neo4j_rebuild_from | default('') }}"
-__neo4j_others: "{{ groups['neo4j'] | difference([inventory_hostname]) }}"
+__neo4j_others: "{{ groups['neo4j'] | default([]) | difference([inventory_hostname]) }}"
 __neo4j_serving: "{{ __neo4j_others | difference([__neo4j_from]) }}"
 # After a restore of MongoDB all members are built anew at once, and there is nobody to compare with.
 __neo4j_compare: "{{ __neo4j_others | length > 0 and neo4j_rebuild_compare | default(true) }}"

@@ -46,7 +46,7 @@ JOBS: list[tuple[str, dict[str, object]]] = [
 # This platform has no example application, no host to spare and no database of advisories. So these refuse, and say why.
 WITHOUT_SUBJECT: dict[str, tuple[dict[str, object], str]] = {
     "contract": ({"contract_confirm": NAME}, "example API"),
-    "neo4j_rebuild": ({"neo4j_rebuild_member": "node1"}, "neo4j"),
+    "neo4j_rebuild": ({"neo4j_rebuild_member": "node1"}, "Nothing was changed"),
     "remove_host": ({"remove_host": "node1"}, "still in the groups"),
     "scan_images": ({}, "database"),
 }
@@ -72,7 +72,7 @@ def test_every_template_runs_without_a_lasting_directory() -> None:
         for template, answers in [("site", {}), *JOBS, *((name, answers) for name, (answers, _reason) in WITHOUT_SUBJECT.items())]:
             code, shown = awx.launch(template, **answers)
             write_files(support.OUTPUT, {f"install-awx-job-{awx.jobs}-{template}.log": shown})
-            expected = code != 0 and WITHOUT_SUBJECT[template][1] in shown if template in WITHOUT_SUBJECT else code == 0
+            expected = code != 0 and WITHOUT_SUBJECT[template][1] in " ".join(shown.split()) if template in WITHOUT_SUBJECT else code == 0
             print(f"{template}: exit code {code}")
             if not expected or re.search("is undefined|Traceback", shown):
                 failed[template] = shown[-1500:]
