@@ -3,6 +3,9 @@
 # Audits all hosts with Lynis, ssh-audit, a TLS check and connections between them, and writes one report. It fails on a finding without an exception.
 #   ansible-playbook playbooks/audit.yml -i inventories/prod
 # It installs the packages lynis, which brings a daily timer, and ssh-audit. The `host_audit_*` variables of the role host apply.
+- name: Begin the run
+  import_playbook: internal/begin.yml
+
 - name: Audit the hosts
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
