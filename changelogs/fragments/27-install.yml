@@ -7,6 +7,7 @@ minor_changes:
   - "``docker_engine: ce`` installs docker-ce. ``host_pinned_clients`` and the image ``restic`` make gates and backups independent of the
     distribution's PyMongo, redis-py and restic."
   - "Validation names all packages that the controller lacks (``CONTROLLER_PACKAGES``), and warns where host keys are not checked (``HOST_KEYS_UNCHECKED``)."
+  - "``rollout_accept_outages`` lets the only member of a tier restart without ``rollout_policy=forced``."
 bugfixes:
   - "The CA, reports and the record of verified backups go to ``.platform`` in the inventory's directory, which Ansible does not parse. Existing ones stay
     where they are. A run stops if Ansible would read ``pki`` or ``reports`` as hosts."

@@ -179,7 +179,8 @@ class Questions(Inputs):
         gates = {tier: facts[host].get(f"{prefix[tier]}_gate") for tier, host in observers.items() if host}
         leaders = {tier: [host for host in reported if facts[host].get(f"{prefix[tier]}_leader")] for tier, reported in self.reported.items()}
         zones = {host: told.get("platform_zone", "") for host, told in facts.items()}
-        return plan.plan(self.tiers, self.reported, gates, zones, leaders, self.variables.get("rollout_policy") or "strict", self.run.dry, self.run.apart)
+        policy, outages = self.variables.get("rollout_policy") or "strict", list(self.variables.get("rollout_accept_outages") or ())
+        return plan.plan(self.tiers, self.reported, gates, zones, leaders, policy, self.run.dry, self.run.apart, outages)
 
     def ask_turns(self, of: str) -> list[turns.Turn]:
         if of == "forward":

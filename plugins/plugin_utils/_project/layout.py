@@ -47,6 +47,10 @@ class Layout:
     def risks(self) -> list[str]:
         return [code for group, (code, least) in RISKS.items() if 0 < len(self.groups.get(group, ())) < least]
 
+    @property
+    def single(self) -> list[str]:
+        return [group for group in RISKS if len(self.groups.get(group, ())) == 1]
+
 
 def profile_for(count: int) -> str:
     return "one_host" if count <= 1 else "three_hosts" if count <= 3 else "production"

@@ -32,6 +32,7 @@ def plan(
     policy: str = STRICT,
     dry: bool = False,
     apart: bool = False,
+    outages: t.Container[str] = (),
 ) -> dict[str, t.Any]:
     """The plan of a rollout, see the filter rollout_plan. A tier that `catalog` does not have gets the defaults of a descriptor."""
     if policy not in POLICIES:
@@ -39,7 +40,7 @@ def plan(
     tiers = [tier_of(name, catalog.get(name) or complete({}), hosts, gates.get(name), leaders.get(name) or ()) for name, hosts in members.items()]
     fixing = {tier.name for tier in tiers if tier.fixed}
     against = {
-        tier.name: [*unsupported(tier.name, tier.descriptor, members[tier.name], policy), *refusals(tier, fixing, policy), *split_by_limit(tier)]
+        tier.name: [*unsupported(tier.name, tier.descriptor, members[tier.name], policy), *refusals(tier, fixing, policy, outages), *split_by_limit(tier)]
         for tier in tiers
     }
     refused = [sentence for sentences in against.values() for sentence in sentences]

@@ -26,8 +26,8 @@ def rule_for(reason: Values, tier: Tier) -> Values:
     return next((rule for rule in tier.descriptor["gate"]["findings"] if rule["code"] == reason["code"]), COMMON.get(reason["code"], {}))
 
 
-def refusals(tier: Tier, fixing: t.Collection[str], policy: str) -> t.Iterator[str]:
-    """Why nothing of the tier may be changed, each a sentence with what would help."""
+def refusals(tier: Tier, fixing: t.Collection[str], policy: str, outages: t.Container[str]) -> t.Iterator[str]:
+    """Why nothing of the tier may be changed, each a sentence with what would help. ``outages`` has the tiers whose only member may restart."""
     if policy == STRICT:
         for member in tier.members:
             if member.state == SILENT:
@@ -49,7 +49,7 @@ def refusals(tier: Tier, fixing: t.Collection[str], policy: str) -> t.Iterator[s
         for reason in grave:
             subject = f"{reason['subject']} " if reason.get("subject") else ""
             yield f"{title}: {subject}{reason['text']} ({reason['code']}) {advice(reason, tier)}"
-        if not grave and policy != FORCED:
+        if not grave and policy != FORCED and not (tier.name in outages and len(tier.members) == 1):
             yield from shortage(title, tier, result)
 
 
@@ -120,4 +120,5 @@ def shortage(title: str, tier: Tier, result: Values) -> t.Iterator[str]:
         away = [member.host for member in tier.members if member.broken]
         state = f"it can lose none of its {len(tier.members)}" if margin == 0 else f"it has {-margin} members too few already"
         cure = f"Bring {', '.join(away)} back" if away else "Add members"
-        yield f"{title}: {names} must restart, which takes one member away at a time, and {state}. {cure}, or {FORCE}."
+        always = f" rollout_accept_outages: [{tier.name}] allows that in every run." if len(tier.members) == 1 else ""
+        yield f"{title}: {names} must restart, which takes one member away at a time, and {state}. {cure}, or {FORCE}.{always}"

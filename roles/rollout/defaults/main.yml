@@ -1,6 +1,7 @@
 ---
 # Each variable is documented in meta/argument_specs.yml.
 rollout_policy: strict
+rollout_accept_outages: []
 rollout_forced_because: ""
 rollout_gate_interval: 2.0
 rollout_gate_healthy_time: 30.0

@@ -9,6 +9,11 @@ argument_specs:
       rollout_keeper:
         description: Host that keeps the platform's lock. By default the first of group C(ops), or of all.
         type: str
+      rollout_accept_outages:
+        type: list
+        elements: str
+        default: []
+        description: Tiers that may restart although they have only one member. The plan announces the outage instead of refusing it.
       rollout_policy:
         description:
           - What a gate does with findings. V(strict) lets nothing pass that has one, V(no_worse) tolerates those that were there before the rollout, V(forced)

@@ -8,14 +8,16 @@ __rollout_backup_home: "{{ hostvars[__rollout_backup_host].backup_directory
   | default(hostvars[__rollout_backup_host].platform_root | default('/srv/platform') ~ '/backup') }}"
 # Seconds for which a rollout waits for a running backup. A rollback does not wait.
 __rollout_backup_patience: "{{ 0 if rollout_do.hurried | default(false) or rollout.back_to | default('') else 300 }}"
+# Whether the step asks if a tier's only member may stop, which the inventory allows.
+__rollout_outage: "{{ rollout_do.phase == 'before' and rollout_tier in rollout_accept_outages and __platform_catalog[rollout_tier].hosts | length == 1 }}"
 # What the step `rollout_do` asks of gates.
 __rollout_question:
   phase: "{{ rollout_do.phase }}"
   target: "{{ omit if rollout_do.phase == 'final' else inventory_hostname }}"
   not_before: "{{ rollout_switched.begun | default(omit) if rollout_do.since | default('') == 'switch'
     else host_maintained.time if rollout_do.since | default('') == 'reboot' and host_reboot.rebooted | default(false) else omit }}"
-  policy: "{{ rollout_policy }}"
-  forced_because: "{{ rollout_forced_because }}"
+  policy: "{{ 'forced' if __rollout_outage else rollout_policy }}"
+  forced_because: "{{ rollout_forced_because or ('rollout_accept_outages names the tier' if __rollout_outage else '') }}"
   baseline: "{{ rollout_steps.baseline | default([]) }}"
   interval: "{{ rollout_gate_interval }}"
   healthy_deadline: "{{ rollout_gate_deadline }}"

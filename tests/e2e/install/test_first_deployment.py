@@ -47,6 +47,7 @@ def test_a_collection_from_an_archive_grows_to_three_hosts_and_keeps_the_data() 
 
         with member(first) as client:
             client.web.orders.insert_many([{"_id": number} for number in range(100)])
+        assert "out of service" in project.play("playbooks/tier.yml", "-e", "tier=mongodb", "-e", "platform_restart=mongodb").text
 
         def grow(inventory: t.Any) -> None:
             for number, address in enumerate(project.addresses[1:], 2):

@@ -12,6 +12,7 @@ from ansible_collections.novacorrente.platform.plugins.filter.rollback_set impor
 from ansible_collections.novacorrente.platform.plugins.filter.rollout_members import rollout_members
 from ansible_collections.novacorrente.platform.plugins.filter.rollout_plan import rollout_plan
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import Container, Seen, Wanted, judge, serving
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
 
 ZONES = {"data1": "a", "data2": "b", "data3": "c", "data4": "a"}
 
@@ -298,12 +299,19 @@ def test_a_loss_that_the_cluster_cannot_take():
     found = plan_of("edge", {"edge1": staged()}, gate(0))[0]
     assert found["refused"] == [
         "edge: edge1 must restart, which takes one member away at a time, and it can lose none of its 1. "
-        "Add members, or announce the outage and run with -e rollout_policy=forced and rollout_forced_because."
+        "Add members, or announce the outage and run with -e rollout_policy=forced and rollout_forced_because. "
+        "rollout_accept_outages: [edge] allows that in every run."
     ]
     forced, tier = plan_of("edge", {"edge1": staged()}, gate(0), policy="forced")
     assert forced["refused"] == [] and tier["outage"] == "out of service during each restart"
     assert plan_of("api", {"app1": staged(starts_first=True)}, gate(0))[0]["refused"] == []
     assert plan_of("edge", {"edge1": staged("reload")})[0]["refused"] == []
+
+
+@pytest.mark.parametrize(("hosts", "outages", "refused"), [(["a"], ["edge"], False), (["a"], ["redis"], True), (["a", "b"], ["edge"], True)])
+def test_an_accepted_outage_is_that_of_a_tiers_only_member(hosts, outages, refused):
+    found = plan({}, {"edge": {host: staged() for host in hosts}}, {"edge": gate(0)}, {}, {}, outages=outages)
+    assert (bool(found["refused"]), found["tiers"]["edge"]["outage"]) == (refused, "out of service during each restart")
 
 
 def test_a_tier_that_is_refused_does_not_keep_the_others_from_their_certificates():
