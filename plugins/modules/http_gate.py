@@ -25,6 +25,7 @@ notes:
   - C(HTTP_UNREACHABLE) (unknown) no way to the host. Look at the host, the network and the firewall.
   - C(HTTP_TLS) (fail) the certificate is expired, of another authority or for another name. Renew it, or correct O(ca_file) or the server name.
   - C(HTTP_STATUS) (wait for 5xx, 408, 425 and 429, else fail) not ready, or the wrong O(path).
+  - C(HTTP_CONDITION) (wait) the answer does not meet O(condition).
   - C(HTTP_SLOW) (wait) slower than O(max_latency).
   - C(HTTP_DEPENDENCY) (wait) a dependency of the member is down. Fix the dependency, the member is not to blame.
   - C(HTTP_DEPENDENCY_UNKNOWN) (unknown) the answer does not name a dependency of O(dependencies).
@@ -86,6 +87,13 @@ options:
     type: list
     elements: int
     default: [200]
+  condition:
+    description:
+      - A JMESPath expression that must be C(true) for the JSON body of a member's answer, such as C(status == 'ok').
+      - It needs the Python package jmespath where the module runs.
+    type: str
+    default: ''
+    version_added: 0.3.0
   max_latency:
     description: Seconds that an answer may take.
     type: float
@@ -222,6 +230,17 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gates impor
 MEMBER = {"server_name": {"type": "str", "default": ""}, "others": {"type": "list", "elements": "str", "default": []}}
 
 
+def compiled(condition: str) -> t.Any:
+    try:
+        import jmespath
+    except ImportError:
+        raise gate.GateError("condition needs the Python package jmespath (python3-jmespath) where this module runs.") from None
+    try:
+        return jmespath.compile(condition)
+    except ValueError as error:
+        raise gate.GateError(f"condition is {condition!r}; accepted is a JMESPath expression, such as status == 'ok'. {error}") from None
+
+
 def fetcher_of(params: t.Mapping[str, t.Any]) -> http.Fetcher:
     """Raises GateError or addresses.AddressError where parameters cannot be used."""
     if params["phase"] == "after" and params["not_before"] is not None and not params["started_key"]:
@@ -232,6 +251,7 @@ def fetcher_of(params: t.Mapping[str, t.Any]) -> http.Fetcher:
         started=params["started_key"],
         dependencies=params["dependencies_key"],
         member_header=params["member_header"],
+        condition=compiled(params["condition"]) if params["condition"] else None,
     )
     if any(member["others"] for member in params["members"]) and not params["started_key"]:
         raise gate.GateError("others needs started_key, else nobody can tell which of two that answer was started last.")
@@ -255,6 +275,7 @@ def main() -> t.NoReturn:
             "ca_file": {"type": "path"},
             "timeout": {"type": "float", "default": 3.0},
             "statuses": {"type": "list", "elements": "int", "default": [200]},
+            "condition": {"type": "str", "default": ""},
             "max_latency": {"type": "float", "default": 1.0},
             "min_available": {"type": "int"},
             "dependencies": {"type": "list", "elements": "str", "default": []},

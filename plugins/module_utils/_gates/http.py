@@ -38,7 +38,7 @@ PROBLEMS = {
 class Look:
     """One answer. ``problem`` as https.Answer has it. None and empty stand for what the answer does not tell; ``started`` is epoch seconds.
 
-    ``dependencies`` holds (state, required) by name; None where the answer has no such table.
+    ``dependencies`` holds (state, required) by name; None where the answer has no such table. ``unmet`` says why the answer does not meet the condition.
     """
 
     status: int = 0
@@ -48,6 +48,7 @@ class Look:
     version: str = ""
     started: float | None = None
     dependencies: t.Mapping[str, tuple[str, bool]] | None = None
+    unmet: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -115,7 +116,7 @@ def member_reasons(name: str, look: Look, limits: Limits) -> list[Reason]:
         down = [f"{key} {state}" for key, (state, _required) in sorted((look.dependencies or {}).items()) if state != "up"]
         text = f"answers {look.status}; accepted is {accepted}" + (f" (it says: {', '.join(down)})" if down else "")
         return [Reason("HTTP_STATUS", WAIT if passing else FAIL, text, name)]
-    reasons = []
+    reasons = [Reason("HTTP_CONDITION", WAIT, look.unmet, name, forceable=True)] if look.unmet else []
     if look.seconds > limits.max_latency:
         text = f"took {look.seconds:.2f} s to answer; {limits.max_latency:g} s are allowed"
         reasons.append(Reason("HTTP_SLOW", WAIT, text, name, forceable=True))
@@ -200,6 +201,8 @@ class Keys:
     started: str = ""
     dependencies: str = "dependencies"
     member_header: str = ""
+    # A compiled JMESPath expression.
+    condition: t.Any = None
 
 
 def look_of(answer: https.Answer, keys: Keys) -> Look:
@@ -217,7 +220,19 @@ def look_of(answer: https.Answer, keys: Keys) -> Look:
         version=version if isinstance(version, str) else "",
         started=epoch(at(document, keys.started)),
         dependencies=dependencies_of(at(document, keys.dependencies)),
+        unmet=unmet_by(document, keys.condition) if keys.condition else "",
     )
+
+
+def unmet_by(document: t.Any, condition: t.Any) -> str:
+    """Why a document does not meet a condition; empty where it does. Only true counts: a path alone would also pass for "degraded"."""
+    if document is None:
+        return f"answers with no JSON document, so {condition.expression!r} cannot hold"
+    try:
+        found = condition.search(document)
+    except (ValueError, TypeError):
+        return f"answers with a document whose types do not fit {condition.expression!r}"
+    return "" if found is True else f"answers with a document for which {condition.expression!r} is {'false' if found is False else 'not a truth value'}"
 
 
 def at(document: t.Any, way: str) -> t.Any:
@@ -304,4 +319,5 @@ class Fetcher:
         if member and not answer.problem and answer.status < 500:
             with self.lock:
                 self.served.add(member)
-        return look_of(answer, self.keys)
+        # The load balancer's URL may lead to another document.
+        return look_of(answer, dataclasses.replace(self.keys, condition=None))

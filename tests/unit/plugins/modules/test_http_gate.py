@@ -203,3 +203,27 @@ def test_what_cannot_be_asked_is_refused_at_once(ask, params, text):
     result = ask({"app1": "127.0.0.1:1"}, **params)
     assert result["rc"] == 1 and text in result["msg"]
     assert "verdict" not in result
+
+
+@pytest.mark.parametrize(
+    ("document", "condition", "codes"),
+    [
+        ({"status": "ok"}, "status == 'ok'", []),
+        ({"status": "degraded"}, "status == 'ok'", ["HTTP_CONDITION"]),
+        ({"status": "degraded"}, "status", ["HTTP_CONDITION"]),
+        ({"checks": [{"up": True}, {"up": False}]}, "length(checks[?!up]) == `0`", ["HTTP_CONDITION"]),
+        ({"checks": 3}, "length(checks) > `0`", ["HTTP_CONDITION"]),
+        (None, "status != 'degraded'", ["HTTP_CONDITION"]),
+    ],
+)
+def test_a_condition_on_the_health_document(service, ask, document, condition, codes):
+    app1 = service()
+    app1.document = document
+    result = ask({"app1": app1}, condition=condition, wait=False)
+    assert ([reason["code"] for reason in result["reasons"]], result["rc"]) == (codes, len(codes))
+
+
+def test_a_condition_that_is_no_expression_is_refused_before_any_request(service, ask):
+    app1 = service()
+    result = ask({"app1": app1}, condition="status = ok")
+    assert result["rc"] == 1 and "accepted is a JMESPath expression" in result["msg"] and app1.requests == []
