@@ -88,6 +88,8 @@ def status_report(
 
 def member(tier: str, host: str, status: Values | None, gates: Values) -> dict[str, t.Any]:
     """A member as its host and its cluster's gates see it. What several gates know of it is joined, such as the roles in two clusters."""
+    # A member that runs on no host is known to its gate only.
+    status = next(({tier: result["remote"]} for result in gates.values() if "remote" in result), status)
     seen = (status or {}).get(tier)
     known = [(name, result.get("observed", {}).get("members", {}).get(host) or {}) for name, result in gates.items()]
 
@@ -101,7 +103,7 @@ def member(tier: str, host: str, status: Values | None, gates: Values) -> dict[s
     versions = {service["version"] or digest(service["image"]) for service in services} - {""}
     return {
         "tier": tier,
-        "host": host,
+        "host": (seen or {}).get("place", host),
         "version": joined("version") or ", ".join(sorted(versions)),
         "role": joined("role"),
         "lag": joined("lag"),

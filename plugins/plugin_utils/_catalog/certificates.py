@@ -25,7 +25,7 @@ def certificate_table(catalog: t.Mapping[str, Entry], domain: str, vip: str, var
     return {
         name: {
             "names": list(dict.fromkeys([domain, *route_hosts(catalog)])) if wanted["domain"] else [],
-            "addresses": list(filter(None, [vip, internal])) if wanted["virtual_address"] else [],
+            "addresses": list(filter(None, [vip, internal])) if wanted["virtual_address"] else list((entry["remote"] or {}).get("addresses", ())),
             "usages": list(wanted["usages"]),
             "ports": sorted({port_number(port, variables) for port in entry["ports"] if port["tls"]}),
         }

@@ -258,6 +258,13 @@ BACKUP: Spec = {
     "after": names("Tiers after whose restore its hook `restored` runs on its hosts, with restore_tiers and restore_only."),
 }
 
+REMOTE: Spec = {
+    "name": text("Name of the cluster in platform_kubernetes."),
+    "addresses": names("Where the edge and Prometheus reach it."),
+    "port": whole("Its TLS port at those addresses."),
+    "networks": names("Where its connections come from, for the firewalls of the tiers that it uses."),
+}
+
 DESCRIPTOR: Spec = {
     "title": text("Name for people. By default the tier's."),
     "kind": text(
@@ -268,6 +275,7 @@ DESCRIPTOR: Spec = {
     "group": text("Inventory group of its hosts. By default the tier's name."),
     "enabled": optional("A variable decides on which hosts of the group the tier runs. By default it runs on all.", ENABLED),
     "part_of": text("Tier that includes this one: a rollout or rollback of that tier alone covers this one, too."),
+    "remote": optional("Set for an application on Kubernetes. It runs on no host: its one host only stands for it in plans and plays.", REMOTE),
     "members": section("How many members it needs.", MEMBERS),
     "images": names("Keys of platform_images that it runs. `a|b` is a, or b where a is missing."),
     "versions": optional("Supported versions of its server. The plan refuses an image that tells another one, unless the tier runs it already.", VERSIONS),

@@ -72,9 +72,12 @@ def tier_rules(network: Network, entry: Entry, host: str, variables: t.Mapping[s
             own += [other for other in network.groups["all"] if other not in own and entry["name"] in network.installed(other)]
         if host not in own:
             continue
-        special = {"self": own, entry["name"]: own, "clients": [other for name in entry["clients"] for other in network.tier_hosts(name)]}
+        remote = {name: place for name in entry["clients"] if (place := network.catalog.get(name, {}).get("remote"))}
+        clients = [other for name in entry["clients"] if name not in remote for other in network.tier_hosts(name)]
+        special = {"self": own, entry["name"]: own, "clients": clients}
         named = {word: special[word] if word in special else network.tier_hosts(word) for word in port["from"]}
-        rule = rule_of(entry["name"], port, network.sources(port["from"], named.__getitem__))
+        networks = [each for place in remote.values() for each in place["networks"] if "clients" in port["from"]]
+        rule = rule_of(entry["name"], port, sorted({*network.sources(port["from"], named.__getitem__), *networks}))
         rules.setdefault(repr(rule), {**rule, "ports": []})["ports"].append(port_number(port, variables))
     return list(rules.values())
 

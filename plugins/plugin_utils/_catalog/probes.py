@@ -21,7 +21,7 @@ RESERVED = ("api_read", "api_write", "websocket", "s3")
 
 def survives_restart(entry: Entry) -> bool:
     """Whoever runs a tier on one host has accepted its outage, unless a new release starts beside the old one."""
-    return len(entry["hosts"]) > 1 or bool(entry["update"]["slots"])
+    return len(entry["hosts"]) > 1 or bool(entry["update"]["slots"] or entry["remote"])
 
 
 def probe_plan(catalog: t.Mapping[str, Entry], rates: t.Mapping[str, t.Any], budget: t.Mapping[str, t.Mapping[str, float]]) -> dict[str, t.Any]:

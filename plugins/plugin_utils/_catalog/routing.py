@@ -23,12 +23,16 @@ def backend_of(entry: Entry, address: t.Callable[[str], str], overrides: Overrid
     members = given["members"] if "members" in given else {host: address(host) for host in entry["hosts"]}
     slots = {f"-{slot}": port for slot, port in given["slots"].items() if port}
     ports = slots or {"": entry["backend"]["port"]}
+    servers = [{"name": f"{host}{slot}", "host": host, "address": f"{at}:{port}"} for host, at in members.items() for slot, port in ports.items()]
+    if remote := entry["remote"]:
+        # The pods' certificate is issued for the host that stands for them.
+        servers = [{"name": f"{remote['name']}-{at}", "host": entry["hosts"][0], "address": f"{at}:{remote['port']}"} for at in remote["addresses"]]
     return {
         **entry["backend"],
         "name": name,
         "health": given["health"],
         "timeout_seconds": int(given["timeout_seconds"]),
-        "servers": [{"name": f"{host}{slot}", "host": host, "address": f"{at}:{port}"} for host, at in members.items() for slot, port in ports.items()],
+        "servers": servers,
     }
 
 

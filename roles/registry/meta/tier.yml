@@ -5,7 +5,7 @@ kind: service
 order: 1
 memory: [registry_memory_max]
 ports:
-  - {port: 5000, purpose: image registry, variable: platform_registry, from: [platform, operations], tls: true, monitored: true}
+  - {port: 5000, purpose: image registry, variable: platform_registry, from: [platform, clients, operations], tls: true, monitored: true}
 certificate: {usages: [serverAuth]}
 units: [docker-registry.service]
 validation:
