@@ -6,6 +6,9 @@
 - name: Check new images
   import_playbook: internal/image_gate.yml
 
+- name: Announce the applications that will be removed from clusters
+  import_playbook: internal/cluster_leftovers.yml
+
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml
   vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one"}

@@ -1,6 +1,17 @@
 ---
 # The end of every rollout. It releases the lock, notifies people, and fails the run if any host has `rollout_problems`.
 # With rollout_outlived the lock stays, as something that the run began may outlive it.
+- name: Record the releases that passed in clusters
+  hosts: "{{ lookup('novacorrente.platform.rollout', 'remote') | join(',') or 'nobody' }}"
+  gather_facts: false
+  tags: [always]
+  tasks:
+    - name: Record the release set that passed in the cluster
+      novacorrente.platform.kubernetes_release: {state: proven, tier: "{{ item }}", set: "{{ rollout.back_to | default(rollout.run, true) }}"}
+      loop: "{{ lookup('novacorrente.platform.rollout', 'passed', remote=true) }}"
+      # The lock has to be released. The next run asks the final gate again, and records the release.
+      ignore_errors: true  # noqa ignore-errors
+
 - name: Close the rollout
   hosts: "{{ lookup('novacorrente.platform.rollout', 'closing') }}"
   gather_facts: false

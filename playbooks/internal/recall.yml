@@ -7,7 +7,7 @@
   strategy: ansible.builtin.free
   tasks:
     - name: Read the releases of the member
-      ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: recall.yml}
+      ansible.builtin.include_role: {name: "{{ lookup('novacorrente.platform.rollout', 'recall') }}", tasks_from: recall.yml}
       loop: "{{ lookup('novacorrente.platform.rollout', 'mine') | map(attribute='tier') }}"
       loop_control: {loop_var: rollout_tier}
 

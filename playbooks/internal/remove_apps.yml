@@ -1,6 +1,28 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Removes what leftovers.yml has announced, once the rollout has succeeded: the edge has dropped the routes by then, and no rollback brings them back.
+- name: Remove applications from clusters
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'clusters') if lookup('novacorrente.platform.rollout', 'succeeded') else 'nobody' }}"
+  gather_facts: false
+  vars_files: [../../roles/rollout/vars/main.yml]
+  tasks:
+    - name: Remove the applications that a cluster no longer runs
+      when: app_kubernetes_left | default([]) | length > 0
+      block:
+        - name: Remove their objects, and wait for their pods
+          novacorrente.platform.kubernetes_release: {state: removed, tier: "{{ item.name }}", cluster: "{{ item.cluster }}"}
+          loop: "{{ app_kubernetes_left }}"
+          loop_control: {label: "{{ item.name }}"}
+
+        - name: Leave their accounts and firewall rules to the next play
+          ansible.builtin.set_fact:
+            app_left: "{{ app_left | default({'members': [], 'jobs': []}) | combine({'remote': app_kubernetes_left | map(attribute='name')}) }}"
+            app_kubernetes_left: []
+      rescue:
+        - name: Note what went wrong
+          ansible.builtin.set_fact:
+            rollout_problems: "{{ rollout_problems | default([]) + ['The removal of applications from a cluster: ' ~ __rollout_cause] }}"
+
 - name: Remove applications
   # All managed hosts, as each firewall may have a rule for them, and those that had nothing but these applications.
   hosts: "{{ (remove_managed + remove_hosts) | join(',') if remove_left and lookup('novacorrente.platform.rollout', 'succeeded') else 'nobody' }}"
@@ -13,7 +35,8 @@
     remove_hosts: "{{ groups['all'] | zip(groups['all'] | map('extract', hostvars, 'app_left') | map('default', none)) | selectattr(1) | map('first') }}"
     remove_managed: "{{ lookup('novacorrente.platform.hosts', 'names') }}"
     remove_catalog: "{{ lookup('novacorrente.platform.catalog') }}"
-    remove_gone: "{{ remove_left | map(attribute='members') | flatten | unique | reject('in', remove_catalog) | list }}"
+    remove_gone: "{{ (remove_left | map(attribute='members') + remove_left | map(attribute='remote', default=[])) | flatten | unique
+      | reject('in', remove_catalog) | list }}"
   tasks:
     - name: Remove applications, their accounts and their firewall rules
       block:

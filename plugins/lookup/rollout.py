@@ -233,8 +233,18 @@ class Questions(Inputs):
     def ask_worked(self) -> bool:
         return bool(self.run.outcomes)
 
-    def ask_passed(self) -> list[str]:
-        return self.run.passed(self.host)
+    def ask_passed(self, remote: bool = False) -> list[str]:
+        return [tier for tier in self.run.passed(self.host) if bool(self.catalog[tier]["remote"]) == remote]
+
+    def ask_remote(self) -> dict[str, list[str]]:
+        """The run's tiers that run on no host, by the host that stands for them."""
+        remote = [entry for entry in self.tiers.values() if entry["remote"]]
+        return {host: [entry["name"] for entry in remote if host in entry["hosts"]] for each in remote for host in each["hosts"]}
+
+    def ask_recall(self) -> str:
+        """The role whose recall.yml reads the releases of `rollout_tier`."""
+        entry = self.catalog[self.variables["rollout_tier"]]
+        return str(entry["role"]) if entry["remote"] else "novacorrente.platform.rollout"
 
     def ask_witnesses(self) -> list[str]:
         return self.run.witnesses() if self.run.probed else []

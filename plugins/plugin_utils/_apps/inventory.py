@@ -16,7 +16,7 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.filter.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, cron, image, services, spec
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import LOADER, Inventory, catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import LOADER, Inventory, catalog_of, clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.resolver import ipv4
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import registry_logins
@@ -51,7 +51,8 @@ class Applications:
 
     def __init__(self, variables: t.Mapping[str, t.Any], templar: t.Any) -> None:
         self.inventory = Inventory(variables, templar)
-        self.providers = services.providers_of(catalog_of(variables, templar))
+        self.catalog = catalog_of(variables, templar)
+        self.providers = services.providers_of(self.catalog)
         self.settings: dict[str, services.Fields] = {}
 
     def read(self, name: str, only: t.Container[str] = spec.KEYS) -> spec.App:
@@ -82,13 +83,15 @@ class Applications:
         proxied = services.proxied(app, self.providers)
         ways = [services.way_through(self.providers[each]["offers"], self.fields(name, each, app["uses"][each])) for each in proxied]
         settings = {**app, "services": compose.names_of(app), "proxied": ways, "owner": str(compose.UID)}
-        if app["schedule"]:
+        if app["kubernetes"]:
+            settings.update(cluster=clusters_of(self.inventory)[0][app["kubernetes"]["cluster"]], services=["app"])
+        elif app["schedule"]:
             due = cron.parse(app["schedule"])
             settings.update(due=due._asdict(), on_calendar=cron.on_calendar(due, self.inventory.value("platform_time_zone", "Etc/UTC")))
         return settings
 
-    def release(self, name: str) -> dict[str, t.Any]:
-        """The images and generated files of the member on this host."""
+    def member(self, name: str) -> compose.Member:
+        """The application on this host, or in its cluster."""
         app, value = self.read(name), self.inventory.value
         try:
             config = resolve(app["image"], access_of({each: value(each, "") for each in REGISTRY_VARIABLES}))
@@ -100,16 +103,21 @@ class Applications:
         member = compose.Member(
             app,
             config,
-            value("inventory_hostname", ""),
+            app["kubernetes"]["cluster"] if app["kubernetes"] else value("inventory_hostname", ""),
             ipv4(str(value("platform_address", ""))),
             value("platform_domain", ""),
             self.providers,
             {service: self.fields(name, service, given) for service, given in app["uses"].items()},
-            value("app_proxy_image", "") if needs_proxy else "",
+            value("__app_kubernetes_proxy_image" if app["kubernetes"] else "app_proxy_image", "") if needs_proxy else "",
         )
         if not compose.command_of(member, app["command"]):
             raise AnsibleError(f"platform_apps.{name}.command is missing, and the image has none. Accepted is a text or a list of words.")
-        return {"images": list(filter(None, [config.reference, member.proxy_image])), "files": compose.files_of(member)}
+        return member
+
+    def release(self, name: str) -> dict[str, t.Any]:
+        """The images and generated files of the member on this host."""
+        member = self.member(name)
+        return {"images": list(filter(None, [member.image.reference, member.proxy_image])), "files": compose.files_of(member)}
 
     def accounts(self, service: str) -> list[t.Any]:
         """The accounts that a service must have, and those that it must no longer have."""

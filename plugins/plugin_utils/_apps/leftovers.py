@@ -26,7 +26,7 @@ def leftovers(catalog: t.Mapping[str, Entry], facts: Facts) -> dict[str, dict[st
     """The ``members`` and the timers of ``jobs`` to remove, for each host that has any."""
     found = {}
     for host, fact in facts.items():
-        wanted = on_host(catalog, host)
+        wanted = {name: entry for name, entry in on_host(catalog, host).items() if not entry["remote"]}
         members = sorted(name for name in fact.get("apps", ()) if name not in wanted)
         # Only a job has the hook that writes a timer.
         jobs = sorted(name for name in fact.get("jobs", ()) if name not in wanted or "settle" not in wanted[name]["hooks"])
@@ -35,13 +35,25 @@ def leftovers(catalog: t.Mapping[str, Entry], facts: Facts) -> dict[str, dict[st
     return found
 
 
-def with_leftovers(catalog: t.Mapping[str, Entry], facts: Facts) -> Catalog:
-    """The catalog as the firewall must see it. A member serves until the edge has forgotten it, and finishes its work after that."""
+def with_leftovers(catalog: t.Mapping[str, Entry], facts: Facts, remote: t.Iterable[t.Mapping[str, t.Any]] = ()) -> Catalog:
+    """The catalog as the firewall must see it. A member serves until the edge has forgotten it, and finishes its work after that.
+
+    ``remote`` are the leftovers in clusters. An application that moves is in two places for a while, and each place gets an entry.
+    """
     found = dict(catalog)
+
+    def admit(name: str, uses: t.Iterable[str]) -> None:
+        found.update({used: {**found[used], "clients": [*found[used]["clients"], name]} for used in uses if used in found})
+
+    for row in remote:
+        name = f"{row['name']} in {row['cluster']}"
+        found[name] = {**entry_of(Source(name, "", "", {"kind": "application", "remote": {"networks": row["networks"]}}, hosts=()), {}), "clients": []}
+        admit(name, row["uses"])
     for host, left in leftovers(catalog, facts).items():
         for name in left["members"]:
             stored = facts[host]["apps"][name]
+            name += " on hosts" * bool(name in catalog and catalog[name]["remote"])
             entry = found.get(name) or {**entry_of(Source(name, "", "", {"kind": "application", "ports": stored["ports"]}, hosts=()), {}), "clients": []}
             found[name] = {**entry, "hosts": [*entry["hosts"], host]}
-            found.update({used: {**found[used], "clients": [*found[used]["clients"], name]} for used in stored["uses"] if used in found})
+            admit(name, stored["uses"])
     return found

@@ -15,6 +15,7 @@ import re
 import typing as t
 import zlib
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import target
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
 
 App = dict[str, t.Any]
@@ -41,6 +42,7 @@ class Key(t.NamedTuple):
 KEYS: dict[str, Key] = {
     "image": Key(v.matching(r"\S+", "an image, such as registry.example.org/team/backend:1.4.2")),
     "hosts": Key(v.matching(r"[\w.-]+", "the name of an inventory group"), shapes=True),
+    "kubernetes": Key(target.target, shapes=True),
     "command": Key(v.command),
     "entrypoint": Key(v.command),
     "env": Key(v.dict_of(v.matching(r"[A-Za-z_][\w.-]*", "a name of letters, digits and ._-"), v.text), {}),
@@ -90,10 +92,11 @@ class Problem:
     problem: str
     accepted: str
     code: str = "APP_VALUE"
+    root: str = "platform_apps"
 
     @property
     def variable(self) -> str:
-        return ".".join(filter(None, ["platform_apps", self.app, self.key]))
+        return ".".join(filter(None, [self.root, self.app, self.key]))
 
     def __str__(self) -> str:
         shown = "" if self.value is None else f" ({self.value!r})"
@@ -113,7 +116,8 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
     if not isinstance(given, t.Mapping):
         return app, [Problem(name, "", None, "is not a dictionary", "a dictionary with at least image and hosts")]
     stated = [str(key) for key, value in given.items() if value is not None]
-    problems = [Problem(name, key, None, "is missing", "an application with image and hosts") for key in ("image", "hosts") if key not in stated]
+    needed = ("image",) if "kubernetes" in stated else ("image", "hosts")
+    problems = [Problem(name, key, None, "is missing", "an application with image and hosts") for key in needed if key not in stated]
     for key in stated:
         if key not in KEYS:
             problems.append(Problem(name, key, None, f"is not a key of an application{suggestion(key, KEYS)}", f"one of {', '.join(KEYS)}", "APP_KEY_UNKNOWN"))
@@ -125,6 +129,10 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
             except v.Refused as refused:
                 hidden = KEYS[key].secret or key == "env"
                 problems.append(Problem(name, key + refused.below, None if hidden else refused.value, refused.problem, refused.accepted))
+    if app["kubernetes"]:
+        app.update(target.completed(app, stated))
+        # They need all keys.
+        problems += [Problem(name, *fault) for fault in target.faults(app, stated)] if only is KEYS else []
     problems += contradictions(app, stated)
     return {**app, **derived(app, stated)}, problems
 

@@ -8,19 +8,25 @@ Private to this collection.
 
 from __future__ import annotations
 
+import os
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services, target
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, App, Problem, parse, route_of, suggestion
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import OWN_PATH
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Flags, Groups, Source, build, unset
 
 ROLE = "novacorrente.platform.app"
+KUBERNETES_ROLE = "app_kubernetes"
+Clusters = t.Mapping[str, target.Values]
 READY = f"{OWN_PATH}/ready"
 METRICS = f"{OWN_PATH}/metrics"
 PROXY_MEMORY_MIB = 96
 # Directories in platform_root and words of the firewall that are no tiers.
 RESERVED = ("all", "any", "app", "clients", "containers", "exporter", "healer", "host", "journal", "operations", "ops", "platform", "probe", "self", "shipper")
+
+# Findings of kubernetes_gate that do not refuse a plan: a new release may be the cure, and no pod stops before a new one is available.
+FIXED = ("MISSING", "IMAGE_PULL", "CONFIG", "CRASH_LOOP", "OUT_OF_MEMORY", "QUOTA", "POD_REFUSED", "STALLED", "NO_REPLICAS", "JOB_FAILED")
 
 
 def prefix_of(name: str) -> str:
@@ -28,19 +34,61 @@ def prefix_of(name: str) -> str:
 
 
 def with_applications(
-    sources: t.Sequence[Source], given: t.Mapping[str, t.Any], path: str, groups: Groups, images: t.Container[str], domain: str, flags: Flags = unset
+    sources: t.Sequence[Source],
+    given: t.Mapping[str, t.Any],
+    path: str,
+    groups: Groups,
+    images: t.Container[str],
+    domain: str,
+    flags: Flags = unset,
+    clusters: Clusters | None = None,
 ) -> tuple[Catalog, list[Problem]]:
     """The catalog of ``sources`` and the applications that can be read, and all problems. ``path`` is the role's. ``images`` is platform_images."""
     parsed = [parse(name, entry, SHAPING) for name, entry in given.items()]
-    apps = [app for app, _problems in parsed if "kind" in app and app["hosts"]]
+    apps = [app for app, _problems in parsed if "kind" in app and (app["hosts"] or app["kubernetes"])]
+    clusters = clusters or {}
     examples = {source.name: source for source in sources if source.descriptor.get("example")}
     # Who names a group of their own applications api or worker, and has no image of the example, does not ask for the example.
     unwanted = {name for name, source in examples.items() if any(app["hosts"] == name for app in apps) and source.descriptor["images"][0] not in images}
     kept = [source for source in sources if source.name not in unwanted]
     taken = {source.name for source in sources} - set(examples)
-    providers = services.providers_of(build(kept, groups, flags))
-    catalog = build([*kept, *(source_of(app, path, groups, providers) for app in apps if app["name"] not in taken)], groups, flags)
-    return catalog, [*(problem for _app, problems in parsed for problem in problems), *misfits(apps, groups, catalog, taken, domain)]
+    others = build(kept, groups, flags)
+    own = [
+        remote_source(app, path, groups, others, clusters[app["kubernetes"]["cluster"]])
+        if app["kubernetes"]
+        else source_of(app, path, groups, services.providers_of(others))
+        for app in apps
+        if app["name"] not in taken and (not app["kubernetes"] or app["kubernetes"]["cluster"] in clusters)
+    ]
+    catalog = build([*kept, *own], groups, flags)
+    wrong = [*misfits(apps, groups, catalog, taken, domain, clusters), *cluster_misfits([app for app in apps if app["kubernetes"]], catalog, clusters)]
+    return catalog, [*(problem for _app, problems in parsed for problem in problems), *wrong]
+
+
+def acting_host(groups: Groups, others: Catalog) -> tuple[str, ...]:
+    """The host in whose name the controller works in clusters. Nothing runs there. By name, since AWX does not keep the order of a group."""
+    return tuple(sorted(groups.get("ops") or [host for entry in others.values() for host in entry["hosts"]])[:1])
+
+
+def remote_source(app: App, path: str, groups: Groups, others: Catalog, cluster: target.Values) -> Source:
+    """An application on Kubernetes: one member, whose pods the cluster replaces."""
+    hosted, (addresses, port) = descriptor_of(app, services.providers_of(others)), target.entrance(app, cluster)
+    routed = {key: hosted[key] for key in ("routes", "backend", "probe", "alerts") if app["routes"] and not cluster["gateway"]}
+    descriptor = {
+        **{key: hosted[key] for key in ("kind", "order", "images", "backup")},
+        **routed,
+        "group": "ops",
+        # The nodes pull from the platform's registry.
+        "uses": hosted["uses"] + [name for name in others if name == "registry"],
+        "remote": {"name": cluster["name"], "addresses": addresses, "port": port, "networks": cluster["networks"]},
+        "certificate": {} if port else None,
+        "update": {"check_reload": True},
+        "gate": {"scope": "member", "findings": [{"code": f"KUBERNETES_{code}", "fixed": True} for code in FIXED]},
+        "healing": {"enabled": False},
+    }
+    hooks = ("main", "gate", "switch", "retire", *["migrate"] * app["migrates"], *["restored"] * (app["kind"] != "job"))
+    role, folder = f"{ROLE.rpartition('.')[0]}.{KUBERNETES_ROLE}", os.path.join(os.path.dirname(path), KUBERNETES_ROLE)
+    return Source(app["name"], role, folder, descriptor, hooks, prefix_of(app["name"]), acting_host(groups, others))
 
 
 def source_of(app: App, path: str, groups: Groups, providers: services.Providers) -> Source:
@@ -143,7 +191,7 @@ def job_alerts(name: str) -> list[dict[str, t.Any]]:
     ]
 
 
-def misfits(apps: t.Sequence[App], groups: Groups, catalog: Catalog, taken: t.Container[str], domain: str) -> t.Iterator[Problem]:
+def misfits(apps: t.Sequence[App], groups: Groups, catalog: Catalog, taken: t.Container[str], domain: str, clusters: Clusters) -> t.Iterator[Problem]:
     """What is wrong with applications that are right by themselves. ``taken`` are the names of the tiers that no application may replace."""
     prefixes: dict[str, str] = {}
     for app in apps:
@@ -151,15 +199,40 @@ def misfits(apps: t.Sequence[App], groups: Groups, catalog: Catalog, taken: t.Co
         twin = prefixes.setdefault(prefix_of(name), name)
         if name in taken or name in RESERVED or twin != name:
             yield Problem(name, "", None, f"has the name of {'the application ' + twin if twin != name else 'a part of the platform'}", "another name")
-        if not groups.get(app["hosts"]):
+        gateway = app["kubernetes"] and clusters.get(app["kubernetes"]["cluster"], {}).get("gateway")
+        if not app["kubernetes"] and not groups.get(app["hosts"]):
             known = [group for group, hosts in groups.items() if hosts]
             yield Problem(name, "hosts", app["hosts"], f"is no group with hosts{suggestion(app['hosts'], known)}", f"one of {', '.join(known)}", "APP_HOSTS")
-        if app["routes"] and not any(entry["kind"] == "edge" for entry in catalog.values()):
+        if app["routes"] and not gateway and not any(entry["kind"] == "edge" for entry in catalog.values()):
             yield Problem(name, "routes", None, "needs an edge, and the inventory has none", "routes with hosts in the group edge", "APP_ROUTE")
         yield from services.problems(app, services.providers_of(catalog))
     names = {app["name"] for app in apps}
     yield from route_collisions(catalog, names, domain)
     yield from port_collisions(catalog, names)
+
+
+def cluster_misfits(apps: t.Sequence[App], catalog: Catalog, clusters: Clusters) -> t.Iterator[Problem]:
+    """What is wrong between applications on Kubernetes and their clusters."""
+    owners: dict[tuple[str, int], str] = {}
+    providers = services.providers_of(catalog)
+    for app in apps:
+        name, own = app["name"], app["kubernetes"]
+        if (cluster := clusters.get(own["cluster"])) is None:
+            accepted = f"a name in platform_kubernetes: {', '.join(clusters) or 'there is none'}"
+            yield Problem(name, "kubernetes", own["cluster"], f"is no cluster{suggestion(own['cluster'], clusters)}", accepted, "APP_CLUSTER")
+            continue
+        if name not in catalog:
+            yield Problem(name, "kubernetes", None, "needs a host that keeps the platform's lock", "an inventory with a host in the group ops", "APP_HOSTS")
+        if app["routes"] and not cluster["gateway"] and not target.entrance(app, cluster)[0]:
+            accepted = "addresses of nodes that the edge can reach, or a gateway"
+            yield Problem(cluster["name"], "addresses", None, f"is missing, and {name} has routes", accepted, "APP_CLUSTER", "platform_kubernetes")
+        if app["uses"] and not cluster["networks"]:
+            accepted = "the networks from which its pods connect to the hosts"
+            yield Problem(cluster["name"], "networks", None, f"is missing, and {name} uses services", accepted, "APP_CLUSTER", "platform_kubernetes")
+        if app["kind"] == "web" and not cluster["gateway"] and (twin := owners.setdefault((cluster["name"], own["node_port"]), name)) != name:
+            yield Problem(name, "kubernetes.node_port", own["node_port"], f"is also that of {twin}", "a node_port that is free", "APP_PORT")
+        for service in (each for each in services.proxied(app, providers) if providers[each]["offers"]["proxy"]["listen"] == app["port"]):
+            yield Problem(name, "port", app["port"], f"is where its pod offers {service}", "another port", "APP_PORT")
 
 
 def route_collisions(catalog: Catalog, apps: t.Container[str], domain: str) -> t.Iterator[Problem]:

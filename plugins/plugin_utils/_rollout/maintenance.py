@@ -31,7 +31,7 @@ def restart_facts(run: Run, host: str) -> dict[str, Values]:
     for tier, entry in on_host(run.catalog, host).items():
         told = run.staged(tier, host)
         restarts = {"state": CHANGED, "release": told.get("current"), "reasons": reasons, "starts_first": False}
-        found[f"{entry['prefix']}_release"] = {**told, **(restarts if reasons and told.get("current") else {"state": CURRENT})}
+        found[f"{entry['prefix']}_release"] = {**told, **(restarts if reasons and told.get("current") and not entry["remote"] else {"state": CURRENT})}
     return found
 
 
@@ -48,7 +48,7 @@ def host_plan(run: Run) -> dict[str, t.Any]:
 def host_turns(run: Run) -> list[Turn]:
     found = []
     for host in [] if run.dry or run.stopped() else host_plan(run)["tiers"]["hosts"]["roll"]:
-        entries = list(on_host(run.catalog, host).values())
+        entries = [entry for entry in on_host(run.catalog, host).values() if not entry["remote"]]
         undrain = [each for entry in entries for each in hook(entry, "undrain", hurried=True, unchecked=True)]
         planned = turn(MAINTENANCE, "", [host], host_steps(entries), subject=HOST, undrain=undrain)
         found.append({**planned, "always": backups("resumed", entries) + planned["always"]})

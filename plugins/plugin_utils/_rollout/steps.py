@@ -33,6 +33,11 @@ def hook(entry: Values, name: str, shown: str = "", **more: t.Any) -> list[Step]
     return [step("hook", entry, shown, hook=name, **more)] if name in entry["hooks"] else []
 
 
+def release_step(do: str, entry: Values, shown: str = "", **more: t.Any) -> Step:
+    """`switch` or `retire`. A tier that runs on no host has hooks for them."""
+    return step("hook", entry, shown, hook=do, **more) if entry["remote"] else step(do, entry, shown, **more)
+
+
 def backups(state: str, entries: t.Iterable[Values], **more: t.Any) -> list[Step]:
     """The step that holds or resumes the backups of those tiers that have any."""
     tiers = [entry["name"] for entry in entries if entry["backup"]["driver"]]
@@ -47,7 +52,7 @@ def member_steps(entry: Values, staged: Values, way: str = FORWARD, together: bo
     # Gate and drain come first where the switch takes away something that still works.
     if not (reloads or staged.get("starts_first") or together or reverts):
         steps += [step("silence", entry, state="made"), *hook(entry, "gate", "gate before", phase=BEFORE), *hook(entry, "drain", "drain", **after)]
-    steps.append(step("switch", entry, "switch", state="reverted" if reverts else "active"))
+    steps.append(release_step("switch", entry, "switch", state="reverted" if reverts else "active"))
     if reverts:
         # What was drained before the failure serves from here on.
         steps += hook(entry, "undrain", "undrain")
@@ -61,7 +66,7 @@ def member_steps(entry: Values, staged: Values, way: str = FORWARD, together: bo
     if canary and way == FORWARD:
         steps += hook(entry, "canary", "canary", **after) or [step("canary", entry, "canary", hook="gate", **after)]
     if replaces:
-        steps.append(step("retire", entry, "drain"))
+        steps.append(release_step("retire", entry, "drain"))
     return steps + ([] if reloads or reverts else hook(entry, "undrain", "undrain"))
 
 

@@ -27,6 +27,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.ste
     backups,
     hook,
     member_steps,
+    release_step,
     replaces_slot,
     step,
 )
@@ -102,7 +103,7 @@ def change_turns(run: Run, tier: str) -> list[Turn]:
         found += chore(tier, host, hook(entry, "migrate", migrate="expand", vital=True))
     if new:
         # They start together, as a new cluster needs it. Nothing runs there that could be taken down.
-        found.append({**member_turn(run, tier, new, [LOCK, step("switch", entry, state="active")], way, []), "kind": START})
+        found.append({**member_turn(run, tier, new, [LOCK, release_step("switch", entry, state="active")], way, []), "kind": START})
     if roll:
         found += chore(tier, planned["roll"][0], backups("held", [entry]) + hook(entry, "settle_new"))
         found += member_turns(run, tier, roll, way, planned["together"])

@@ -1,0 +1,23 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Says what remove_apps.yml will remove from clusters, and keeps it in the fact `app_kubernetes_left`. Firewalls stay open for those pods until then.
+# Without platform_kubernetes the play has no hosts.
+- name: Ask the clusters which applications they have
+  hosts: "{{ 'nobody' if tier | default('') else lookup('novacorrente.platform.hosts', 'clusters') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: List the applications that the inventory no longer has there
+      novacorrente.platform.kubernetes_release: {state: leftovers, cluster: "{{ item }}"}
+      loop: "{{ platform_kubernetes | list }}"
+      register: __cluster_asked
+
+    - name: Note them
+      ansible.builtin.set_fact:
+        app_kubernetes_left: "{{ __cluster_asked.results | map(attribute='leftovers') | flatten }}"
+
+    - name: Say what is removed after the rollout
+      ansible.builtin.debug:
+        msg: "{{ item.name }}: removed from the cluster {{ item.cluster }}. The data stay."
+      loop: "{{ app_kubernetes_left }}"
+      loop_control: {label: "{{ item.name }}"}

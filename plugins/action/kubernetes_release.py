@@ -1,0 +1,90 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import json
+import typing as t
+
+from ansible.errors import AnsibleActionFail
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import FAIL, UNKNOWN
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import REFUSED, ClusterError
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import CURRENT
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, Applications, access_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import objects
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import Cluster
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, Result, Wanted, api_of, deployed
+
+STATES = ["staged", "before_deploy", "active", "reverted", "retired", "proven", "reported", "removed", "leftovers"]
+ARGUMENTS = {
+    "state": {"type": "str", "choices": STATES, "default": "staged"},
+    "tier": {"type": "str", "default": ""},
+    "cluster": {"type": "str", "default": ""},
+    "release": {"type": "str", "default": ""},
+    "recorded": {"type": "bool", "default": False},
+    "restarted": {"type": "str", "default": ""},
+    "set": {"type": "str", "default": ""},
+}
+
+
+class ActionModule(ActionBase):
+    """Works in the controller's process, so no secret becomes an argument of a module."""
+
+    TRANSFERS_FILES = False
+    _requires_connection = False
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        result = super().run(tmp, task_vars)
+        _unused, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
+        self._applications = Applications(task_vars or {}, self._templar)
+        clusters = json.loads(json.dumps(clusters_of(self._applications.inventory)[0]))
+        name = args["cluster"] or self._cluster_of(args["tier"])
+        if name not in clusters:
+            raise AnsibleActionFail(f"tier is {args['tier']!r} and cluster is {name!r}. Accepted is an application on a cluster of platform_kubernetes.")
+        try:
+            found = self._leftovers(clusters[name]) if args["state"] == "leftovers" else self._act(args, clusters[name])
+        except ClusterError as error:
+            # A cluster that cannot be asked says nothing against a release.
+            verdict = FAIL if error.code == REFUSED else UNKNOWN
+            found = {"failed": True, "verdict": verdict, "msg": f"Cluster {name}: {error} ({error.code})"}
+        return {**result, **found}
+
+    def _cluster_of(self, tier: str) -> str:
+        return str((self._applications.catalog.get(tier, {}).get("remote") or {}).get("name", ""))
+
+    def _leftovers(self, cluster: Cluster) -> Result:
+        left = {name: state for name, state in deployed(api_of(cluster), cluster).items() if self._cluster_of(name) != cluster["name"]}
+        rows = [{"name": name, "cluster": cluster["name"], "uses": state["uses"], "networks": cluster["networks"]} for name, state in left.items()]
+        return {"changed": False, "leftovers": rows}
+
+    def _act(self, args: dict[str, t.Any], cluster: Cluster) -> Result:
+        state, tier, dry = args["state"], str(args["tier"]), bool(self._task.check_mode)
+        member = Member(api_of(cluster), cluster, tier)
+        if state == "staged":
+            found = member.stage(self._wanted(tier, cluster), args["restarted"])
+            # A real run reports the change when it makes it.
+            return {**found, "changed": found["state"] != CURRENT and (dry or bool(self._task.diff))}
+        if state == "removed":
+            return member.remove(dry)
+        if state == "reported" or dry:
+            return member.report()
+        if state == "before_deploy":
+            return member.before_deploy(self._wanted(tier, cluster))
+        if state == "active":
+            return member.activate(args["release"], None if args["recorded"] else self._wanted(tier, cluster), args["restarted"])
+        return member.revert(args["release"]) if state == "reverted" else member.retire() if state == "retired" else member.prove(args["set"])
+
+    def _wanted(self, tier: str, cluster: Cluster) -> Wanted:
+        value, member = self._applications.inventory.value, self._applications.member(tier)
+        builder = objects.Builder(member, cluster, value("__app_kubernetes_proxy_files", {}), value("platform_time_zone", "Etc/UTC"))
+        registries = {image_of(reference).registry for reference in (member.image.reference, member.proxy_image) if reference}
+        logins = {name: login for name, login in access_of({each: value(each, "") for each in REGISTRY_VARIABLES}).logins.items() if name in registries}
+        certificate = value("__app_kubernetes_certificate", "") if builder.inbound else ""
+        live = objects.live_objects(cluster, tier, value("__platform_authorities", "") + "\n", certificate, logins)
+        # Without the marks that Ansible puts on its values.
+        return Wanted(*json.loads(json.dumps([builder.release(), live, self._applications.catalog[tier]["uses"]])))

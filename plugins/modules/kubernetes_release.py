@@ -1,0 +1,104 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+---
+module: kubernetes_release
+short_description: Deploy a release of an application to a Kubernetes cluster
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Does for an entry of C(platform_apps) on a cluster what M(novacorrente.platform.release) does on a host. The role C(app_kubernetes) calls it.
+  - It runs on the controller, and uses server-side apply. Objects that a release no longer has are removed.
+requirements:
+  - The collection kubernetes.core and the Python package kubernetes, on the controller.
+attributes:
+  action:
+    description: Has an action plugin that does all the work.
+    support: full
+  check_mode:
+    description: Can run in check mode.
+    support: full
+    details: The API server makes a dry run of each object, unless the namespace does not exist yet.
+  diff_mode:
+    description: Shows what changes.
+    support: full
+    details: Secrets are named, and never shown.
+options:
+  state:
+    description:
+      - V(staged) compares the inventory with the cluster, and writes nothing. V(reported) only reads which releases the cluster has.
+      - V(before_deploy) runs that command as a Job, once for each release.
+      - V(active) applies O(release), and does not wait for its pods. V(reverted) applies the release before it.
+      - V(retired) ends a switch, and removes old releases. V(proven) records the current release as the last known good one.
+      - V(leftovers) lists the applications in O(cluster) that the inventory no longer has there. V(removed) removes one.
+    type: str
+    choices: [staged, before_deploy, active, reverted, retired, proven, reported, removed, leftovers]
+    default: staged
+  tier:
+    description: Name of the application.
+    type: str
+    default: ''
+  cluster:
+    description: A name in C(platform_kubernetes). By default the application's cluster.
+    type: str
+    default: ''
+  release:
+    description: The release to activate, or the one that failed.
+    type: str
+    default: ''
+  recorded:
+    description: Whether O(release) is taken from the cluster's records instead of the inventory, as in a rollback.
+    type: bool
+    default: false
+  restarted:
+    description: The pods are replaced unless they were started with this text, such as the name of a run.
+    type: str
+    default: ''
+  set:
+    description: Name of the release set, for O(state=proven).
+    type: str
+    default: ''
+"""
+
+EXAMPLES = r"""
+- name: Read which releases the cluster has
+  novacorrente.platform.kubernetes_release:
+    state: reported
+    tier: backend
+"""
+
+RETURN = r"""
+state:
+  description: V(new), V(changed), V(drifted), V(reload) for new certificates or a new registry login only, or V(current).
+  returned: unless O(state) is V(before_deploy), V(removed) or V(leftovers)
+  type: str
+reasons:
+  description: What differs.
+  returned: with RV(state)
+  type: list
+  elements: str
+release:
+  description: Name of the release that was staged or applied.
+  returned: with RV(state)
+  type: str
+current:
+  description: Name of the last release whose switch has ended.
+  returned: with RV(state)
+  type: str
+proven:
+  description: The release sets that passed their final gate, newest first.
+  returned: with RV(state)
+  type: list
+  elements: dict
+leftovers:
+  description: Applications to remove, each with C(name), C(cluster), C(uses) and C(networks).
+  returned: when O(state=leftovers)
+  type: list
+  elements: dict
+"""

@@ -1,0 +1,288 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The objects of an application's release. Pure.
+
+A pod is the application and, where it has a port or needs one, the same proxy as on a host. The proxy is a sidecar: it starts first and stops last.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import base64
+import dataclasses
+import hashlib
+import json
+import posixpath
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import LABEL_APP, LABEL_PART, Object
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, services, target
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import PROXY_MEMORY_MIB, READY
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import Cluster, make, owned_by
+
+# Values of the label `component`. CONFIG has a release's secrets and files, and LIVE what no rollback may bring back: certificates and the registry's login.
+MEMBER, JOB, CONFIG, LIVE, RECORD = "member", "job", "config", "live", "record"
+# The containers of a pod see each other's processes, so the proxy is another user.
+PROXY_UID = compose.UID + 1
+
+
+def name_of(app: str) -> str:
+    return app.replace("_", "-")
+
+
+def labels_of(cluster: Cluster, app: str, part: str = "") -> dict[str, str]:
+    return {**owned_by(cluster), LABEL_APP: name_of(app), **({LABEL_PART: part} if part else {})}
+
+
+def digest(value: t.Any) -> str:
+    return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:16]
+
+
+def encoded(texts: t.Mapping[str, str]) -> dict[str, str]:
+    return {key: base64.b64encode(text.encode()).decode() for key, text in texts.items()}
+
+
+def live_objects(cluster: Cluster, app: str, authorities: str, certificate: str, logins: t.Mapping[str, tuple[str, str]]) -> list[Object]:
+    labels = labels_of(cluster, app, LIVE)
+    auths = {registry: encoded({"auth": ":".join(login)}) for registry, login in logins.items()}
+    pull = encoded({".dockerconfigjson": json.dumps({"auths": auths}, sort_keys=True)})
+    return [
+        make("Secret", f"{name_of(app)}-tls", labels, data=encoded({"ca.crt": authorities, **({"proxy.pem": certificate} if certificate else {})})),
+        make("Secret", f"{name_of(app)}-pull", labels, type="kubernetes.io/dockerconfigjson", data=pull),
+    ]
+
+
+@dataclasses.dataclass(frozen=True)
+class Builder:
+    """``proxy_files`` has the proxy's configuration by file name."""
+
+    member: compose.Member
+    cluster: Cluster
+    proxy_files: t.Mapping[str, str]
+    time_zone: str
+
+    @property
+    def app(self) -> dict[str, t.Any]:
+        return self.member.app
+
+    @property
+    def own(self) -> dict[str, t.Any]:
+        return t.cast(dict[str, t.Any], self.app["kubernetes"])
+
+    @property
+    def name(self) -> str:
+        return name_of(self.app["name"])
+
+    @property
+    def inbound(self) -> bool:
+        """Whether requests come through the proxy. A gateway sends them to the application."""
+        return self.app["kind"] == "web" and not self.cluster["gateway"]
+
+    def make(self, kind: str, spec: Object) -> Object:
+        return make(kind, self.name, labels_of(self.cluster, self.name, MEMBER), spec=spec)
+
+    @property
+    def selector(self) -> dict[str, str]:
+        return {LABEL_APP: self.name, LABEL_PART: MEMBER}
+
+    def config(self) -> Object:
+        """Named by its content, so that running pods keep theirs."""
+        data = {
+            **{f"env.{name}": value for name, value in compose.environment_of(self.member)[1].items()},
+            **{f"file.{name}": value for name, value in self.app["secret_files"].items()},
+            **{f"password.{name}": fields["password"] for name, fields in self.member.uses.items()},
+            **(self.proxy_files if self.member.proxy_image else {}),
+        }
+        return make("Secret", f"{self.name}-config-{digest(data)}", labels_of(self.cluster, self.name, CONFIG), immutable=True, data=encoded(data))
+
+    def probes(self) -> Object:
+        app = self.app
+        host = next((route["host"] for route in app["routes"]), "") or self.member.domain
+        headers = [{"name": "Host", "value": host}, {"name": "X-Forwarded-Proto", "value": "https"}]
+        check = {"httpGet": {"path": app["health"], "port": "http", "httpHeaders": headers}} if app["health"] else {"tcpSocket": {"port": "http"}}
+        check = {**check, "timeoutSeconds": min(app["timeout_seconds"], 10)}
+        return {
+            "ports": [{"name": "http", "containerPort": app["port"]}],
+            "startupProbe": {**check, "periodSeconds": 1, "failureThreshold": self.own["start_seconds"]},
+            "readinessProbe": {**check, "periodSeconds": 5, "failureThreshold": 2},
+            # Slower than readiness: a restart does not help a pod that is only overloaded.
+            "livenessProbe": {**check, "periodSeconds": 10, "failureThreshold": 6},
+            # Nodes learn a little later that a pod is stopping, and many applications exit at once on SIGTERM.
+            "lifecycle": {"preStop": {"sleep": {"seconds": app["drain_seconds"]}}},
+        }
+
+    def container(self, config: str, command: list[str] | None, scratch: t.Sequence[str]) -> Object:
+        app, own = self.app, self.own
+        plain, secret = compose.environment_of(self.member)
+        uid, _colon, gid = (app["user"] or self.member.image.user).partition(":")
+        # The kubelet cannot tell whether a name stands for root.
+        known = uid.isdecimal() and int(uid) > 0
+        references = {**{name: {"name": config, "key": f"env.{name}"} for name in secret}, **own["secret_refs"]}
+        mounts = [{"name": "authorities", "mountPath": posixpath.dirname(services.CA_FILE)}]
+        mounts += [{"name": "files", "mountPath": "/run/secrets"}] if app["secret_files"] else []
+        values = {**({} if known or "HOME" in references else {"HOME": "/tmp"}), **plain}
+        return {
+            "name": "app",
+            "image": self.member.image.reference,
+            # Kubernetes expands $(NAME), and takes $$ for $ as Compose does.
+            "command": compose.literal(compose.command_of(self.member, command)),
+            "env": [
+                *({"name": name, **({"value": compose.literal(value)} if value else {})} for name, value in sorted(values.items())),
+                *({"name": name, "valueFrom": {"secretKeyRef": reference}} for name, reference in sorted(references.items())),
+            ],
+            "resources": {
+                "requests": {"cpu": f"{round(own['request_cpus'] * 1000)}m", "memory": f"{own['request_memory_mib']}Mi"},
+                "limits": {"cpu": f"{round(app['cpus'] * 1000)}m", "memory": f"{app['memory_mib']}Mi"},
+            },
+            "securityContext": confined(int(uid) if known else compose.UID, int(gid) if known and gid.isdecimal() else compose.UID, app),
+            "volumeMounts": [*mounts, *({"name": f"scratch-{number}", "mountPath": path} for number, path in enumerate(scratch))],
+            "terminationMessagePolicy": "FallbackToLogsOnError",
+        }
+
+    def proxy(self, config: str, inbound: bool) -> Object:
+        passwords = {f"{name.upper()}_PASSWORD": {"name": config, "key": f"password.{name}"} for name in self.member.proxied}
+        live = {"httpGet": {"path": "/live", "port": target.PROXY_LIVE_PORT}, "timeoutSeconds": 5}
+        mounts = {"authorities": posixpath.dirname(services.CA_FILE), "proxy": "/etc/platform", **({"certificate": "/live/tls/private"} if inbound else {})}
+        serving = {
+            "ports": [{"name": "https", "containerPort": target.PROXY_PORT}],
+            # It passes once the smoke test has.
+            "readinessProbe": {"httpGet": {"path": READY, "port": target.PROXY_PORT, "scheme": "HTTPS"}, "periodSeconds": 2, "timeoutSeconds": 5},
+        }
+        return {
+            "name": "proxy",
+            "image": self.member.proxy_image,
+            "restartPolicy": "Always",
+            "command": ["haproxy", "-db", "-f", "/etc/platform/proxy.cfg", *(["-f", "/etc/platform/inbound.cfg"] if inbound else [])],
+            "env": [{"name": name, "valueFrom": {"secretKeyRef": reference}} for name, reference in passwords.items()],
+            "resources": {"requests": {"cpu": "50m", "memory": "32Mi"}, "limits": {"memory": f"{PROXY_MEMORY_MIB}Mi"}},
+            "securityContext": confined(PROXY_UID, PROXY_UID, {"read_only": True, "capabilities": []}),
+            "volumeMounts": [{"name": name, "mountPath": path} for name, path in mounts.items()],
+            "startupProbe": {**live, "periodSeconds": 1, "failureThreshold": 120},
+            "livenessProbe": {**live, "periodSeconds": 10, "failureThreshold": 6},
+            "terminationMessagePolicy": "FallbackToLogsOnError",
+            **(serving if inbound else {}),
+        }
+
+    def pod(self, part: str, command: list[str] | None) -> Object:
+        app, config = self.app, self.config()["metadata"]["name"]
+        serves = part == MEMBER and app["kind"] == "web"
+        inbound, scratch = serves and self.inbound, list(dict.fromkeys(["/tmp", *app["writable"]]))
+        sidecars = [self.proxy(config, inbound)] if inbound or self.member.proxied else []
+        files = {
+            "authorities": (f"{self.name}-tls", {"ca.crt": "ca.crt"}),
+            "certificate": (f"{self.name}-tls", {"proxy.pem": "proxy.pem"} if inbound else {}),
+            "files": (config, {f"file.{name}": name for name in app["secret_files"]}),
+            "proxy": (config, {name: name for name in self.proxy_files} if sidecars else {}),
+        }
+        volumes: list[Object] = [
+            {"name": name, "secret": {"secretName": secret, "defaultMode": 0o440, "items": [{"key": key, "path": path} for key, path in sorted(items.items())]}}
+            for name, (secret, items) in files.items()
+            if items
+        ]
+        size = f"{max(4, app['memory_mib'] // 2)}Mi"
+        spread = {"maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway", "labelSelector": {"matchLabels": self.selector}, "matchLabelKeys": ["pod-template-hash"]}
+        spec = {
+            "initContainers": sidecars,
+            "containers": [{**self.container(config, command, scratch), **(self.probes() if serves else {})}],
+            "volumes": volumes + [{"name": f"scratch-{number}", "emptyDir": {"medium": "Memory", "sizeLimit": size}} for number in range(len(scratch))],
+            "hostAliases": [{"ip": "127.0.0.1", "hostnames": self.member.proxied}] if self.member.proxied else [],
+            "imagePullSecrets": [{"name": f"{self.name}-pull"}],
+            "securityContext": {"runAsNonRoot": True, "fsGroup": compose.UID, "seccompProfile": {"type": "RuntimeDefault"}},
+            "automountServiceAccountToken": False,
+            # They would set variables such as REDIS_PORT.
+            "enableServiceLinks": False,
+            # As process 1 an application would ignore SIGTERM unless it has a handler.
+            "shareProcessNamespace": True,
+            "terminationGracePeriodSeconds": app["stop_seconds"] + app["drain_seconds"] * serves,
+            "restartPolicy": "Always" if part == MEMBER else "Never",
+            "topologySpreadConstraints": [
+                {**spread, "topologyKey": key} for key in ("topology.kubernetes.io/zone", "kubernetes.io/hostname") if part == MEMBER
+            ],
+        }
+        scraped = {"prometheus.io/scrape": "true", "prometheus.io/port": str(app["port"]), "prometheus.io/path": app["metrics"]}
+        metadata = {"labels": labels_of(self.cluster, self.name, part), **({"annotations": scraped} if serves and app["metrics"] else {})}
+        return {"metadata": metadata, "spec": {key: value for key, value in spec.items() if value != []}}
+
+    def job(self, command: list[str] | None, seconds: int) -> Object:
+        return {"backoffLimit": 0, "activeDeadlineSeconds": seconds, "template": self.pod(JOB, command)}
+
+    def deployment(self) -> Object:
+        rolling = {"type": "RollingUpdate", "rollingUpdate": {"maxUnavailable": 0, "maxSurge": "25%"}}
+        spec = {
+            "replicas": self.own["autoscale"]["min"] if self.own["autoscale"] else self.app["replicas"],
+            "selector": {"matchLabels": self.selector},
+            "strategy": rolling if self.app["starts_first"] else {"type": "Recreate"},
+            "minReadySeconds": self.own["ready_seconds"],
+            "progressDeadlineSeconds": self.own["start_seconds"] + self.own["ready_seconds"] + 300,
+            "revisionHistoryLimit": 2,
+            "template": self.pod(MEMBER, self.app["command"]),
+        }
+        return self.make("Deployment", spec)
+
+    def cron_job(self) -> Object:
+        template = {"metadata": {"labels": labels_of(self.cluster, self.name, JOB)}, "spec": self.job(self.app["command"], self.app["timeout_seconds"])}
+        when = {"schedule": target.schedule_of(self.app["schedule"]), "timeZone": self.time_zone, "suspend": False}
+        return self.make("CronJob", {**when, "concurrencyPolicy": "Forbid", "jobTemplate": template})
+
+    def service(self) -> Object:
+        if not self.inbound:
+            return self.make("Service", {"type": "ClusterIP", "selector": self.selector, "ports": [{"name": "http", "port": 80, "targetPort": "http"}]})
+        port = {"name": "https", "port": 443, "targetPort": target.PROXY_PORT, "nodePort": self.own["node_port"]}
+        address = {"loadBalancerIP": self.own["address"]} if self.own["address"] else {}
+        return self.make("Service", {"type": self.own["service"], "selector": self.selector, "ports": [port], **address})
+
+    def network_policy(self) -> Object:
+        """Sources are not named: which address a node gives to forwarded traffic depends on the network plugin."""
+        ports = [target.PROXY_PORT] * self.inbound + [self.app["port"]] * bool(self.app["port"] and (self.app["metrics"] or not self.inbound))
+        ingress = {"ingress": [{"ports": [{"protocol": "TCP", "port": port} for port in ports]}]} if ports else {}
+        return self.make("NetworkPolicy", {"podSelector": {"matchLabels": {LABEL_APP: self.name}}, "policyTypes": ["Ingress"], **ingress})
+
+    def autoscaler(self) -> Object:
+        scale, metrics = self.own["autoscale"], list[Object]()
+        if scale["cpu_percent"]:
+            used = {"type": "Utilization", "averageUtilization": scale["cpu_percent"]}
+            metrics.append({"type": "ContainerResource", "containerResource": {"name": "cpu", "container": "app", "target": used}})
+        if queue := scale["queue"]:
+            metric = {"name": queue["metric"], **({"selector": {"matchLabels": queue["labels"]}} if queue["labels"] else {})}
+            metrics.append({"type": "External", "external": {"metric": metric, "target": {"type": "AverageValue", "averageValue": str(queue["per_replica"])}}})
+        spec = {
+            "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": self.name},
+            "minReplicas": scale["min"],
+            "maxReplicas": scale["max"],
+            "metrics": metrics,
+            "behavior": {"scaleDown": {"stabilizationWindowSeconds": scale["down_after_seconds"]}},
+        }
+        return self.make("HorizontalPodAutoscaler", spec)
+
+    def http_routes(self) -> t.Iterator[Object]:
+        """One for each host name, since the rules of a route apply to all its names."""
+        gateway = {key: value for key, value in self.cluster["gateway"].items() if value}
+        paths: dict[str, list[str]] = {}
+        for route in self.app["routes"]:
+            paths.setdefault(route["host"] or self.member.domain, []).append(route["path"])
+        for host, own in paths.items():
+            rule = {"matches": [{"path": {"type": "PathPrefix", "value": path}} for path in own], "backendRefs": [{"name": self.name, "port": 80}]}
+            spec = {"parentRefs": [gateway], "hostnames": [host], "rules": [rule]}
+            yield make("HTTPRoute", f"{self.name}-{digest(host)[:8]}", labels_of(self.cluster, self.name, MEMBER), spec=spec)
+
+    def objects(self) -> list[Object]:
+        found = [self.config(), self.network_policy()]
+        if self.app["kind"] == "job":
+            return [*found, self.cron_job()]
+        budget = {"selector": {"matchLabels": self.selector}, "maxUnavailable": 1, "unhealthyPodEvictionPolicy": "AlwaysAllow"}
+        found += [self.service()] if self.app["kind"] == "web" else []
+        found += [self.make("PodDisruptionBudget", budget), self.deployment()]
+        found += [self.autoscaler()] if self.own["autoscale"] else []
+        return found + (list(self.http_routes()) if self.cluster["gateway"] else [])
+
+    def release(self) -> Object:
+        """All that is needed to deploy it again without the inventory."""
+        command = self.app["before_deploy"]
+        return {"objects": self.objects(), "before_deploy": self.job(command, self.app["before_deploy_seconds"]) if command else None}
+
+
+def confined(uid: int, gid: int, app: t.Mapping[str, t.Any]) -> Object:
+    capabilities = {"drop": ["ALL"], **({"add": app["capabilities"]} if app["capabilities"] else {})}
+    return {"runAsUser": uid, "runAsGroup": gid, "allowPrivilegeEscalation": False, "readOnlyRootFilesystem": app["read_only"], "capabilities": capabilities}

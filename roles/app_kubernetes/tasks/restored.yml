@@ -1,0 +1,22 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Replaces the pods after the restore of a service whose drivers remember the data from before.
+- name: Read the application's release
+  novacorrente.platform.kubernetes_release: {state: reported, tier: "{{ tier }}"}
+  register: __app_kubernetes_reported
+
+- name: Replace the pods
+  when: __app_kubernetes_reported.current | length > 0
+  module_defaults:
+    novacorrente.platform.kubernetes_gate: {phase: final}
+  block:
+    - name: Apply its release again
+      novacorrente.platform.kubernetes_release:
+        state: active
+        tier: "{{ tier }}"
+        release: "{{ __app_kubernetes_reported.current }}"
+        recorded: true
+        restarted: "{{ rollout.run }}"
+
+    - name: Wait until the new pods are available
+      ansible.builtin.import_tasks: gate.yml

@@ -1,0 +1,173 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The objects of a release and its way through a rollout, against a dictionary in place of a cluster. tests/e2e/kubernetes has the real one."""
+
+from __future__ import annotations
+
+import base64
+import copy
+import json
+
+import pytest
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import Api, ClusterError
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, spec, target
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import changes, objects
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, Wanted, deployed
+
+CLUSTER = target.cluster_of("prod", {"addresses": ["192.0.2.1"]}, "platform")
+SCALED = {"cluster": "prod", "autoscale": {"min": 2, "max": 9}}
+
+
+class Killed(Exception):
+    pass
+
+
+class Stored(Api):
+    """``writes`` is how many more it takes."""
+
+    def __init__(self):
+        super().__init__("", "", "platform")
+        self.objects, self.writes = {}, 10**6
+
+    def get(self, kind, name):
+        return copy.deepcopy(self.objects.get((kind, name)))
+
+    def request(self, method, path, *_more):
+        item = self.get("Deployment", path.rpartition("/")[2])
+        return {**item, "metadata": {**item["metadata"], "resourceVersion": "1"}}
+
+    def find(self, kind, labels):
+        return [self.get(*key) for key, item in self.objects.items() if key[0] == kind and labels.items() <= item["metadata"]["labels"].items()]
+
+    def write(self):
+        self.writes -= 1
+        if self.writes < 0:
+            raise Killed
+
+    def apply(self, wanted, dry=False):
+        if not dry:
+            self.write()
+            self.objects[changes.key_of(wanted)] = copy.deepcopy(wanted)
+        return wanted
+
+    def delete(self, kind, name):
+        self.write()
+        self.objects.pop((kind, name), None)
+
+
+def wanted(version="1", certificate="one", cluster=CLUSTER, user="", **keys):
+    app, problems = spec.parse("my_shop", {"image": "shop", "kubernetes": "prod", "port": 8000, "health": "/health", **keys})
+    assert problems == []
+    member = compose.Member(app, ImageConfig(f"shop:{version}", ["serve"], user=user), "prod", "", "example.org", {}, {}, "haproxy")
+    release = objects.Builder(member, cluster, {"proxy.cfg": ""}, "Etc/UTC").release()
+    return Wanted(release, objects.live_objects(cluster, "my_shop", "ca", certificate, {}), [])
+
+
+def of_kind(release, kind):
+    return next(item for item in release.release["objects"] if item["kind"] == kind)
+
+
+@pytest.fixture
+def api():
+    return Stored()
+
+
+def member(api):
+    return Member(api, CLUSTER, "my_shop")
+
+
+def roll_out(api, release, name="set1"):
+    member(api).activate(release.id, release)
+    member(api).retire()
+    member(api).prove(name)
+
+
+def running(api):
+    deployment = api.get("Deployment", "my-shop")["spec"]
+    return deployment["template"]["spec"]["containers"][0]["image"], deployment["replicas"]
+
+
+def test_the_default_deployment():
+    deployment = of_kind(wanted(), "Deployment")["spec"]
+    container = deployment["template"]["spec"]["containers"][0]
+    assert (deployment["replicas"], deployment["strategy"]["rollingUpdate"]["maxUnavailable"]) == (3, 0)
+    assert container["resources"] == {"requests": {"cpu": "500m", "memory": "512Mi"}, "limits": {"cpu": "2000m", "memory": "2048Mi"}}
+    assert {container[f"{kind}Probe"]["httpGet"]["path"] for kind in ("startup", "readiness", "liveness")} == {"/health"}
+
+
+@pytest.mark.parametrize(("user", "uid"), [("", 10100), ("0", 10100), ("node", 10100), ("1000:50", 1000)])
+def test_a_pod_has_a_uid_other_than_root(user, uid):
+    assert of_kind(wanted(user=user), "Deployment")["spec"]["template"]["spec"]["containers"][0]["securityContext"]["runAsUser"] == uid
+
+
+def test_a_gateway_gets_a_route_for_each_host_name():
+    release = wanted(cluster={**CLUSTER, "gateway": {"name": "public", "namespace": ""}}, routes=["/a", "/b", {"host": "x.example.org"}])
+    routes = [item["spec"] for item in release.release["objects"] if item["kind"] == "HTTPRoute"]
+    paths = {route["hostnames"][0]: [match["path"]["value"] for match in route["rules"][0]["matches"]] for route in routes}
+    assert paths == {"example.org": ["/a", "/b"], "x.example.org": ["/"]} and of_kind(release, "Service")["spec"]["type"] == "ClusterIP"
+
+
+def test_staging_writes_nothing_and_shows_no_secret(api):
+    assert (member(api).stage(wanted())["state"], api.objects) == ("new", {})
+    roll_out(api, wanted(secrets={"KEY": "old-secret"}))
+    staged = member(api).stage(wanted(secrets={"KEY": "new-secret"}))
+    assert staged["state"] == "changed" and staged["reasons"][2:] == ["env.KEY changes"]
+    assert [text for text in ("new-secret", base64.b64encode(b"new-secret").decode(), "old-secret") if text in json.dumps(staged)] == []
+
+
+def test_drift_and_new_certificates(api):
+    roll_out(api, wanted())
+    assert [member(api).stage(release)["state"] for release in (wanted(), wanted(certificate="two"))] == ["current", "reload"]
+    api.delete("Service", "my-shop")
+    staged = member(api).stage(wanted())
+    assert (staged["state"], staged["reasons"][1:]) == ("drifted", ["Service my-shop is created"])
+
+
+def test_the_autoscaler_keeps_its_replicas_until_it_is_removed(api):
+    roll_out(api, wanted(kubernetes=SCALED))
+    api.objects["Deployment", "my-shop"]["spec"]["replicas"] = 7
+    assert member(api).stage(wanted(kubernetes=SCALED))["state"] == "current"
+    roll_out(api, wanted("2", kubernetes=SCALED))
+    assert running(api) == ("shop:2", 7)
+    roll_out(api, wanted("2"))
+    assert (running(api), api.get("HorizontalPodAutoscaler", "my-shop")) == (("shop:2", 3), None)
+
+
+@pytest.mark.parametrize("writes", range(12))
+def test_after_a_kill_at_any_write_the_next_run_can_roll_back(api, writes):
+    roll_out(api, wanted())
+    api.writes, bad = writes, wanted("bad")
+    with pytest.raises(Killed):
+        member(api).activate(bad.id, bad)
+        raise Killed
+    api.writes = 10**6
+    staged = member(api).stage(bad)
+    assert (staged["state"], staged["current"]) == ("changed", wanted().id)
+    member(api).activate(bad.id, bad)
+    assert member(api).revert(bad.id)["release"] == wanted().id
+    assert (running(api)[0], member(api).stage(wanted())["state"]) == ("shop:1", "current")
+
+
+def test_a_rollback_keeps_the_new_certificate(api):
+    roll_out(api, wanted())
+    roll_out(api, wanted("2", "two"), "set2")
+    member(api).activate(wanted().id, None)
+    member(api).retire()
+    assert member(api).stage(wanted("1", "two"))["state"] == "current"
+
+
+def test_old_releases_are_removed_and_so_is_all_at_the_end(api):
+    for number in range(30):
+        roll_out(api, wanted(secrets={"KEY": number}), f"set{number:02}")
+    assert sum("-release-" in name for _kind, name in api.objects) == sum("-config-" in name for _kind, name in api.objects) < 30
+    assert list(deployed(api, CLUSTER)) == ["my_shop"]
+    member(api).remove(dry=False)
+    assert {kind for kind, _name in api.objects} == {"Namespace", "ResourceQuota", "ServiceAccount", "Role", "RoleBinding"}
+
+
+def test_an_object_of_somebody_else_is_not_overwritten(api):
+    roll_out(api, wanted())
+    api.objects["Service", "my-shop"]["metadata"]["labels"] = {}
+    with pytest.raises(ClusterError, match="Service my-shop exists"):
+        member(api).stage(wanted())
