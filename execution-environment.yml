@@ -24,6 +24,8 @@ dependencies:
         version: ">=4.0.0,<6.0.0"
       - name: community.general
         version: ">=11.0.0,<14.0.0"
+      - name: kubernetes.core
+        version: ">=6.0.0,<7.0.0"
   python: meta/ee-requirements.txt
   system: meta/ee-bindep.txt
 options:

@@ -6,6 +6,7 @@ action_groups:
     - app_gate
     - container_gate
     - http_gate
+    - kubernetes_gate
     - minio_gate
     - mongodb_gate
     - neo4j_gate

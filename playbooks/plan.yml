@@ -21,6 +21,9 @@
 - name: Announce the applications that site.yml would remove
   import_playbook: internal/leftovers.yml
 
+- name: Announce the applications that site.yml would remove from clusters
+  import_playbook: internal/cluster_leftovers.yml
+
 - name: Plan a rollout
   import_playbook: internal/prepare.yml
   vars: {plan_only: true, rollout_only: "{{ tier | default('') }}"}

@@ -40,7 +40,8 @@
   vars: &views
     status_hosts: "{{ lookup('novacorrente.platform.hosts', 'names') }}"
     status_members: "{{ dict(status_hosts | zip(status_hosts | map('extract', hostvars, ['platform_members', 'tiers']) | map('default', none))) }}"
-    status_observers: "{{ status_members | novacorrente.platform.observers }}"
+    status_observers: "{{ status_members | novacorrente.platform.observers
+      | combine(lookup('novacorrente.platform.rollout', 'remote'), list_merge='append_rp') }}"
   tasks:
     - name: Ask the gate of the cluster
       ansible.builtin.include_role: {name: "{{ rollout_do.role }}", tasks_from: gate.yml, rolespec_validate: false}

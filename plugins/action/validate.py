@@ -22,7 +22,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.por
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.options import role_options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import unparsed_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.addresses import check_addresses
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.apps import check_apps, check_same_apps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.apps import check_app_clusters, check_apps, check_same_apps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_clusters, check_groups, check_unused_groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import ERROR
@@ -187,9 +187,11 @@ class ActionModule(ActionBase):
         for name in managed:
             raw[name]["hostvars"] = shared
             self._check_secret_templates(findings, name, raw[name], secrets)
-        if inventory.applications():
+        if inventory.applications() or misfits:
             view = functools.cache(lambda host: self._app_view({**raw[host], "hostvars": task_vars["hostvars"]}))
             check_apps(findings, inventory.applications(), catalog, misfits, view, managed[0], online)
+        if online and not asked and inventory.value("platform_kubernetes", {}):
+            check_app_clusters(findings, inventory, inventory.value("rollout_only", ""))
         catalog = {name: entry for name, entry in catalog.items() if not asked or name in asked}
         tiers = tiers_of(with_agents(catalog, managed))
         # What earlier tasks of the run registered or set is not the inventory's; nothing public tells the two apart.

@@ -74,7 +74,8 @@ def host_firewall(
         return addresses([name], {name: variables_of(name)})[0]
 
     facts = {name: fact_of(variables_of(name)) for name in groups["all"]}
-    network = Network(with_leftovers(catalog, facts), groups, functools.cache(address), lambda name: facts[name].get("tiers", ()), operations)
+    remote = [row for name in groups["all"] for row in variables_of(name).get("app_kubernetes_left") or ()]
+    network = Network(with_leftovers(catalog, facts, remote), groups, functools.cache(address), lambda name: facts[name].get("tiers", ()), operations)
     rules, peers = host_rules(network, host, variables or {}, extra), vrrp_peers(network, host)
     for source in {*peers, *(source for rule in rules for source in rule["sources"])}:
         check_source(source, f"A source in the firewall of {host}")

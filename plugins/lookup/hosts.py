@@ -21,6 +21,7 @@ options:
       - V(names) gives the managed hosts as a list. The others give a pattern for a play.
       - V(managed) matches the managed hosts, V(others) the rest, and V(all) every host. V(none) matches no host, and only checks the inventory.
       - V(changed) is like V(managed), but in C(site.yml) without the hosts whose system is unchanged. V(changed names) is their list.
+      - V(clusters) matches the first managed host if the inventory has C(platform_kubernetes), and none with C(--limit).
       - V(unrecorded) matches the hosts that have to record the run.
     type: list
     elements: str
@@ -46,11 +47,11 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory, catalog_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import check_size, with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._preload import preload
 
-TERMS = ("names", "managed", "others", "changed", "changed names", "unrecorded", "all", "none")
+TERMS = ("names", "managed", "others", "changed", "changed names", "unrecorded", "clusters", "all", "none")
 
 
 class LookupModule(LookupBase):
@@ -69,6 +70,9 @@ class LookupModule(LookupBase):
             return ["all" if terms[0] == "all" else "nobody"]
         everybody = list(variables["groups"]["all"])
         managed = managed_hosts(catalog_of(with_hostvars(variables, self._loader), self._templar) if everybody else {}, variables["groups"])
+        if terms[0] == "clusters":
+            given = managed and Inventory(with_hostvars(variables, self._loader), self._templar).value("platform_kubernetes", {})
+            return [managed[0] if given and not variables.get("ansible_limit") else "nobody"]
         others = sorted(set(everybody).difference(managed))
         first = variables["hostvars"][managed[0]] if "hostvars" in variables and managed and terms[0] in ("changed", "changed names", "unrecorded") else {}
         fast = first.get("fast_path", {})

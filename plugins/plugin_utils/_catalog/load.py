@@ -20,7 +20,9 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, Problem, Unresolved
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.target import cluster_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import Refused
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Source, build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import problems
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import MAX_APPLICATIONS
@@ -163,14 +165,29 @@ def sources_of(inventory: Inventory) -> list[Source]:
     return [*own_sources(), *extra_sources(inventory.value("platform_extra_tiers", {}))]
 
 
+def clusters_of(inventory: Inventory) -> tuple[dict[str, dict[str, t.Any]], list[Problem]]:
+    """The entries of platform_kubernetes that can be read, and what is wrong with the others. Raises CatalogError."""
+    given, found, wrong = inventory.value("platform_kubernetes", {}), {}, []
+    if not isinstance(given, t.Mapping):
+        raise CatalogError("platform_kubernetes", f"a {type(given).__name__}", "that is no dictionary", "a dictionary of clusters by name")
+    for name, entry in given.items():
+        try:
+            found[str(name)] = cluster_of(str(name), entry, str(inventory.value("platform_name", shared_defaults()["platform_name"])))
+        except Refused as refused:
+            wrong.append(Problem(str(name), refused.below.lstrip("."), refused.value, refused.problem, refused.accepted, "APP_CLUSTER", "platform_kubernetes"))
+    return found, wrong
+
+
 def survey(inventory: Inventory) -> tuple[Catalog, list[Problem]]:
     """The catalog, and what is wrong with the applications as tiers. Raises CatalogError."""
     sources = sources_of(inventory)
     given = {name: inventory.application(name, SHAPING) for name in inventory.applications()}
+    clusters, wrong = clusters_of(inventory)
     if not given:
-        return build(sources, inventory.groups, inventory.flag), []
+        return build(sources, inventory.groups, inventory.flag), wrong
     images, domain = inventory.value("platform_images", {}), inventory.value("platform_domain", "")
-    return with_applications(sources, given, os.path.join(ROLES, "app"), inventory.groups, images, domain, inventory.flag)
+    catalog, misfits = with_applications(sources, given, os.path.join(ROLES, "app"), inventory.groups, images, domain, inventory.flag, clusters)
+    return catalog, [*wrong, *misfits]
 
 
 def catalog_of(variables: t.Mapping[str, t.Any], templar: t.Any) -> Catalog:

@@ -14,7 +14,9 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._parallel im
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, services, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of, resolve
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory, clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import api_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import kubernetes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import source_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images_fetch import RegistryAccess, registry_presence
@@ -60,6 +62,15 @@ def check_apps(findings: Findings, names: t.Iterable[str], catalog: Catalog, mis
                 images.setdefault(app["image"], {}).setdefault(name, []).append(host)
     if images:
         check_app_images(findings, images, view, [host for entry in catalog.values() if entry["kind"] == "service" for host in entry["hosts"]], online)
+
+
+def check_app_clusters(findings: Findings, inventory: Inventory, only: str) -> None:
+    """A run of ``only`` one tier does not need the other clusters."""
+    apps = [spec.parse(name, inventory.application(name, spec.SHAPING), spec.SHAPING)[0] for name in inventory.applications() if only in ("", name)]
+    for name, cluster in clusters_of(inventory)[0].items():
+        own = [app for app in apps if app["kubernetes"] and app["kubernetes"]["cluster"] == name]
+        if (own or not only) and kubernetes.has_client(findings):
+            kubernetes.check_cluster(findings, api_of(cluster), cluster, own)
 
 
 def check_app_images(findings: Findings, images: t.Mapping[str, t.Mapping[str, list[str]]], view: View, service_hosts: list[str], online: bool) -> None:

@@ -29,6 +29,7 @@ __platform_leaf_file: "{{ platform_pki_dir ~ '/acme/platform.pem' if tier | defa
   else platform_pki_dir ~ '/hosts/' ~ inventory_hostname ~ '/' ~ tier | default('') ~ '.pem' }}"
 __platform_leaf: "{{ lookup('ansible.builtin.file', __platform_leaf_file) if __platform_leaf_file is file else '' }}"
 platform_apps: {}
+platform_kubernetes: {}
 platform_app_secret: "{{ platform_ca_passphrase }}"
 platform_extra_tiers: {}
 __platform_catalog: "{{ lookup('novacorrente.platform.catalog') }}"

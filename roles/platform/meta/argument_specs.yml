@@ -35,6 +35,10 @@ argument_specs:
         type: dict
         default: {}
         description: Your applications by name, the same on all hosts. C(docs/reference/applications.md) lists their keys.
+      platform_kubernetes:
+        type: dict
+        default: {}
+        description: Kubernetes clusters that applications can run on, by name, the same on all hosts. C(docs/reference/kubernetes.md) lists their keys.
       platform_app_secret:
         type: str
         no_log: true
