@@ -1,0 +1,152 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""go-httpbin on the cluster: deployed, upgraded, rolled back, drained and moved, under 20 requests a second. Each test goes on from the one before."""
+
+from __future__ import annotations
+
+import json
+import typing as t
+
+import app_images
+import kubernetes_lab as lab
+import pytest
+import support
+import visitors
+import yaml
+
+pytestmark = pytest.mark.long
+
+OLD, NEW = "2.17.1", "2.18.3"
+ONE = ("-e", "tier=httpbin")
+
+
+def httpbin(version: str = NEW, **keys: t.Any) -> dict[str, t.Any]:
+    own = {"drain_seconds": 10, "secrets": {"HTTPBIN_ENV_SECRET": "s3cret-$(HOME)-Zq81"}, "env": {"HTTPBIN_ENV_TEXT": "$(HOME) $$ {x}"}}
+    return {"httpbin": lab.httpbin(version, **{**own, **keys})}
+
+
+def update(log: str, apps: t.Any, *arguments: str, **options: t.Any) -> support.Run:
+    return lab.deploy(log, apps, *ONE, *arguments, playbook="playbooks/rolling_update.yml", **options)
+
+
+def environment() -> dict[str, str]:
+    status, body = visitors.ask("/env")
+    assert status == 200, body
+    return dict(json.loads(body)["env"])
+
+
+def traffic() -> t.ContextManager[visitors.Traffic]:
+    """The edge does not repeat a POST that has reached a pod."""
+    return visitors.traffic(lambda number: visitors.ask("/post", method="POST", body=str(number).encode()))
+
+
+@pytest.fixture(scope="module", autouse=True)
+def images() -> None:
+    app_images.push(*(f"go-httpbin:{version}" for version in (OLD, NEW, "crashing")))
+
+
+def test_it_is_deployed():
+    lab.succeeded(lab.deploy("deploy", httpbin(OLD)))
+    assert environment() == {"HTTPBIN_ENV_VERSION": OLD, "HTTPBIN_ENV_SECRET": "s3cret-$(HOME)-Zq81", "HTTPBIN_ENV_TEXT": "$(HOME) $$ {x}"}
+    assert {pod["spec"]["nodeName"] for pod in lab.pods("httpbin")} == set(lab.NODES)
+    assert "Zq81" not in lab.kubectl("get", "deployments,configmaps,pods", "--output=yaml")
+
+
+def test_a_second_run_changes_nothing():
+    before = lab.versions()
+    assert lab.succeeded(lab.deploy("again", httpbin(OLD))).changed() == {}
+    assert lab.versions() == before
+
+
+def test_check_mode_shows_the_change_and_makes_none():
+    before = lab.versions()
+    run = lab.succeeded(update("check", httpbin(secrets={"HTTPBIN_ENV_SECRET": "other-Zq82"}), "--check", "--diff"))
+    assert run.changed() and f"go-httpbin:{NEW}" in run.text and "env.HTTPBIN_ENV_SECRET changes" in run.text
+    assert "Zq8" not in run.text and lab.versions() == before
+
+
+def test_it_is_upgraded_by_the_deployer_with_least_privilege():
+    config, file = yaml.safe_load(lab.ADMIN.read_text()), lab.ROOT / "deployer.conf"
+    config["users"][0]["user"] = {"token": lab.kubectl("create", "token", "platform-deployer").strip()}
+    file.write_text(yaml.safe_dump(config))
+    with traffic() as seen:
+        lab.succeeded(update("upgrade", httpbin(), cluster={**lab.CLUSTER, "kubeconfig": str(file)}))
+    seen.assert_none_failed("upgrade")
+    assert environment()["HTTPBIN_ENV_VERSION"] == NEW
+
+
+def test_a_crashing_image_is_rolled_back():
+    before = lab.pods("httpbin", "name")
+    with traffic() as seen:
+        run = update("crashing", httpbin("crashing"))
+    seen.assert_none_failed("crashing image")
+    assert run.code != 0 and "KUBERNETES_CRASH_LOOP" in run.text and "was rolled back" in run.text
+    assert lab.pods("httpbin", "name") == before
+
+
+def test_an_image_that_the_nodes_cannot_pull_is_rolled_back():
+    """Validation refuses an image that the registry does not list. This one is listed, but the nodes do not trust the registry meanwhile."""
+    app_images.IMAGES["go-httpbin:missing"] = {"VERSION": NEW, "MAX_DURATION": "59s"}
+    app_images.push("go-httpbin:missing")
+    before, folder = lab.pods("httpbin", "name"), f"/etc/containerd/certs.d/{lab.REGISTRY}"
+    try:
+        for node in lab.NODES:
+            lab.on(node, f"mv {folder}/ca.crt {folder}/ca.away")
+        with traffic() as seen:
+            run = update("missing", httpbin("missing"))
+    finally:
+        for node in lab.NODES:
+            lab.on(node, f"mv {folder}/ca.away {folder}/ca.crt")
+    seen.assert_none_failed("missing image")
+    assert run.code != 0 and "KUBERNETES_IMAGE_PULL" in run.text and "was rolled back" in run.text
+    assert lab.pods("httpbin", "name") == before
+
+
+def test_problems_are_reported_before_any_change():
+    before, config, file = lab.versions(), yaml.safe_load(lab.ADMIN.read_text()), lab.ROOT / "nobody.conf"
+    config["users"][0]["user"] = {"token": lab.kubectl("create", "token", "default").strip()}
+    file.write_text(yaml.safe_dump(config))
+    clusters = {
+        "lab": lab.CLUSTER,
+        "weak": {**lab.CLUSTER, "kubeconfig": str(file)},
+        "away": {**lab.CLUSTER, "context": "absent"},
+        "routed": {**lab.CLUSTER, "gateway": {"name": "public"}},
+    }
+    apps = {**httpbin("absent"), "other": lab.httpbin(NEW, kubernetes="routed", routes=["/other"], probe=[])}
+    lab.write_inventory(lab.groups(), platform_apps=apps, platform_kubernetes=clusters)
+    run = support.playbook("kubernetes-problems")
+    assert run.code != 0 and "nothing has been changed" in run.text and lab.versions() == before
+    assert [code for code in ("KUBERNETES_UNREACHABLE", "KUBERNETES_FORBIDDEN", "KUBERNETES_API_MISSING", "IMAGE_NOT_FOUND") if code not in run.text] == []
+
+
+def test_status_and_rollback_cover_it():
+    assert "cluster lab" in lab.succeeded(lab.deploy("status", httpbin(), playbook="playbooks/status.yml")).text
+    with traffic() as seen:
+        lab.succeeded(lab.deploy("rollback", httpbin(), "-e", "rollback_tier=httpbin", playbook="playbooks/rollback.yml"))
+    seen.assert_none_failed("rollback.yml")
+    assert environment()["HTTPBIN_ENV_VERSION"] == OLD
+
+
+def test_a_node_is_drained():
+    assert "node2" in lab.pods("httpbin", "nodeName", "spec")
+    try:
+        with traffic() as seen:
+            lab.kubectl("drain", "node2", "--delete-emptydir-data", "--timeout=600s")
+    finally:
+        lab.kubectl("uncordon", "node2")
+    seen.assert_none_failed("drain")
+    assert set(lab.pods("httpbin", "nodeName", "spec")) == {"node1"}
+
+
+def test_it_moves_to_hosts():
+    with traffic() as seen:
+        lab.succeeded(lab.deploy("to-hosts", httpbin(hosts="app")))
+    seen.assert_none_failed("move to hosts")
+    assert lab.get("all,secrets,configmaps,networkpolicies,pdb", "--selector=app.kubernetes.io/name=httpbin")["items"] == []
+
+
+def test_it_moves_back_to_the_cluster():
+    with traffic() as seen:
+        lab.succeeded(lab.deploy("to-cluster", httpbin()))
+    seen.assert_none_failed("move to the cluster")
+    assert len(lab.pods("httpbin")) == 3
+    assert [host for host in lab.HOSTS if "httpbin" in lab.on(host, "docker ps --all")] == []
