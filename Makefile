@@ -19,7 +19,7 @@ inventory = inventories/lab
 unit_tests = pytest -q -m "not servers" -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true
 areas = $(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py))))
 
-.PHONY: help setup setup-test programs lab images converge pipeline show demo lint unit unit-roles unit-plugins apps servers molecule e2e machines test test-all bench clean lock $(areas:%=test-%)
+.PHONY: help setup setup-test programs lab images converge pipeline show demo demo-kubernetes host-image lint unit unit-roles unit-plugins apps servers molecule e2e machines test test-all bench clean lock $(areas:%=test-%)
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -59,6 +59,16 @@ show: ## Show where the lab's platform answers
 
 demo: converge pipeline show ## From a fresh machine to a running platform on nine hosts
 	@$(call heading,Done)
+
+demo-kubernetes: host-image images ## Run an application on a real Kubernetes cluster, on four hosts of their own
+	@$(call heading,Kubernetes)
+	@$(env); python tests/e2e/kubernetes_lab.py
+
+# These tests make their own hosts, and need only the images.
+test-kubernetes: host-image images
+
+host-image: setup
+	@$(env); tools/images.py host
 
 lint: setup-test ## Check the sources: ansible-lint, ruff, mypy, documentation, collection archive
 	@$(call heading,Lint)

@@ -29,6 +29,7 @@ IMAGES: dict[str, dict[str, str]] = {
     "celery:5.5.3": {"VERSION": "5.5.3"},
     "notes:1": {},
     "nginx:frontend": {"FILES": f"{support.LAB}/frontend:latest"},
+    "tasks:1": {},
 }
 PROXIES = ("http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY")
 
