@@ -71,7 +71,9 @@ def ending_of(container: Object) -> str:
     """How a container last ended, with the end of its log."""
     ended = container["state"].get("terminated") or container.get("lastState", {}).get("terminated") or {}
     log = ended.get("message", "")
-    return f"ended with code {ended.get('exitCode')} ({ended.get('reason')}).{advice(log, HINTS)}\n{excerpt(log)}".rstrip()
+    # Not every runtime reports OOMKilled.
+    killed = " It was killed, by a probe or for lack of memory." if ended.get("exitCode") == 137 else ""
+    return f"ended with code {ended.get('exitCode')} ({ended.get('reason')}).{killed}{advice(log, HINTS)}\n{excerpt(log)}".rstrip()
 
 
 def container_reason(pod: str, container: Object, before: int) -> Reason | None:

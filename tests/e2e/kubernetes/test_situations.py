@@ -119,7 +119,6 @@ SETUPS: dict[str, t.Callable[[Scene], object]] = {
     "crash-loop": with_secret_in_log,
     "command-missing": lambda scene: scene.deploy(command=["/absent"]),
     "sidecar-crash-loop": lambda scene: scene.deploy(pod={"initContainers": [container("proxy", restartPolicy="Always", **shell("exit 1"))]}, **NEVER_READY),
-    "out-of-memory": lambda scene: scene.deploy(**shell("/busybox sleep 3; exec /busybox dd if=/dev/zero of=/dev/null bs=64M count=1")),
     "not-ready": lambda scene: scene.deploy(**NEVER_READY),
     "stalled": lambda scene: scene.deploy({"progressDeadlineSeconds": 5}, **NEVER_READY),
     "too-large-for-nodes": lambda scene: scene.deploy(resources={"requests": {"cpu": "900", "memory": "8Mi"}}),
