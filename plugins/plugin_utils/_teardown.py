@@ -19,8 +19,8 @@ AGENT_UNITS = ("platform-exporter.service", "platform-watch-*", "platform-shippe
 
 
 def stop(catalog: Tiers, asked: t.Sequence[str]) -> dict[str, list[str]]:
-    """The tiers to stop, clients first. `all` names every one."""
-    tiers = list(rolled(catalog))
+    """The tiers to stop, clients first. `all` names every one that runs on hosts."""
+    tiers = [name for name, entry in rolled(catalog).items() if not entry["remote"]]
     accepted = f"Accepted are all, or one or more of {', '.join(tiers)}, separated by commas."
     known = bool(asked) and set(asked) <= {*tiers, "all"}
     return {
