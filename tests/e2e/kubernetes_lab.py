@@ -132,12 +132,12 @@ def start_cluster() -> None:
     ADMIN.write_text(yaml.safe_dump(config))
 
 
-def write_inventory(groups: t.Mapping[str, list[str]], **variables: t.Any) -> None:
+def write_inventory(groups: t.Mapping[str, list[str]], more_images: t.Sequence[str] = (), **variables: t.Any) -> None:
     """The images are those that `make images` has built."""
     settings = yaml.safe_load((support.REPO / "inventories" / "lab" / "group_vars" / "all" / "lab.yml").read_text())
     built = pathlib.Path(os.environ.get("LAB_STATE", "/var/lib/novacorrente-lab")) / "images"
     images = []
-    for name in ("frontend", "haproxy", "keepalived", *(name for name in STORES if name in groups)):
+    for name in ("frontend", "haproxy", "keepalived", *more_images, *(name for name in STORES if name in groups)):
         manifest = json.loads((built / name / "layout" / "index.json").read_text())["manifests"][-1]
         tag = manifest["annotations"]["org.opencontainers.image.ref.name"]
         images.append({"name": name, "tag": tag, "digest": manifest["digest"], "source": f"oci:{built / name / 'layout'}:{tag}"})
