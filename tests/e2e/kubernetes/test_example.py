@@ -20,7 +20,8 @@ TABLE = {"name": "towns", "source": {"uri": "file:///run/secrets/towns.csv", "fo
 def test_the_pipeline_runs_and_the_api_serves_its_table():
     blocks = re.findall(r"(?s)```yaml\n(.*?)```", (support.REPO / "docs" / "guides" / "kubernetes.md").read_text())
     (apps,) = [yaml.safe_load(block)["platform_apps"] for block in blocks if "scheduler:" in block]
-    apps = {name: {**app, "kubernetes": lab.SMALL, "replicas": 1} for name, app in apps.items()}
+    images = {name: "{{ platform_images.api }}" if name == "api" else "{{ platform_images.pipeline }}" for name in apps}
+    apps = {name: {**app, "image": images[name], "kubernetes": lab.SMALL, "replicas": 1} for name, app in apps.items()}
     apps["worker"]["secret_files"]["towns.csv"] = "town,people\nSalvador,2400000\nRecife,1500000\n"
     lab.write_inventory(lab.groups(stores=True), ("api", "pipeline"), platform_apps=apps, platform_kubernetes={"lab": lab.CLUSTER}, worker_tables=[TABLE])
     support.succeed("kubernetes-example", timeout=2400)
