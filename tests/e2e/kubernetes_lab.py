@@ -30,8 +30,8 @@ PROGRAMS = support.REPO / ".cache" / "kubernetes"
 KUBERNETES, METRICS_SERVER = "1.34.3", "v0.8.0"
 HOSTS, NODES = {"host1": 11, "host2": 12}, {"node1": 21, "node2": 22}
 GROUPS = {"edge": ["host1", "host2"], "app": ["host1", "host2"], "registry": ["host2"], "ops": ["host2"]}
-# One member each, which is enough to be reached from a pod.
-STORES = {"mongodb": ["host1"], "redis": ["host2"], "minio": ["host2"]}
+# As few members as can run, which is enough to be reached from a pod.
+STORES = {"mongodb": ["host1"], "redis": ["host2"], "minio": ["host1", "host2"]}
 NAMESPACE = "lab"
 REGISTRY = f"{NETWORK}.{HOSTS['host2']}:5000"
 CLUSTER = {"kubeconfig": str(ADMIN), "context": "lab", "namespace": NAMESPACE, "addresses": [f"{NETWORK}.{number}" for number in NODES.values()]}
