@@ -21,7 +21,7 @@ def examples(page):
     return [yaml.safe_load(textwrap.dedent(block)) for block in re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / page).read_text())]
 
 
-@pytest.mark.parametrize("page", ["README.md", "docs/guides/deploy-an-application.md"])
+@pytest.mark.parametrize("page", ["README.md", "docs/guides/deploy-an-application.md", "docs/guides/kubernetes.md"])
 def test_the_applications_are_valid(page):
     sources = load.own_sources()
     providers = services.providers_of(catalog.build(sources, {source.name: ["host"] for source in sources}))
