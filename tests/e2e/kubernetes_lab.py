@@ -149,6 +149,8 @@ def write_inventory(groups: t.Mapping[str, list[str]], more_images: t.Sequence[s
         "platform_operations_networks": [f"{NETWORK}.1/32"],
         "edge_unlimited_networks": [f"{NETWORK}.1/32"],
         "platform_canary_seconds": 5,
+        # A new account restarts Redis, which has one member here.
+        "rollout_accept_outages": ["redis"] * ("redis" in groups),
         "platform_accept_risks": ["MONGODB_TOO_FEW_MEMBERS", "REDIS_TOO_FEW_NODES", "MINIO_TOO_FEW_NODES", "MINIO_HOST_LOSS"],
         "platform_images": {image["name"]: f"{REGISTRY}/{image['name']}@{image['digest']}" for image in images},
         "registry_images": images,
