@@ -20,7 +20,7 @@
     expand_argument_vars: false
   register: __backup_copied
   changed_when: "'changed' in __backup_copied.stdout_lines"
-  when: backup_programs_image != ''
+  when: backup_programs_image | length > 0
 
 # Secrets belong to the server's user, all else to root: a service must not be able to change its own settings. A certificate lies with its key, so that both
 # are changed before the server looks.
