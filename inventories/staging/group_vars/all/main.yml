@@ -37,7 +37,7 @@ platform_operations_networks:
 
 # -- Monitoring and security -----------------------------------------------------------------------------------------------------------------
 # Dashboards, uptime, central logs, on-call and self-healing (docs/guides/monitoring.md).
-platform_observability: true
+# platform_observability: true
 # Hardening and the web application firewall. The frontend's image needs ModSecurity for it (docs/guides/protect-the-edge.md).
 # platform_security_profile: strict
 
