@@ -74,8 +74,9 @@ def config(
     shared = {
         "ttl": ttl,
         "loop_wait": 2,
-        # Patroni demands loop_wait + 2 * retry_timeout <= ttl.
-        "retry_timeout": (ttl - 2) // 2,
+        # A primary that is cut off must step down before its lock expires. Beyond loop_wait and this timeout, Patroni takes up to 7 s to give up on
+        # etcd and the other members.
+        "retry_timeout": max(3, (ttl - 10) // 2),
         # A primary whose server has crashed is replaced, where its recovery would take longer than an election.
         "primary_start_timeout": ttl,
         # A commit waits for any one replica, so the restart of the other delays nothing. Without a replica nothing is acknowledged.
