@@ -115,7 +115,8 @@ def back_up() -> None:
 
 
 def test_the_application_has_migrated_and_writes():
-    assert add("first")[0] == 201 and "first" in listed()
+    title = secrets.token_hex(4)
+    assert add(title)[0] == 201 and title in listed()
     assert psql(primary(), "SELECT DISTINCT tableowner FROM pg_tables WHERE schemaname = 'public'") == "owner_feeds"
     assert support.succeed("postgresql-again").changed() == {}
 
@@ -185,10 +186,10 @@ def test_a_primary_that_is_cut_off_acknowledges_nothing():
 
 def test_a_restore_has_exactly_the_rows_from_before_its_moment():
     back_up()
-    assert add("before the moment")[0] == 201
+    assert add(f"before-{secrets.token_hex(4)}")[0] == 201
     wanted, moment = listed(), int(time.time()) + 2
     time.sleep(3)
-    assert add("after the moment")[0] == 201
+    assert add(f"after-{secrets.token_hex(4)}")[0] == 201
     stores.restore("postgresql-restore", datetime.datetime.fromtimestamp(moment, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ"), "postgresql")
     support.wait_for("the application has connected again", lambda: ask("GET")[0] == 200, 60)
     assert listed() == wanted
