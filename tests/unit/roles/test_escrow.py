@@ -69,7 +69,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Site:
     def play(hosts: str, task: dict[str, t.Any]) -> dict[str, t.Any]:
         return {"hosts": hosts, "gather_facts": False, "tasks": [task]}
 
-    (close,) = yaml.safe_load((REPOSITORY / "playbooks/internal/close.yml").read_text(encoding="utf-8"))
+    close = yaml.safe_load((REPOSITORY / "playbooks/internal/close.yml").read_text(encoding="utf-8"))[-1]
     (records,) = (task for task in close["tasks"] if task.get("when") == "close_keeps_records")
 
     def closed(outcomes: dict[str, str]) -> dict[str, t.Any]:
