@@ -21,7 +21,7 @@
       run_once: true
 
 - name: Find what the host runs
-  hosts: "{{ remove_host }}"
+  hosts: "{{ remove_host | default('nobody') }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -73,7 +73,7 @@
   import_playbook: site.yml
 
 - name: Remove what is left on the host
-  hosts: "{{ remove_host if lookup('novacorrente.platform.rollout', 'succeeded') else 'nobody' }}"
+  hosts: "{{ remove_host | default('nobody') if lookup('novacorrente.platform.rollout', 'succeeded') else 'nobody' }}"
   gather_facts: false
   become: true
   tasks:
