@@ -157,21 +157,18 @@ argument_specs:
       awx_manage_people:
         description: Whether the organization's users C(person_*) are created and deleted. By default they are where C(platform_people) is set.
         type: bool
-        default: "{{ platform_people is defined }}"
       awx_people:
-        description: The people, as in C(platform_people).
+        description: The people. By default C(platform_people).
         type: list
         elements: dict
-        default: "{{ platform_people | default([]) }}"
         options:
           name: {description: The user is C(person_<name>)., type: str, required: true}
           role: {description: Decides which jobs the person may launch., type: str, required: true, choices: [viewer, deployer, admin]}
           keys: {description: Not used here., type: list, elements: str, no_log: false}
           state: {description: V(absent) deletes the user., type: str, choices: [absent]}
       awx_people_passwords:
-        description: Passwords by the name of a person. Who has none gets no user.
+        description: Passwords by the name of a person. Who has none gets no user. By default C(platform_people_passwords).
         type: dict
-        default: "{{ platform_people_passwords | default({}) }}"
         no_log: true
       awx_notifications:
         description: Who is notified of jobs and of the workflow.
