@@ -18,7 +18,6 @@
   gather_facts: false
   become: true
   any_errors_fatal: true
-  vars_files: [backup.yml]
   roles: [novacorrente.platform.platform]
   tasks:
     - name: Find the tiers to empty
@@ -26,28 +25,21 @@
         rebuild: "{{ lookup('novacorrente.platform.teardown', 'rebuild', tiers=restore_tier | default('')) }}"
       run_once: true
 
-    - name: Refuse unknown tiers and a missing confirmation
+    - name: Refuse unknown tiers, and a platform without backups
       ansible.builtin.fail:
-        msg: >-
-          Nothing was changed.
-          {{ rebuild.problems | join(' ') or 'This replaces the data by those of the backup. Confirm it with -e restore_confirm=' ~ platform_name ~ '.' }}
-      when: rebuild.problems | length > 0 or restore_confirm | default('') != platform_name or 'backup' not in __platform_catalog
+        msg: "Nothing was changed. {{ rebuild.problems | join(' ') if 'backup' in __platform_catalog else 'The inventory has no host in the group backup.' }}"
+      when: rebuild.problems | length > 0 or 'backup' not in __platform_catalog
       run_once: true
 
     # Hosts may be as empty as to have no Python.
-    - name: Find the members and the repositories
-      ansible.builtin.raw: "ls -d {{ platform_root | quote }}/*/releases {{ (backup_home ~ '/repositories/backup') | quote }} 2>/dev/null || true"
+    - name: Find the members
+      ansible.builtin.raw: "ls -d {{ platform_root | quote }}/*/releases 2>/dev/null || true"
       register: rebuild_found
       check_mode: false
       changed_when: false
 
-    - name: Refuse to go on without a repository
-      ansible.builtin.fail:
-        msg: Nothing was changed. No backup host has a repository, and backup_extra_repositories names none.
-      when:
-        - groups['backup'] | map('extract', hostvars, ['rebuild_found', 'stdout']) | select('search', '/repositories/backup') | length == 0
-        - hostvars[groups['backup'][0]].backup_extra_repositories | default([]) | length == 0
-      run_once: true
+- name: Check that a backup can be restored
+  import_playbook: internal/recovery_check.yml
 
 - name: Take the lock of the platform
   import_playbook: internal/open.yml
@@ -71,6 +63,9 @@
 
 - name: Report and release the lock
   import_playbook: internal/close.yml
+
+- name: End the run after a failure
+  import_playbook: internal/go_on.yml
 
 - name: Build and restore the tiers
   import_playbook: disaster_recovery.yml

@@ -69,11 +69,17 @@
 - name: Report and release the lock
   import_playbook: internal/close.yml
 
+- name: End the run after a failure
+  import_playbook: internal/go_on.yml
+
 - name: Converge the other hosts
   import_playbook: site.yml
 
+- name: End the run after a failed converge
+  import_playbook: internal/go_on.yml
+
 - name: Remove what is left on the host
-  hosts: "{{ remove_host | default('nobody') if lookup('novacorrente.platform.rollout', 'succeeded') else 'nobody' }}"
+  hosts: "{{ remove_host | default('nobody') }}"
   gather_facts: false
   become: true
   tasks:

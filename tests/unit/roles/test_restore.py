@@ -126,9 +126,10 @@ NOW = time.time()
 )
 def test_a_recovery_knows_what_is_back(tmp_path: pathlib.Path, there: list[str], earlier: dict[str, t.Any], asked: str, missing: list[str]) -> None:
     """What is back is left as it is, as people have written since; what is missing stays so until its data are there."""
-    plays = [play for play in yaml.safe_load((REPOSITORY / "playbooks/disaster_recovery.yml").read_text(encoding="utf-8")) if "hosts" in play][:4]
+    text = "".join((REPOSITORY / f"playbooks/{name}.yml").read_text(encoding="utf-8")[4:] for name in ("internal/recovery_check", "disaster_recovery"))
+    plays = [play for play in yaml.safe_load(text) if "hosts" in play][:5]
     for play in plays:
-        play["vars_files"] = [str(REPOSITORY / "playbooks/vars" / name) for name in play.get("vars_files", [])]
+        play["vars_files"] = [str(REPOSITORY / "playbooks/vars" / pathlib.Path(name).name) for name in play.get("vars_files", [])]
     groups = {name: {"hosts": {"data1": {}}} for name in SYSTEMS}
     # The first has lost its repository.
     backup = {"ops1": {}, "ops2": {"platform_root": f"{tmp_path}/second"}}
@@ -145,3 +146,17 @@ def test_a_recovery_knows_what_is_back(tmp_path: pathlib.Path, there: list[str],
     assert code == 0, shown
     found = json.loads((tmp_path / "backup/recovery.json").read_text(encoding="utf-8"))
     assert [name for name in SYSTEMS if not found[name]] == missing
+
+
+@pytest.mark.parametrize("problems", [[], ["data1: the disk is full"]])
+def test_no_host_goes_on_after_a_first_phase_that_failed(tmp_path: pathlib.Path, problems: list[str]) -> None:
+    inventory = {"all": {"vars": HERE, "children": {"redis": {"hosts": {"data1": {}, "data2": {}}}}}}
+    tasks = [{"set_fact": {"rollout_problems": problems}}, {"fail": {}, "when": bool(problems)}]
+    plays = [
+        {"hosts": "all", "gather_facts": False, "tasks": [{"block": tasks, "when": "inventory_hostname == 'data1'"}]},
+        {"import_playbook": str(REPOSITORY / "playbooks/internal/go_on.yml")},
+        {"hosts": "data2", "gather_facts": False, "tasks": [{"debug": {"msg": "second phase"}}]},
+    ]
+    write_files(tmp_path, {"hosts.json": inventory, "play.json": plays})
+    code, shown = run_playbook(tmp_path, tmp_path / "play.json")
+    assert (code == 0, "second phase" in shown) == (not problems, not problems), shown
