@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import json
 import typing as t
 
 from ansible.errors import AnsibleActionFail
@@ -19,6 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.loa
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import objects
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import Cluster
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, Result, Wanted, api_of, deployed
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
 
 STATES = ["staged", "before_deploy", "active", "reverted", "retired", "proven", "reported", "removed", "leftovers"]
 ARGUMENTS = {
@@ -42,7 +42,7 @@ class ActionModule(ActionBase):
         result = super().run(tmp, task_vars)
         _unused, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
         self._applications = Applications(task_vars or {}, self._templar)
-        clusters = json.loads(json.dumps(clusters_of(self._applications.inventory)[0]))
+        clusters = plain(clusters_of(self._applications.inventory)[0])
         name = args["cluster"] or self._cluster_of(args["tier"])
         if name not in clusters:
             raise AnsibleActionFail(f"tier is {args['tier']!r} and cluster is {name!r}. Accepted is an application on a cluster of platform_kubernetes.")
@@ -86,5 +86,4 @@ class ActionModule(ActionBase):
         logins = {name: login for name, login in access_of({each: value(each, "") for each in REGISTRY_VARIABLES}).logins.items() if name in registries}
         certificate = value("__app_kubernetes_certificate", "") if builder.inbound else ""
         live = objects.live_objects(cluster, tier, value("__platform_authorities", "") + "\n", certificate, logins)
-        # Without the marks that Ansible puts on its values.
-        return Wanted(*json.loads(json.dumps([builder.release(), live, self._applications.catalog[tier]["uses"]])))
+        return Wanted(*plain([builder.release(), live, self._applications.catalog[tier]["uses"]]))

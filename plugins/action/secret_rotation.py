@@ -71,7 +71,8 @@ class ActionModule(ActionBase):
             record = {"names": names, "step": 0, "steps": self._plan(names, args["accepted"], values, file.path)}
             record["passphrase"] = values.get(rotation.PASSPHRASE) if rotation.PASSPHRASE in names else None
             if record["passphrase"]:
-                self._encrypt_keys(args["pki"], record["passphrase"], record["passphrase"])
+                # Before anything is stored: all keys must open.
+                self._encrypted_keys(args["pki"], record["passphrase"], record["passphrase"])
         elif args["step"] == "begin" and names not in ([], record["names"]):
             raise rotation.RotationError(f"The rotation of {', '.join(record['names'])} is not finished. Run this without rotate_secrets first.")
         elif args["step"] == "next":
@@ -84,12 +85,14 @@ class ActionModule(ActionBase):
         elif record["step"] != before:
             file.update({**{keys.get(name, name): value for name, value in current.items()}, RECORD: base64.b64encode(json.dumps(record).encode()).decode()})
         if record.get("passphrase") and args["step"] == "begin":
-            self._encrypt_keys(args["pki"], record["passphrase"], current[rotation.PASSPHRASE])
+            for path, content in self._encrypted_keys(args["pki"], record["passphrase"], current[rotation.PASSPHRASE]).items():
+                secret_files.replace(path, content)
         variables = rotation.variables(current, record["step"])
         return {"changed": args["step"] == "end" or record["step"] != before, "names": record["names"], "file": file.path, "variables": variables}
 
-    def _encrypt_keys(self, pki: str | None, old: str, new: str) -> None:
-        """With two equal passphrases it only checks that all keys open."""
+    def _encrypted_keys(self, pki: str | None, old: str, new: str) -> dict[str, bytes]:
+        """The files that change with the passphrase, and their new content."""
+        found = {}
         if not pki or not os.path.isfile(os.path.join(pki, "ca.key")):
             raise rotation.RotationError(f"{pki} does not have the CA's key. Run this on a controller that has it.")
         for path in (os.path.join(folder, name) for folder, _folders, names in os.walk(pki) for name in names if not name.startswith(".")):
@@ -99,7 +102,8 @@ class ActionModule(ActionBase):
             except CertificateError:
                 raise rotation.RotationError(f"{rotation.PASSPHRASE} does not open a key in {path}. Move that file away if it is not the platform's.") from None
             if after != before:
-                secret_files.replace(path, after)
+                found[path] = after
+        return found
 
     def _plan(self, names: list[str], accepted: list[str], values: dict[str, t.Any], path: str) -> list[rotation.Values]:
         rotation.check_names(names, accepted)

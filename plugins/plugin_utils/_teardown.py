@@ -14,8 +14,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._backups imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import MANAGED_GROUPS, Entry, Groups, on_host, rolled
 
 Tiers = t.Mapping[str, Entry]
-# Monitoring runs these on every host.
-AGENT_UNITS = ("platform-exporter.service", "platform-watch-*", "platform-shipper.service", "platform-logstore.service")
 
 
 def stop(catalog: Tiers, asked: t.Sequence[str]) -> dict[str, list[str]]:
@@ -49,5 +47,5 @@ def removal(known: Tiers, catalog: Tiers, groups: Groups, host: str, present: t.
         "problems": problems,
         "first": [name for name in first if name not in known or known[name]["validation"]["stoppable"]],
         "forget": [name for name in catalog if name in present and "forget" in catalog[name]["hooks"]],
-        "units": [*(unit for entry in known.values() for unit in entry["units"]), *AGENT_UNITS],
+        "units": [unit for entry in known.values() for unit in (*entry["units"], *(entry["agent"] or {}).get("units", ()))],
     }

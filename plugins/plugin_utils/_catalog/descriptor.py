@@ -155,6 +155,7 @@ AGENT: Spec = {
     "purpose": text("What answers there, for messages."),
     "from": names("Who may connect, as in ports[].from. By default the tier's hosts."),
     "usages": names("Extended key usages of its certificate.", "serverAuth"),
+    "units": names("Its systemd units, or patterns of them. remove_host.yml disables them."),
 }
 
 EXTRA: Spec = {

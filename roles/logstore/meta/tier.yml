@@ -11,7 +11,8 @@ ports:
   # Without `tls`, as it finishes a handshake only with a shipper's certificate.
   - {port: 2514, purpose: logs by RELP, from: [platform]}
 certificate: {usages: [serverAuth]}
-agent: {name: shipper, usages: [clientAuth]}
+units: [platform-logstore.service]
+agent: {name: shipper, usages: [clientAuth], units: [platform-shipper.service]}
 validation: {processes: [rsyslogd]}
 alerts:
   # Each shipper sends a mark every minute. A host that is down has an alert of its own.

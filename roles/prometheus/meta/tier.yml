@@ -10,7 +10,7 @@ ports:
   - {port: 9093, purpose: Alertmanager, from: [ops, operations], tls: true}
 certificate: {usages: [serverAuth]}
 units: [prometheus.service, prometheus-alertmanager.service, prometheus-blackbox-exporter.service]
-agent: {name: exporter, port: 9110, purpose: metrics of the host}
+agent: {name: exporter, port: 9110, purpose: metrics of the host, units: [platform-exporter.service, platform-watch-*]}
 validation: {rule: prometheus}
 extras:
   # Each Prometheus sends to all Alertmanagers, and those agree on who notifies.
