@@ -16,16 +16,17 @@ import yaml
 
 pytestmark = pytest.mark.long
 
-HOSTS = {"last1": 71, "last2": 72, "last3": 73}
+HOSTS = {"last1": 71, "last2": 72, "last3": 73, "last4": 74}
 ALL = list(HOSTS)
-GROUPS = {"mongodb": ALL, "redis": ALL, "app": ["last1", "last3"], **dict.fromkeys(["edge", "registry", "backup", "ops"], ["last1"])}
+# Three members of Redis have to remain, as they restart when one leaves.
+GROUPS = {"mongodb": ALL[:3], "redis": ALL, "app": ["last1", "last3"], **dict.fromkeys(["edge", "registry", "backup", "ops"], ["last1"])}
 PLATFORM = small_platform.Platform("last", GROUPS, HOSTS, 106)
 NAME = f"{support.LAB}-last"
 
 
 @pytest.fixture(scope="module", autouse=True)
 def converged_lab() -> t.Iterator[None]:
-    with PLATFORM.running(platform_accept_risks=["EDGE_TOO_FEW_HOSTS"]):
+    with PLATFORM.running(platform_accept_risks=["EDGE_TOO_FEW_HOSTS", "REDIS_EVEN"]):
         yield
 
 
@@ -57,7 +58,7 @@ def test_the_runbook_for_a_lost_quorum():
         collection.insert_many([{"order": number} for number in range(100)])
         count = collection.count_documents({})
     support.succeed("manual-backup", playbook="playbooks/backup.yml")
-    for host in ALL[1:]:
+    for host in GROUPS["mongodb"][1:]:
         support.ssh(host, "docker ps -aq --filter label=novacorrente.tier=mongodb | xargs docker rm -f && rm -rf /srv/platform/mongodb")
     assert pages.run(*pages.commands(pages.section(page, "Check"))).code != 0
     pages.follow(pages.section(page, "Action"), tier="mongodb", platform_name=NAME)
@@ -73,7 +74,7 @@ def test_the_guide_for_removing_a_host():
     assert refused.code != 0 and "still in the groups" in refused.text, refused.text[-3000:]
     children = {group: {"hosts": dict.fromkeys(host for host in hosts if host != "last3")} for group, hosts in GROUPS.items()}
     (PLATFORM.inventory / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": children}}))
-    PLATFORM.change(platform_accept_risks=["EDGE_TOO_FEW_HOSTS", "MONGODB_TOO_FEW_MEMBERS", "MONGODB_EVEN", "REDIS_TOO_FEW_NODES", "REDIS_EVEN"])
+    PLATFORM.change(platform_accept_risks=["EDGE_TOO_FEW_HOSTS", "MONGODB_TOO_FEW_MEMBERS", "MONGODB_EVEN"])
     with visitors.traffic(lambda _number: visitors.ask("/get"), rate=5) as seen:
         pages.follow(text, host="last3")
     print(f"{len(seen.failures)} of {len(seen.answers) + len(seen.failures)} requests failed")

@@ -150,12 +150,12 @@ def test_a_recovery_knows_what_is_back(tmp_path: pathlib.Path, there: list[str],
 
 @pytest.mark.parametrize("problems", [[], ["data1: the disk is full"]])
 def test_no_host_goes_on_after_a_first_phase_that_failed(tmp_path: pathlib.Path, problems: list[str]) -> None:
-    inventory = {"all": {"vars": HERE, "children": {"redis": {"hosts": {"data1": {}, "data2": {}}}}}}
+    inventory = {"all": {"vars": HERE, "hosts": {"leaving": {}}, "children": {"redis": {"hosts": {"data1": {}, "data2": {}}}}}}
     tasks = [{"set_fact": {"rollout_problems": problems}}, {"fail": {}, "when": bool(problems)}]
     plays = [
         {"hosts": "all", "gather_facts": False, "tasks": [{"block": tasks, "when": "inventory_hostname == 'data1'"}]},
         {"import_playbook": str(REPOSITORY / "playbooks/internal/go_on.yml")},
-        {"hosts": "data2", "gather_facts": False, "tasks": [{"debug": {"msg": "second phase"}}]},
+        {"hosts": "data2,leaving", "gather_facts": False, "tasks": [{"debug": {"msg": "second phase"}}]},
     ]
     write_files(tmp_path, {"hosts.json": inventory, "play.json": plays})
     code, shown = run_playbook(tmp_path, tmp_path / "play.json")
