@@ -19,7 +19,7 @@ inventory = inventories/lab
 unit_tests = pytest -q -m "not servers" -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true
 areas = $(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py))))
 
-.PHONY: help setup setup-test programs lab images converge pipeline show demo demo-kubernetes host-image lint unit unit-roles unit-plugins apps servers molecule e2e machines test test-all bench bench-kubernetes clean lock $(areas:%=test-%)
+.PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-kubernetes host-image lint unit unit-roles unit-plugins apps servers molecule e2e machines test test-all bench bench-kubernetes clean lock $(areas:%=test-%)
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -56,6 +56,9 @@ pipeline: setup ## Bring the demo's tables from their files to gold
 show: ## Show where the lab's platform answers
 	@$(call heading,Where to look)
 	@$(env); tools/demo.sh
+
+push: setup ## Copy a local image into the lab's registry: IMAGE=NAME:TAG
+	@$(env); tools/push_image.py "$$IMAGE"
 
 demo: converge pipeline show ## From a fresh machine to a running platform on nine hosts
 	@$(call heading,Done)
