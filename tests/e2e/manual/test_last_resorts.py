@@ -19,14 +19,14 @@ pytestmark = pytest.mark.long
 HOSTS = {"last1": 71, "last2": 72, "last3": 73, "last4": 74}
 ALL = list(HOSTS)
 # Three members of Redis have to remain, as they restart when one leaves.
-GROUPS = {"mongodb": ALL[:3], "redis": ALL, "app": ["last1", "last3"], **dict.fromkeys(["edge", "registry", "backup", "ops"], ["last1"])}
+GROUPS = {"mongodb": ALL[:3], "redis": ALL, "app": ["last1", "last3"], "edge": ["last1", "last4"], **dict.fromkeys(["registry", "backup", "ops"], ["last1"])}
 PLATFORM = small_platform.Platform("last", GROUPS, HOSTS, 106)
 NAME = f"{support.LAB}-last"
 
 
 @pytest.fixture(scope="module", autouse=True)
 def converged_lab() -> t.Iterator[None]:
-    with PLATFORM.running(platform_accept_risks=["EDGE_TOO_FEW_HOSTS", "REDIS_EVEN"]):
+    with PLATFORM.running(platform_accept_risks=["REDIS_EVEN"]):
         yield
 
 
@@ -74,7 +74,7 @@ def test_the_guide_for_removing_a_host():
     assert refused.code != 0 and "still in the groups" in refused.text, refused.text[-3000:]
     children = {group: {"hosts": dict.fromkeys(host for host in hosts if host != "last3")} for group, hosts in GROUPS.items()}
     (PLATFORM.inventory / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": children}}))
-    PLATFORM.change(platform_accept_risks=["EDGE_TOO_FEW_HOSTS", "MONGODB_TOO_FEW_MEMBERS", "MONGODB_EVEN"])
+    PLATFORM.change(platform_accept_risks=["MONGODB_TOO_FEW_MEMBERS", "MONGODB_EVEN"])
     with visitors.traffic(lambda _number: visitors.ask("/get"), rate=5) as seen:
         pages.follow(text, host="last3")
     print(f"{len(seen.failures)} of {len(seen.answers) + len(seen.failures)} requests failed")
