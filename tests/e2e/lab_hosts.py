@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import pathlib
 import subprocess
@@ -25,6 +26,17 @@ def remove(names: t.Iterable[str]) -> None:
     there = present().keys() & set(names)
     if there:
         docker("rm", "--force", "--volumes", *(f"{support.LAB}-{name}" for name in there))
+
+
+@contextlib.contextmanager
+def coming_back(*names: str) -> t.Iterator[None]:
+    """A host of the lab is a container: something has to start it again after a reboot."""
+    containers = [f"{support.LAB}-{name}" for name in names]
+    docker("update", "--restart=always", *containers)
+    try:
+        yield
+    finally:
+        docker("update", "--restart=no", *containers)
 
 
 def recreate() -> None:

@@ -5,9 +5,9 @@ from __future__ import annotations
 
 import contextlib
 import pathlib
-import subprocess
 import typing as t
 
+import lab_hosts
 import load
 import pytest
 import support
@@ -28,17 +28,6 @@ def offered(host: str, package: str) -> t.Iterator[str]:
         yield version
     finally:
         support.ssh(host, f"rm -rf {SOURCE} {OFFER} /var/lib/apt/lists/*e2e-packages*")
-
-
-@contextlib.contextmanager
-def comes_back(host: str) -> t.Iterator[None]:
-    """A host of the lab is a container: something has to start it again after it has gone down by itself."""
-    change = ["docker", "update", f"{support.LAB}-{host}", "--restart"]
-    subprocess.run([*change, "always"], check=True, capture_output=True, timeout=60)
-    try:
-        yield
-    finally:
-        subprocess.run([*change, "no"], check=True, capture_output=True, timeout=60)
 
 
 def maintain(name: str, host: str, *args: str) -> support.Run:
@@ -75,7 +64,7 @@ def test_an_upgrade_of_the_engine_costs_no_container_its_life():
 def test_a_reboot_of_a_host_with_data_fails_no_request():
     host = support.group("mongodb")[0]
     before = support.started_at()
-    with comes_back(host), load.Load(load.token(), pause=0.3) as traffic:
+    with lab_hosts.coming_back(host), load.Load(load.token(), pause=0.3) as traffic:
         maintain("reboot", host, "-e", "maintenance_reboot=true")
     print(f"{traffic.written} insights written, {traffic.reads} reads; the slowest request took {traffic.slowest:.1f} s")
     assert traffic.failures == [], traffic.failures[:5]

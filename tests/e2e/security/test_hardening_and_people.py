@@ -8,6 +8,7 @@ import re
 import shlex
 import subprocess
 
+import lab_hosts
 import pytest
 import rollouts
 import small_platform
@@ -114,7 +115,7 @@ def test_a_viewer_reads_and_an_admin_writes(keys):
 
 
 def test_the_platform_works_after_a_reboot():
-    with visitors.traffic(lambda _number: visitors.ask("/get"), rate=5) as seen:
+    with lab_hosts.coming_back("small1", "small2"), visitors.traffic(lambda _number: visitors.ask("/get"), rate=5) as seen:
         asked = rollouts.extra(maintenance_reboot="true", maintenance_hosts="small1,small2")
         support.succeed("hardened-reboot", "-e", asked, playbook="playbooks/maintenance.yml", timeout=rollouts.ALL_TIERS)
     seen.assert_none_failed("the reboot of hardened hosts")
