@@ -137,9 +137,6 @@ class Inputs:
 class Questions(Inputs):
     """Each method `ask_<question>` is one question. Keyword arguments of the lookup are passed on."""
 
-    def ask_tiers(self) -> list[str]:
-        return list(self.tiers)
-
     def ask_all_tiers(self) -> list[str]:
         """Also those that the run is not about."""
         return list(selected(self.catalog))
