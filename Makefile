@@ -19,7 +19,7 @@ inventory = inventories/lab
 unit_tests = pytest -q -m "not servers" -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true
 areas = $(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py))))
 
-.PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-kubernetes host-image lint unit unit-roles unit-plugins apps servers molecule e2e machines test test-all bench bench-kubernetes clean lock $(areas:%=test-%)
+.PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-kubernetes host-image lint unit unit-roles unit-plugins apps servers molecule e2e machines test test-all bench bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -142,6 +142,10 @@ bench: setup ## Measure a converge that has nothing to do, how soon gates return
 bench-kubernetes: host-image images ## Measure a release on Kubernetes beside kubectl
 	@$(call heading,Bench: Kubernetes)
 	@$(env); python tests/e2e/kubernetes_bench.py
+
+bench-monitoring: setup-test ## Measure the memory and the time that platform_observability takes on the lab
+	@$(call heading,Bench: monitoring)
+	@$(env); python tests/e2e/monitoring_bench.py
 
 lock: setup ## Write requirements.txt anew from requirements.in (UPGRADE=--upgrade: to the latest versions)
 	@$(call heading,Lock requirements)

@@ -57,6 +57,8 @@ def turn_off() -> None:
     support.ssh(ops(), "systemctl stop e2e-receiver; rm -f /run/e2e-pages")
     SETTINGS.unlink()
     support.succeed("monitoring-off", timeout=rollouts.ALL_TIERS)
+    left = support.on_all_hosts("systemctl list-units --state=active --no-legend 'platform-watch-*' platform-shipper.service platform-logstore.service")
+    assert not any(text.strip() for text in left.values()), left
 
 
 def pages() -> list[dict[str, t.Any]]:

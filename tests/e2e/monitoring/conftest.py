@@ -20,8 +20,6 @@ def observed_lab() -> t.Iterator[None]:
     if not support.KEEP:
         observed.turn_off()
         known_state.record()
-        left = support.on_all_hosts("systemctl list-units --state=active --no-legend 'platform-watch-*' platform-shipper.service platform-logstore.service")
-        assert not any(text.strip() for text in left.values()), left
 
 
 @pytest.fixture(autouse=True)

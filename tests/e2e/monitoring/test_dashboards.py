@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Each panel has data, the overview page works in a browser, and all of it is cheap."""
+"""Each panel has data, the overview page works in a browser, and a second run changes nothing."""
 
 from __future__ import annotations
 
@@ -12,9 +12,6 @@ import support
 from playwright.sync_api import expect, sync_playwright
 
 pytestmark = pytest.mark.long
-
-UNITS = "platform-exporter.service platform-shipper.service platform-logstore.service 'platform-watch-*.service' 'prometheus*.service'"
-MEMORY = f"for pid in $(systemctl show --property MainPID --value {UNITS}); do [ $pid = 0 ] || grep ^Pss: /proc/$pid/smaps_rollup; done"
 
 
 def test_every_panel_has_data_or_says_why_not():
@@ -46,13 +43,5 @@ def test_the_overview_page_in_a_browser():
         assert report.value.ok
 
 
-def test_memory_stays_within_its_budget():
-    used = {host: sum(int(line.split()[1]) for line in text.splitlines()) // 1024 for host, text in support.on_all_hosts(MEMORY).items()}
-    print(f"MiB by host: {used}")
-    assert {host: mib for host, mib in used.items() if not 0 < mib <= (1024 if host in support.group("prometheus") else 100)} == {}
-
-
 def test_a_second_run_changes_nothing():
-    run = observed.converge("again")
-    print(f"A run with nothing to do: {run.seconds:.0f} s")
-    assert run.changed() == {}
+    assert observed.converge("again").changed() == {}
