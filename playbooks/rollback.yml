@@ -22,3 +22,12 @@
 
 - name: Report and release the lock
   import_playbook: internal/close.yml
+
+- name: Remind of the inventory
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') if lookup('novacorrente.platform.rollout', 'succeeded') else 'nobody' }}"
+  gather_facts: false
+  tasks:
+    - name: Say what is left to do
+      ansible.builtin.debug:
+        msg: The inventory is unchanged. If it still names the newer release, correct it now, or the next site.yml deploys that release again.
+      run_once: true

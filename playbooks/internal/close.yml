@@ -52,11 +52,11 @@
           failed_when: false
           no_log: "{{ platform_secure_logging | default(true) }}"
 
-        - name: Keep them with the backups
+        - name: Keep the records with the backups
           ansible.builtin.include_role: {name: novacorrente.platform.backup, tasks_from: records.yml, rolespec_validate: false}
           when: inventory_hostname in groups['backup']
       rescue:
-        - name: Go on without them
+        - name: Go on without the records
           ansible.builtin.debug: {msg: The records of this rollout are not in escrow. The next one brings them there.}
 
     - name: Close the rollout

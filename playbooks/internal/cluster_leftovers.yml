@@ -12,7 +12,7 @@
       loop: "{{ platform_kubernetes | list }}"
       register: __cluster_asked
 
-    - name: Note them
+    - name: Note the applications to remove
       ansible.builtin.set_fact:
         app_kubernetes_left: "{{ __cluster_asked.results | map(attribute='leftovers') | flatten }}"
 

@@ -52,7 +52,7 @@ _value:
       description:
         - One entry a tier and host, with version, role, lag, release, certificate_days, last_backup and faults.
         - Version, role and lag are what the gate saw (C(observed.members)), the lag with its unit. A version that no gate tells is that of the
-          images' labels, or the first 12 characters of an image's digest.
+          images' labels, or the first 12 characters of an image's digest, after its name and tag where it has a tag.
       type: list
       elements: dict
     text:
@@ -62,6 +62,7 @@ _value:
 
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._tables import aligned
 
@@ -114,8 +115,9 @@ def member(tier: str, host: str, status: Values | None, gates: Values) -> dict[s
 
 
 def digest(image: str) -> str:
-    """Enough of the digest in ``registry/name@sha256:...`` to tell images apart, where no label says which version is in them."""
-    return image.partition("@")[2].partition(":")[2][:12]
+    """Enough of ``registry/name:tag@sha256:...`` to tell images apart, where no label says which version is in them."""
+    name = image_name(image)
+    return name if "@" in image and ":" in name else image.partition("@")[2].partition(":")[2][:12]
 
 
 def cluster(result: Values) -> dict[str, t.Any]:

@@ -127,6 +127,12 @@ def moment(text: str) -> float | None:
     return datetime.datetime.strptime(whole[:19], "%Y-%m-%dT%H:%M:%S").replace(tzinfo=datetime.timezone.utc).timestamp() + fraction
 
 
+def image_name(reference: str) -> str:
+    """An image for people to read: its last name with the tag, and the beginning of its digest."""
+    name, _at, digest = reference.partition("@")
+    return name.rpartition("/")[2] + (f" ({digest.partition(':')[2][:12]})" if digest else "")
+
+
 def repo_digest(reference: str) -> str:
     """An image's reference with a digest as the engine lists it: without a tag, and at Docker Hub without what is understood."""
     return re.sub(r"^docker\.io/(library/)?|:[^:/@]+(?=@)", "", reference)

@@ -304,6 +304,11 @@ proven:
   type: list
   elements: dict
   sample: [{set: 20261217T060000-a1b2, release: 0c9e1f2a3b4c5d6e}]
+release_images:
+  description: The images of the current release and of those in RV(proven), by release.
+  returned: with O(state=reported), where the member has a release
+  type: dict
+  version_added: 0.3.0
 restarted_since:
   description: O(restarted_since), to be handed to O(state=active).
   returned: when it was given
@@ -577,7 +582,9 @@ class Release:
         state, reasons = judge(self.wanted(release, record["services"]), self.seen(live_differs))
         # What runs after a switch that was interrupted is no release as a whole: any proven one differs from it.
         between = {} if self.last_switch.way_back() is None else {"current": ""}
-        return {**self.answer(state, False, reasons, release), **between, "proven": self.versions()}
+        proven, answer = self.versions(), self.answer(state, False, reasons, release)
+        images = {name: self.releases.recorded(name).get("images", []) for name in (answer["current"], *(each["release"] for each in proven)) if name}
+        return {**answer, **between, "proven": proven, "release_images": images}
 
     def remove(self) -> dict[str, t.Any]:
         there = bool(self.engine.containers() or self.releases.own_paths())

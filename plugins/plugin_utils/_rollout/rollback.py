@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT, NEW
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT, NEW, image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Reported, Values
 
 
@@ -51,6 +51,14 @@ def target(reported: Reported, failed_only: bool = False) -> dict[str, t.Any]:
     return {} if failed_only and not has_unproven(reported) else rollback_set(reported)
 
 
+def image_changes(told: Values, release: str) -> list[str]:
+    """Which images a member gets back, in the words of the inventory: the operator has to write them there."""
+    images = told.get("release_images") or {}
+    now, then = images.get(told.get("current"), ()), images.get(release, ())
+    gone, come = (", ".join(image_name(image) for image in one if image not in other) for one, other in ((now, then), (then, now)))
+    return [f"image {f'{gone} -> ' if gone else ''}{come}"] if come else []
+
+
 def wanted_release(entry: Values, told: Values, release: str, name: str) -> dict[str, t.Any]:
     """A member's report as if `release` of the set `name` had been staged. Without a release it keeps what it runs."""
     if not release:
@@ -59,7 +67,8 @@ def wanted_release(entry: Values, told: Values, release: str, name: str) -> dict
     proven = told.get("proven") or () if entry["update"]["downgrade"] == "compatible" else ()
     version = next((each.get("version", "") for each in proven if each["release"] == release), "")
     # Where nothing runs, there is no gate to ask before the member starts.
-    return {**told, "state": NEW if told["state"] == NEW else CHANGED, "release": release, "version": version, "reasons": [f"back to release set {name}"]}
+    reasons = [f"back to release set {name}", *image_changes(told, release)]
+    return {**told, "state": NEW if told["state"] == NEW else CHANGED, "release": release, "version": version, "reasons": reasons}
 
 
 def rollback_facts(catalog: t.Mapping[str, Values], reported: Reported, host: str, failed_only: bool = False) -> dict[str, t.Any]:

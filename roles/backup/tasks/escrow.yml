@@ -24,7 +24,7 @@
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
-- name: Keep them beside the repositories
+- name: Store the encrypted secrets with the backups
   ansible.builtin.copy:
     src: "{{ __backup_escrow_local }}"
     dest: "{{ backup_directory }}/escrow/"

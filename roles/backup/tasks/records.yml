@@ -16,7 +16,7 @@
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
-- name: Keep them beside the repositories
+- name: Store the rollout's records with the backups
   # One execution, where `copy` takes three.
   ansible.builtin.command:
     argv:

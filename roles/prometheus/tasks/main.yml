@@ -47,7 +47,7 @@
       - paths: [^/etc/systemd/system/]
         command: [/bin/sh, -c, "systemctl daemon-reload && systemctl restart {{ __prometheus_packages | join(' ') }}"]
 
-- name: Keep them running
+- name: Keep the monitoring services running
   ansible.builtin.systemd_service:
     name: "{{ item }}"
     enabled: true

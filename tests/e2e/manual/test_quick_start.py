@@ -21,9 +21,10 @@ def test_an_image_is_deployed_upgraded_and_rolled_back():
     (example,) = re.findall(r"(?s)```yaml\n(.*?)```", text)
     file = support.INVENTORY / "group_vars/all/apps.yml"
 
-    def succeed(command: str) -> None:
+    def succeed(command: str) -> str:
         done = pages.run(command)
         assert done.code == 0, done.text[-4000:]
+        return done.text
 
     def version() -> str:
         status, body = visitors.ask("/backend/env")
@@ -34,13 +35,14 @@ def test_an_image_is_deployed_upgraded_and_rolled_back():
     assert not file.exists()
     try:
         for wanted in ("2.17.1", "2.18.3"):
-            app_images.push(f"go-httpbin:{wanted}")
+            (image,) = re.findall(r"(?m)^image: \S+", succeed(f"make push IMAGE={app_images.build(f'go-httpbin:{wanted}')}"))
             # This image has to be told the example's port and path.
             settings = "    env: {PORT: '8000', PREFIX: /backend}\n"
-            file.write_text(re.sub(r"image: \S+", f"image: {app_images.reference(f'go-httpbin:{wanted}')}", example) + settings)
+            file.write_text(re.sub(r"image: \S+", image, example) + settings)
             succeed(site)
             assert version() == wanted
-        succeed(rollback)
+        shown = succeed(rollback)
+        assert re.search(r"go-httpbin:2\.18\.3 \S+ -> go-httpbin:2\.17\.1", shown) and "The inventory is unchanged" in shown, shown
         assert version() == "2.17.1"
     finally:
         file.unlink()

@@ -54,6 +54,8 @@ def test_an_image_without_a_version_is_told_by_its_digest():
     labelled = {**SERVICE, "version": "3.2"}
     found = report({"data1": {"redis": {**MEMBER, "services": [first, labelled]}}, "data2": {"redis": {**MEMBER, "services": [second, second]}}})
     assert [member["version"] for member in found["members"]] == ["3.2, 8d4f8d4f8d4f", "5b1e5b1e5b1e"]
+    tagged = {**first, "image": first["image"].replace("@", ":1.4@")}
+    assert report({"data1": {"redis": {**MEMBER, "services": [tagged]}}, "data2": {}})["members"][0]["version"] == "edge:1.4 (8d4f8d4f8d4f)"
     built_here = {**SERVICE, "version": "", "image": "redis:dev"}
     assert report({"data1": {"redis": {**MEMBER, "services": [built_here]}}, "data2": {}})["members"][0]["version"] == ""
 

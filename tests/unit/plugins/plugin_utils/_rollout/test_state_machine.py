@@ -454,3 +454,17 @@ def test_after_a_failed_rollout_only_what_it_left_is_rolled_back(current, wanted
 )
 def test_the_probe_starts_where_a_running_member_changes_and_beside_the_dry_runs(staged, options, host):
     assert turns.prober(run_of({"api": staged}, **options), ["a", "c"]) == host
+
+
+@pytest.mark.parametrize(
+    ("current", "old", "told"),
+    [
+        ("new", "r.example.org:5000/team/shop:2@sha256:" + "b" * 64, ["image shop:4 (aaaaaaaaaaaa) -> shop:2 (bbbbbbbbbbbb)"]),
+        ("new", "shop:4@sha256:" + "a" * 64, []),
+        # After an interrupted switch.
+        ("", "shop:2", ["image shop:2, proxy:1"]),
+    ],
+)
+def test_a_rollback_names_the_images_that_come_back(current, old, told):
+    images = {"new": ["shop:4@sha256:" + "a" * 64, "proxy:1"], "old": [old, "proxy:1"]}
+    assert rollback.image_changes({"current": current, "release_images": images}, "old") == told
