@@ -47,6 +47,7 @@ from ansible.template import Templar
 Place = tuple[str, str]
 """Tier and member."""
 
+# Its name in stored timelines. The screen says "roll back".
 BACK = "take back"
 
 
@@ -207,7 +208,7 @@ class CallbackModule(CallbackBase):
         position = self.course.position(place)
         left = self.course.left(place, now) if self.forward else None
         where = f"{place[0]} {member}{f' ({position})' if position else ''}"
-        line = f"[{clock(now - self.started)}] {where}: {name}{'' if left is None else f' ... {about(left)}'}"
+        line = f"[{clock(now - self.started)}] {where}: {'roll back' if name == BACK else name}{'' if left is None else f' ... {about(left)}'}"
         self._display.display(line, color=constants.config.get_config_value("COLOR_HIGHLIGHT"))
         self._write("begin", step, now)
 

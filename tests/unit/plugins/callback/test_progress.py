@@ -81,7 +81,7 @@ def test_steps_are_shown_and_written(rollouts):
         "mongodb data2 (1 of 2): switch",
         "mongodb data1 (2 of 2): drain ... about 10 s left",
         "mongodb data1 (2 of 2): switch ... about 10 s left",
-        "mongodb data1 (2 of 2): take back",
+        "mongodb data1 (2 of 2): roll back",
     ]
     assert lines[0].startswith("[03:1")
     assert "planted-secret" not in text
