@@ -23,7 +23,7 @@
 - name: Report and release the lock
   import_playbook: internal/close.yml
 
-- name: Remind of the inventory
+- name: Remind the operator to correct the inventory
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') if lookup('novacorrente.platform.rollout', 'succeeded') else 'nobody' }}"
   gather_facts: false
   tasks:

@@ -33,7 +33,7 @@
           - restore_confirm | default('') == platform_name | default('novacorrente')
           - recovery_repositories | length > 0 or backup_extra_repositories | default([]) | length > 0
         fail_msg: >-
-          Nothing was changed. This replaces data of the platform by those of a backup. Confirm it with
+          Nothing was changed. This replaces the platform's data with a backup. Confirm it with
           -e restore_confirm={{ platform_name | default('novacorrente') }}. The backup is looked for in {{ backup_home }}/repositories on
           {{ groups['backup'] | join(', ') }} ({{ 'there it is' if recovery_repositories else 'there is none' }}) and in backup_extra_repositories.
         quiet: true

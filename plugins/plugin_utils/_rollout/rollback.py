@@ -52,7 +52,7 @@ def target(reported: Reported, failed_only: bool = False) -> dict[str, t.Any]:
 
 
 def image_changes(told: Values, release: str) -> list[str]:
-    """Which images a member gets back, in the words of the inventory: the operator has to write them there."""
+    """Which images a member gets back. The operator has to put their tags into the inventory."""
     images = told.get("release_images") or {}
     now, then = images.get(told.get("current"), ()), images.get(release, ())
     gone, come = (", ".join(image_name(image) for image in one if image not in other) for one, other in ((now, then), (then, now)))
@@ -66,8 +66,8 @@ def wanted_release(entry: Values, told: Values, release: str, name: str) -> dict
     # Only a gate that knows which older servers can open the data is asked about the version. Another one would refuse each older version.
     proven = told.get("proven") or () if entry["update"]["downgrade"] == "compatible" else ()
     version = next((each.get("version", "") for each in proven if each["release"] == release), "")
-    # Where nothing runs, there is no gate to ask before the member starts.
     reasons = [f"back to release set {name}", *image_changes(told, release)]
+    # Where nothing runs, there is no gate to ask before the member starts.
     return {**told, "state": NEW if told["state"] == NEW else CHANGED, "release": release, "version": version, "reasons": reasons}
 
 

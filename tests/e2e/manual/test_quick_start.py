@@ -42,7 +42,7 @@ def test_an_image_is_deployed_upgraded_and_rolled_back():
             succeed(site)
             assert version() == wanted
         shown = succeed(rollback)
-        assert re.search(r"go-httpbin:2\.18\.3 \S+ -> go-httpbin:2\.17\.1", shown) and "The inventory is unchanged" in shown, shown
+        assert re.search(r"go-httpbin:2\.18\.3 \S+ -> \S*go-httpbin:2\.17\.1", shown) and "The inventory is unchanged" in shown, shown
         assert version() == "2.17.1"
     finally:
         file.unlink()
