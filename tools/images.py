@@ -83,11 +83,11 @@ def base(official: str, folder: str, pulled: bool = OFFICIAL) -> Image:
 
 BASES = [
     base("debian:trixie-slim", "debian"),
-    base("golang:1.24-trixie", "golang"),
+    base("golang:1.26-trixie", "golang"),
     base("python:3.13-slim-trixie", "python"),
-    base("node:20-trixie-slim", "node"),
+    base("node:24-trixie-slim", "node"),
     base("nginx:1.30", "nginx"),
-    base("redis:8.0", "redis"),
+    base("redis:8.2", "redis"),
     base("haproxy:3.0", "haproxy"),
     base("mongo:8.0", "mongo", OFFICIAL or not MICROMAMBA),
 ]

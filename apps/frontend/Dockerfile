@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-FROM node:20-trixie-slim AS build
+FROM node:24-trixie-slim AS build
 # Where outgoing TLS is inspected, the base image's CA bundle holds the inspector's CA; Node reads only its own list unless told.
 ARG NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt
 # Base address of the API if it is not the page's own origin.

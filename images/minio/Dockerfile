@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # MinIO's server from its Go module: upstream is archived and publishes no images any more.
-FROM golang:1.24-trixie AS build
+FROM golang:1.26-trixie AS build
 ARG MINIO_MODULE=v0.0.0-20260212201848-7aac2a2c5b7c
 ARG MINIO_VERSION=2026-02-12T20:18:48Z
 ARG MINIO_RELEASE=RELEASE.2026-02-12T20-18-48Z

@@ -22,7 +22,7 @@ STORE = ".platform/images"
 # The series that the tests run. `build:` without a directory is the collection's own images/<name>.
 DEFAULT_SOURCES = {
     "haproxy": "docker.io/library/haproxy:3.0",
-    "redis": "docker.io/library/redis:8.0",
+    "redis": "docker.io/library/redis:8.2",
     "mongodb": "docker.io/library/mongo:8.0-noble",
     "neo4j": "docker.io/library/neo4j:5.26-community",
     "keepalived": "build:",

@@ -32,7 +32,7 @@ TRUSTED = "/usr/local/share/ca-certificates/pebble.crt"
 def go_image() -> str:
     """The base with which the lab's images were compiled, official or of the lab's own making."""
     names = subprocess.run(["docker", "images", "--format", "{{.Repository}}:{{.Tag}}"], capture_output=True, text=True, check=True).stdout.split()
-    return next(name for name in names if name.rsplit("/", 1)[-1] == "golang:1.24-trixie")
+    return next(name for name in names if name.rsplit("/", 1)[-1] == "golang:1.26-trixie")
 
 
 def build() -> None:

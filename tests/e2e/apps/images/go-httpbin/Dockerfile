@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # A Go server as its module has it, in an image that holds nothing else: no shell, no libc, no /etc/passwd.
-FROM golang:1.24-trixie AS build
+FROM golang:1.26-trixie AS build
 # Both versions in one step, which compiles the standard library once.
 RUN for version in 2.17.1 2.18.3; do \
       CGO_ENABLED=0 GOBIN=/out/$version go install -trimpath -ldflags='-s -w' github.com/mccutchen/go-httpbin/v2/cmd/go-httpbin@v$version || exit; \
