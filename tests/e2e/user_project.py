@@ -91,13 +91,14 @@ class Project:
 
 
 @contextlib.contextmanager
-def project(log: str, count: int, way: str = "archive") -> t.Iterator[Project]:
-    hosts = dict(list(HOSTS.items())[:count])
+def project(log: str, count: int, way: str = "archive", names: t.Mapping[str, int] = HOSTS) -> t.Iterator[Project]:
+    """``names`` has the last number of each host's address. Tests that run at the same time need different ones."""
+    hosts = dict(list(names.items())[:count])
     # A short path, which the sockets of SSH need.
     with tempfile.TemporaryDirectory(prefix="e2e-") as folder:
         home = pathlib.Path(folder)
         write_files(home, {"lab/group_vars/all/vault.yml": (support.INVENTORY / "group_vars/all/vault.yml").read_text()})
-        lab_hosts.remove(HOSTS)
+        lab_hosts.remove(names)
         try:
             lab_hosts.add(hosts, home / "lab")
             made = yaml.safe_load((home / "lab/generated.yml").read_text())["all"]
@@ -106,4 +107,4 @@ def project(log: str, count: int, way: str = "archive") -> t.Iterator[Project]:
             machine.install(way)
             yield Project(machine, [made["hosts"][name]["ansible_host"] for name in hosts], log)
         finally:
-            lab_hosts.remove(HOSTS)
+            lab_hosts.remove(names)

@@ -96,12 +96,13 @@ argument_specs:
         description: Passwords for the data services and Prometheus, by the name of a person. Without one the person has SSH only.
       platform_security_profile:
         type: str
-        choices: [basic, hardened, strict]
+        choices: [basic, hardened, standard, strict]
         default: basic
         description:
           - Sets the defaults of C(host_hardening), C(edge_tls_curves), C(edge_waf_mode) and C(edge_ban_after).
           - V(hardened) hardens hosts and TLS, and the web application firewall only logs. With V(strict) it blocks, and repeat offenders are banned.
-          - Both need an nginx image with ModSecurity.
+          - V(standard), which C(init) writes, is V(hardened) with a firewall that blocks attacks in the URL and headers, and only logs those in bodies.
+          - All three need an nginx image with ModSecurity.
       platform_domain:
         type: str
         default: platform.example.org
