@@ -30,6 +30,7 @@ IMAGES: dict[str, dict[str, str]] = {
     "notes:1": {},
     "nginx:frontend": {"FILES": f"{support.LAB}/frontend:latest"},
     "tasks:1": {},
+    "wagtail:7": {"VERSION": "7.4.5"},
 }
 PROXIES = ("http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY")
 
