@@ -25,6 +25,7 @@ notes:
   - C(APP_LAST_MEMBER) no other member takes requests. Bring one back.
   - C(APP_MEMBER_NOT_READY) another member takes no requests. Ask the gate on its host.
   - C(APP_CANARY_ERRORS) the canary has at least 5 server errors, and their share is above 1.5 times that of the others plus 2 %.
+    With O(beside_seconds), pages fail in the new release that work in the old one.
   - C(APP_CANARY_SLOW) its mean response time is above 3 times that of the others plus 100 ms.
 requirements:
   - Docker Engine and its command line on the host
@@ -61,6 +62,13 @@ options:
     description: Whether the member's errors and response times are compared with those of O(peers).
     type: bool
     default: false
+  beside_seconds:
+    description:
+      - Compares the member's server errors, page by page, with those of the old release in its other slot.
+      - If visitors reach it, the gate watches for at least this many seconds, and twice as long after an error that the old release does not have.
+      - The key C(evidence) of RV(observed) says how many requests were compared.
+    type: float
+    version_added: 0.3.0
   hints:
     description: Regular expressions and sentences. A finding has the sentences whose expression is found in the container's log.
     type: dict
@@ -139,26 +147,38 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gates impor
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates.addresses import AddressError
 from ansible_collections.novacorrente.platform.plugins.module_utils._redaction import shown
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import Place, project_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import Releases
 
 TIMEOUT = 3.0
 LOG_LINES = 12
 
 
-def clients(params: dict[str, t.Any]) -> tuple[https.Client | None, dict[str, https.Client]]:
-    """Of the member's own proxy, and of the others' where the question needs them."""
+def fetcher_of(params: dict[str, t.Any], engine: container.Fetcher) -> app.Fetcher | app.BesideFetcher:
+    """Asks the member's own proxy, and the others that the question needs."""
     releases = Releases(params["root"], params["tier"])
     here = releases.here()
+
+    def clean(log: str) -> str:
+        return shown(log, params["root"])
+
     if not params["member"] or not here.release:
-        return None, {}
+        return app.Fetcher(engine, None, {}, clean)
     context = https.tls_context(os.path.join(releases.path(here.release), "config", "ca.crt"))
 
     def client(name: str, address: str, port: int) -> https.Client:
         return https.Client(https.Place(address, int(port), name, name), context, TIMEOUT)
 
-    own = client(params["member"]["name"], params["member"]["address"], (releases.slots(here.release) or params["slots"])[here.slot])
+    def on_this_host(place: Place) -> https.Client:
+        return client(params["member"]["name"], params["member"]["address"], (releases.slots(place.release) or params["slots"])[place.slot])
+
     peers = params["peers"] if params["canary"] or params["phase"] in (contract.BEFORE, contract.FINAL) else {}
-    return own, {f"{name}-{slot}": client(name, address, port) for name, address in peers.items() for slot, port in params["slots"].items()}
+    others = {f"{name}-{slot}": client(name, address, port) for name, address in peers.items() for slot, port in params["slots"].items()}
+    fetcher = app.Fetcher(engine, on_this_host(here), others, clean)
+    old = releases.switch.way_back()
+    if params["beside_seconds"] is None or old is None or old.slot == here.slot:
+        return fetcher
+    return app.BesideFetcher(fetcher, on_this_host(old), (project_of(params["tier"], here.slot), project_of(params["tier"], old.slot)))
 
 
 def main() -> t.NoReturn:
@@ -171,22 +191,25 @@ def main() -> t.NoReturn:
             "peers": {"type": "dict", "default": {}},
             "slots": {"type": "dict", "default": {}},
             "canary": {"type": "bool", "default": False},
+            "beside_seconds": {"type": "float"},
             "hints": {"type": "dict", "default": {}},
         },
         supports_check_mode=True,
     )
     params = module.params
-    try:
-        own, peers = clients(params)
-    except AddressError as exc:
-        module.fail_json(msg=str(exc))
     engine = container.Fetcher(
         module.get_bin_path("docker") or "docker", params["tier"], params["root"], [], [], params["phase"] == contract.PREFLIGHT, LOG_LINES
     )
-    fetcher = app.Fetcher(engine, own, peers, lambda log: shown(log, params["root"]))
+    try:
+        fetcher = fetcher_of(params, engine)
+    except AddressError as exc:
+        module.fail_json(msg=str(exc))
 
     def evaluate(snapshot: app.Snapshot, question: contract.Question, earlier: contract.Earlier[app.Snapshot]) -> contract.Evaluation:
-        return app.evaluate(snapshot, question, earlier, params["canary"], params["hints"])
+        seen = app.evaluate(snapshot, question, earlier, params["canary"], params["hints"])
+        if params["beside_seconds"] is None:
+            return seen
+        return app.beside_old(seen, snapshot, earlier.first, question.target, params["beside_seconds"])
 
     gate.run(module, params["tier"], fetcher.fetch, evaluate)
 

@@ -15,7 +15,7 @@ import functools
 import json
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import container, https
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates import container, https, pages
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import (
     AFTER,
     BEFORE,
@@ -33,6 +33,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._parallel im
 from ansible_collections.novacorrente.platform.plugins.module_utils._redaction import advice
 
 READY = "/.platform/ready"
+BUSYBOX = "/.platform/busybox"
+SHOW_PAGES = f"echo show table app | {BUSYBOX} nc 127.0.0.1 8406"
 # HAProxy's words for the result of a check: https://docs.haproxy.org/3.0/management.html#9.1
 STATUS, NOT_HTTP = "L7STS", "L7RSP"
 # Seconds for which a healthy application may still answer its pages with errors.
@@ -65,13 +67,14 @@ class Replica:
 
 @dataclasses.dataclass(frozen=True)
 class Proxy:
-    """What a proxy says. ``error`` is why it said nothing. The counters are since its start."""
+    """What a proxy says. ``error`` is why it said nothing. The counters are since its start. ``by_page`` is None where it is not known."""
 
     error: str = ""
     replicas: t.Mapping[str, Replica] = dataclasses.field(default_factory=dict)
     requests: int = 0
     errors: int = 0
     milliseconds: int = 0
+    by_page: pages.Pages | None = None
 
     @property
     def serves(self) -> bool:
@@ -80,11 +83,15 @@ class Proxy:
 
 @dataclasses.dataclass(frozen=True)
 class Snapshot:
-    """``own`` is None for a member without a port. ``peers`` has both slots of the other hosts, each as <host>-<slot>."""
+    """``own`` is None for a member without a port. ``peers`` has both slots of the other hosts, each as <host>-<slot>.
+
+    ``beside`` is the old release on this host, while the member is compared with it.
+    """
 
     containers: container.Snapshot
     own: Proxy | None = None
     peers: t.Mapping[str, Proxy] = dataclasses.field(default_factory=dict)
+    beside: Proxy | None = None
 
 
 def evaluate(snapshot: Snapshot, question: Question, earlier: Earlier[Snapshot], canary: bool, hints: t.Mapping[str, str]) -> Evaluation:
@@ -103,8 +110,27 @@ def evaluate(snapshot: Snapshot, question: Question, earlier: Earlier[Snapshot],
             reasons += absent(snapshot.peers)
         if canary and earlier.first:
             reasons += worse(snapshot, earlier.first, question.target)
-    proxy = {"proxy": dataclasses.asdict(snapshot.own)} if snapshot.own else {}
+    proxy = {"proxy": {name: value for name, value in dataclasses.asdict(snapshot.own).items() if name != "by_page"}} if snapshot.own else {}
     return Evaluation(tuple(reasons), {**seen.observed, **proxy})
+
+
+def beside_old(seen: Evaluation, snapshot: Snapshot, first: Snapshot | None, target: str, seconds: float) -> Evaluation:
+    """Adds the comparison with the old release on the same host. It lasts ``seconds`` if there are visitors, and twice as long after a suspicious error."""
+    new, old = snapshot.own or Proxy(), snapshot.beside or Proxy()
+    if not old.serves:
+        return dataclasses.replace(seen, observed={**seen.observed, "evidence": "The old release takes no requests, so nothing was compared."})
+    first = first or snapshot
+    new_first, old_first = first.own or Proxy(), first.beside or Proxy()
+    # A release of an earlier version of this collection has only totals. A proxy that was not running yet had no pages.
+    by_page = all(each.by_page is not None for each in (new, old, old_first)) and (new_first.by_page is not None or not new_first.requests)
+    found = pages.compare(*(counts_of(each, by_page) for each in (new_first, new, old_first, old)))
+    reasons = (Reason("APP_CANARY_ERRORS", FAIL, found.failure, target),) if found.is_worse else ()
+    watch = 2 * seconds if found.suspects else seconds if found.visits else 0.0
+    return dataclasses.replace(seen, reasons=seen.reasons + reasons, observed={**seen.observed, "evidence": found.evidence}, watch=watch)
+
+
+def counts_of(proxy: Proxy, by_page: bool) -> pages.Pages:
+    return (proxy.by_page or {}) if by_page else {pages.ALL: pages.Count(proxy.requests, proxy.errors)}
 
 
 def explained(reason: Reason, hints: t.Mapping[str, str]) -> Reason:
@@ -191,3 +217,26 @@ class Fetcher:
             seen = dataclasses.replace(seen, containers=tuple(dataclasses.replace(each, log=self.clean(each.log)) for each in seen.containers))
         answers = together({name: functools.partial(client.get, READY) for name, client in self.peers.items()})
         return Snapshot(seen, proxy_of(self.own.get(READY)) if self.own else None, {name: proxy_of(answer) for name, answer in answers.items()})
+
+
+class BesideFetcher:
+    """Adds the old release, and the pages of both. ``projects`` are the Compose projects of the new release and of the old one."""
+
+    def __init__(self, member: Fetcher, old: https.Client, projects: tuple[str, str]) -> None:
+        self.member, self.old, self.projects = member, old, projects
+
+    def fetch(self) -> Snapshot:
+        seen = self.member.fetch()
+        # The new one first: a request that failed there is repeated on the old one.
+        own = self.with_pages(seen.own or Proxy(), self.projects[0])
+        return dataclasses.replace(seen, own=own, beside=self.with_pages(proxy_of(self.old.get(READY)), self.projects[1]))
+
+    def with_pages(self, proxy: Proxy, project: str) -> Proxy:
+        """Paths can be private, so the proxy shows them only inside its container."""
+        if proxy.error:
+            return proxy
+        try:
+            _code, out, _err = self.member.engine.call("exec", f"{project}-proxy-1", BUSYBOX, "sh", "-c", SHOW_PAGES)
+        except container.EngineError:
+            return proxy
+        return dataclasses.replace(proxy, by_page=pages.parse(out))

@@ -75,7 +75,7 @@ class Evaluation:
 
     ``observed`` holds the facts behind the verdict, without secrets. ``margin`` is the number of further members that may be lost, None where the
     system has no such number. ``progress`` grows while a recovery advances, None where nothing can be measured. ``clusters`` has by name what there is
-    to say of each where a gate is about several, see :func:`joined`.
+    to say of each where a gate is about several, see :func:`joined`. ``watch`` is the time in seconds for which the gate must have run before it passes.
     """
 
     reasons: tuple[Reason, ...] = ()
@@ -84,6 +84,7 @@ class Evaluation:
     progress: float | None = None
     tolerated: tuple[Reason, ...] = ()
     clusters: t.Mapping[str, Evaluation] = dataclasses.field(default_factory=dict)
+    watch: float = 0.0
 
     @property
     def verdict(self) -> str:
@@ -264,7 +265,7 @@ def wait_for(
         else:
             successes = 0
 
-        unproven = max(dials.min_healthy_time - (now - healthy_since), dials.min_watch_time - (now - begin))
+        unproven = max(dials.min_healthy_time - (now - healthy_since), max(dials.min_watch_time, seen.watch) - (now - begin))
         if verdict == PASS and successes >= dials.successes and unproven <= 0:
             return Outcome(PASS, seen, now - begin, polls, tuple(history))
         if failures >= dials.failures:

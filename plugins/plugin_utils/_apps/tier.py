@@ -98,6 +98,7 @@ def source_of(app: App, path: str, groups: Groups, providers: services.Providers
         "main": True,
         "gate": True,
         "canary": app["kind"] != "job",
+        "local_canary": bool(app["routes"]),
         "drain": bool(app["routes"]),
         "undrain": bool(app["routes"]),
         "migrate": app["migrates"],

@@ -50,6 +50,7 @@ def host_turns(run: Run) -> list[Turn]:
     for host in [] if run.dry or run.stopped() else host_plan(run)["tiers"]["hosts"]["roll"]:
         entries = [entry for entry in on_host(run.catalog, host).values() if not entry["remote"]]
         undrain = [each for entry in entries for each in hook(entry, "undrain", hurried=True, unchecked=True)]
-        planned = turn(MAINTENANCE, "", [host], host_steps(entries), subject=HOST, undrain=undrain)
+        unavailable = [entry["name"] for entry in entries if run.plan["tiers"].get(entry["name"], {}).get("unavailable")]
+        planned = turn(MAINTENANCE, "", [host], host_steps(entries), subject=HOST, undrain=undrain, unavailable=unavailable)
         found.append({**planned, "always": backups("resumed", entries) + planned["always"]})
     return found

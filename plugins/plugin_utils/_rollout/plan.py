@@ -100,6 +100,8 @@ def planned_tier(tier: Tier, zones: Values, further: int) -> dict[str, t.Any]:
     changing = [member.host for member in rolled if member.other_release]
     # With whom a canary is compared: members that are still to come. The last of them has nobody.
     compared = changing[1:] if watched else []
+    # Without them, the old release on its own host serves for that.
+    local = watched and tier.starts_first and "local_canary" in tier.descriptor.get("hooks", ())
     elections = elections_of(tier)
     return {
         "new": [member.host for member in tier.new],
@@ -107,10 +109,11 @@ def planned_tier(tier: Tier, zones: Values, further: int) -> dict[str, t.Any]:
         "together": tier.together,
         "starts_first": tier.starts_first,
         "at_once": tier.descriptor["update"]["together"],
-        "canary": changing[0] if compared else "",
+        "canary": changing[0] if compared or (local and changing) else "",
         "compared": compared,
         "elections": elections,
         "outage": outage_of(tier, elections),
+        "unavailable": is_unavailable(tier),
         "baseline": sorted({reason["key"] for result in tier.gates.values() for reason in result.get("reasons") or ()}),
         "members": {
             member.host: {"state": member.state, "leader": bool(member.leads or member.holds), "why": member.why, "stays": member.stays}
@@ -126,13 +129,30 @@ def elections_of(tier: Tier) -> int:
     return max([handed_over, *expected]) if handed_over else 0
 
 
+def is_short(tier: Tier) -> bool:
+    """Whether a restart leaves the tier with too few members."""
+    return bool(tier.stopping) and any(any(shortage(name, tier, result)) for name, result in tier.gates.items())
+
+
+def restarts_only_member(tier: Tier) -> bool:
+    """Whether the only member of a tier with clients stops. One that is unhealthy may still serve some of them."""
+    has_clients = tier.descriptor["kind"] != "application" or bool(tier.descriptor["routes"])
+    stops = any(member.state != RELOAD for member in tier.rolled) and not (tier.starts_first or tier.descriptor["remote"])
+    return len(tier.members) == 1 and has_clients and stops
+
+
+def is_unavailable(tier: Tier) -> bool:
+    """Whether the plan announces that the tier does not answer during its turns. An election is no such outage: clients wait for it."""
+    return tier.together or is_short(tier) or restarts_only_member(tier)
+
+
 def outage_of(tier: Tier, elections: int) -> str:
     """What clients notice even if all goes well; empty where that is nothing."""
     if tier.together:
         return "some seconds without it, as all restart at once"
-    if any(sentence for name, result in tier.gates.items() if tier.stopping for sentence in shortage(name, tier, result)):
-        return "out of service during each restart"
     announced = [(result.get("observed") or {}).get("outage") for result in tier.gates.values() if tier.stopping]
+    if is_short(tier) or (restarts_only_member(tier) and not any(announced)):
+        return "out of service during each restart"
     if any(announced):
         return "; ".join(filter(None, announced))
     return f"about {elections} s without writes" if elections else ""

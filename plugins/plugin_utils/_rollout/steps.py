@@ -21,6 +21,8 @@ Step = dict[str, t.Any]
 
 # Which way a member goes: to its staged release, to an older one by rollback.yml, back because another member failed, or back after its own failure.
 FORWARD, OLDER, BACK, REVERT = "forward", "older", "back", "revert"
+# What a canary is compared with: the members that are still to come, or the old release beside it.
+PEERS, LOCAL = "peers", "local"
 LOCK: Step = {"do": "lock", "tier": "", "step": ""}
 
 
@@ -44,8 +46,8 @@ def backups(state: str, entries: t.Iterable[Values], **more: t.Any) -> list[Step
     return [{"do": "backups", "tier": "", "step": "", "state": state, "of": tiers, **more}] if tiers else []
 
 
-def member_steps(entry: Values, staged: Values, way: str = FORWARD, together: bool = False, canary: bool = False) -> list[Step]:
-    """Gate, drain, switch, gate, undrain. A member that starts first is switched before the old one is drained."""
+def member_steps(entry: Values, staged: Values, way: str = FORWARD, together: bool = False, canary: str = "") -> list[Step]:
+    """Gate, drain, switch, gate, undrain. A member that starts first is switched before the old one is drained. ``canary`` is PEERS, LOCAL or empty."""
     reloads, reverts = staged["state"] == RELOAD, way == REVERT
     after = {"phase": AFTER, "since": "switch" if entry["gate"]["not_before"] else "", "reloads": reloads}
     steps = [LOCK]
@@ -56,14 +58,17 @@ def member_steps(entry: Values, staged: Values, way: str = FORWARD, together: bo
     if reverts:
         # What was drained before the failure serves from here on.
         steps += hook(entry, "undrain", "undrain")
-    if not reloads or entry["update"]["check_reload"]:
+    if canary == LOCAL and way == FORWARD:
+        # It is the gate too, since visitors reach the new release as soon as it is ready.
+        steps += hook(entry, "local_canary", "canary", **after)
+    elif not reloads or entry["update"]["check_reload"]:
         steps += hook(entry, "gate", "gate after", **after)
     # A revert has removed the new one itself.
     replaces = replaces_slot(staged, way)
     if replaces:
         steps += (hook(entry, "trial", "gate after", **after) if way == FORWARD else []) + hook(entry, "drain", "drain", **after)
     # The canary has its full load, and the old one still runs. A run that is killed here leaves an unfinished switch, and the next one watches again.
-    if canary and way == FORWARD:
+    if canary == PEERS and way == FORWARD:
         steps += hook(entry, "canary", "canary", **after) or [step("canary", entry, "canary", hook="gate", **after)]
     if replaces:
         steps.append(release_step("retire", entry, "drain"))

@@ -20,8 +20,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sta
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import (
     BACK,
     FORWARD,
+    LOCAL,
     LOCK,
     OLDER,
+    PEERS,
     REVERT,
     Step,
     backups,
@@ -61,11 +63,19 @@ def member_turn(run: Run, tier: str, staged: t.Mapping[str, Values], steps: list
         "peers": entry["hosts"],
         "seen": list(seen),
         "unrelated": [rule["code"] for rule in entry["gate"]["findings"] if rule["unrelated"]],
-        "undrain": hook(entry, "undrain", hurried=True, unchecked=True),
+        "undrain": hook(entry, "undrain", hurried=True, unchecked=True, old_only=any(each.get("hook") == "local_canary" for each in steps)),
+        "unavailable": [tier] if planned["unavailable"] and first["state"] != RELOAD else [],
     }
     found = turn(MEMBER, tier, list(staged), steps, **about, way=way, replaces=replaces_slot(first, way))
-    revert = turn(MEMBER, tier, list(staged), member_steps(entry, first, REVERT), **{**about, "seen": [*seen, *staged]}, way=REVERT, replaces=False)
+    afterwards = {**about, "seen": [*seen, *staged], "undrain": hook(entry, "undrain", hurried=True, unchecked=True)}
+    revert = turn(MEMBER, tier, list(staged), member_steps(entry, first, REVERT), **afterwards, way=REVERT, replaces=False)
     return found if way == BACK else {**found, "revert": revert}
+
+
+def canary_of(planned: Values, host: str) -> str:
+    if host != planned["canary"]:
+        return ""
+    return PEERS if planned["compared"] else LOCAL
 
 
 def member_turns(run: Run, tier: str, staged: t.Mapping[str, Values], way: str, together: bool) -> list[Turn]:
@@ -73,7 +83,7 @@ def member_turns(run: Run, tier: str, staged: t.Mapping[str, Values], way: str, 
     entry, planned = run.catalog[tier], run.plan["tiers"][tier]
     rounds: list[tuple[list[Step], dict[str, Values]]] = []
     for host, told in staged.items():
-        steps = member_steps(entry, told, way, together, host == planned["canary"])
+        steps = member_steps(entry, told, way, together, canary_of(planned, host))
         if together and rounds and rounds[-1][0] == steps:
             rounds[-1][1][host] = told
         else:

@@ -7,9 +7,9 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import app, container, https
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates import app, container, https, pages
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates.app import Check, Proxy, Replica, Snapshot
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import Earlier, Question
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import Earlier, Evaluation, Question
 
 RUNNING = container.Container("app", "web-app-1", "running", created=1.0, started=1.0, health="healthy")
 OK = Check(True, "L7OK", 200, seconds=30)
@@ -98,3 +98,82 @@ def test_another_server_on_the_port_is_not_taken_for_the_proxy(body):
 def test_the_final_gate_wants_every_host_to_take_requests():
     peers = {"app-2-a": Proxy("refused"), "app-2-b": READY, "app-3-a": Proxy("refused"), "app-3-b": Proxy()}
     assert [(reason.code, reason.subject) for reason in found(snapshot(peers=peers), "final")] == [("APP_MEMBER_NOT_READY", "app-3")]
+
+
+def counting(by_page, requests=0, errors=0):
+    counts = None if by_page is None else {name: pages.Count(*count) for name, count in by_page.items()}
+    return dataclasses.replace(READY, by_page=counts, requests=requests, errors=errors)
+
+
+def beside(new, old, old_first=None, new_first=None):
+    first = dataclasses.replace(snapshot(new_first or Proxy("refused")), beside=old_first or counting({}))
+    return app.beside_old(Evaluation(), dataclasses.replace(snapshot(new), beside=old), first, "a1", 60)
+
+
+def slugs(prefix, count):
+    return {f"GET:/{prefix}/{number}": count for number in range(6)}
+
+
+BUSY = {"GET:/": (5000, 0), "probe:/": (150, 0)}
+
+
+@pytest.mark.parametrize(
+    ("new", "old", "before", "worse"),
+    [
+        pytest.param({"GET:/a": (3, 3)}, {"GET:/a": (6, 0)}, {}, True, id="a rare page on a busy site"),
+        pytest.param({"GET:/a": (2, 2)}, {"GET:/a": (4, 0)}, {}, False, id="two errors are too few"),
+        pytest.param(slugs("x", (1, 1)), slugs("x", (1, 0)), {}, True, id="many pages, once each"),
+        pytest.param({"GET:/a": (40, 40)}, {"GET:/a": (20, 20)}, {}, False, id="fails in both"),
+        pytest.param({"GET:/a": (110, 20)}, {"GET:/a": (100, 10)}, {}, False, id="some items fail in both, and are repeated"),
+        pytest.param({"GET:/a": (40, 40), "GET:/b": (3, 3)}, {"GET:/a": (40, 40), "GET:/b": (3, 0)}, {}, True, id="one page more fails"),
+        pytest.param({"POST:/a": (6, 6)}, {"POST:/a": (2, 2)}, {"POST:/a": (2, 2)}, False, id="failed in the old one before the run"),
+        pytest.param({"POST:/a": (4, 4)}, {}, {}, False, id="the old one was never asked"),
+        pytest.param({"POST:/a": (5, 5)}, {}, {}, True, id="and it keeps failing"),
+        pytest.param({"GET:/a": (30, 6)}, {"GET:/a": (1030, 100)}, {"GET:/a": (1000, 100)}, False, id="random errors, and the old one is lucky"),
+        pytest.param({"GET:/a": (30, 30)}, {"GET:/a": (1060, 300)}, {"GET:/a": (1000, 300)}, True, id="the old one had an outage once"),
+        pytest.param({"GET:/a": (100, 10)}, {"GET:/a": (110, 0)}, {}, True, id="a tenth fails"),
+        pytest.param({"GET:/a": (1000, 6)}, {"GET:/a": (1000, 0)}, {}, False, id="a few of many fail"),
+        pytest.param({**slugs("x", (1, 1)), **slugs("y", (1, 0))}, {**slugs("x", (1, 0)), **slugs("y", (1, 1))}, {}, False, id="random errors on many pages"),
+        pytest.param({"GET:/a": (5, 5), **slugs("y", (9, 0))}, {"GET:/a": (5, 0), **slugs("y", (9, 9))}, {}, True, id="fixes many and breaks one"),
+        pytest.param({"GET:/a": (50, 0)}, {"GET:/a": (25, 25)}, {}, False, id="a fix"),
+    ],
+)
+def test_the_new_release_is_compared_with_the_old_one_page_by_page(new, old, before, worse):
+    seen = beside(counting({**BUSY, **new}), counting({**BUSY, **old}), counting(before))
+    assert [(reason.code, reason.verdict) for reason in seen.reasons] == [("APP_CANARY_ERRORS", "fail")] * worse
+    assert not any("/" in reason.text.splitlines()[0] for reason in seen.reasons), "the first line is sent to other people"
+
+
+@pytest.mark.parametrize(
+    ("new", "old", "watch", "said"),
+    [
+        ({"probe:/": (70, 0)}, {}, 0, "No visitor reached the new release, only 70 requests of the probe."),
+        ({"probe:/": (70, 0), "GET:/": (9, 0)}, {}, 60, "9 requests of visitors on 1 pages, and 70 of the probe. None failed."),
+        ({"GET:/": (1, 1)}, {"GET:/": (1, 0)}, 120, "1 failed on pages that do better in the old release, which is too few"),
+        ({"GET:/": (8, 8)}, {"GET:/": (8, 8)}, 60, "8 failed on pages that fail in the old release too."),
+    ],
+)
+def test_the_watch_follows_the_traffic_and_the_evidence_is_stated(new, old, watch, said):
+    seen = beside(counting(new), counting(old))
+    assert (seen.verdict, seen.watch) == ("pass", watch) and said in seen.observed["evidence"]
+
+
+@pytest.mark.parametrize(("errors", "verdict"), [(0, "fail"), (15, "pass")])
+def test_an_old_release_without_pages_is_compared_by_totals(errors, verdict):
+    seen = beside(counting({"GET:/": (100, 20)}, 100, 20), counting(None, 100, errors), counting(None))
+    assert seen.verdict == verdict and "Only totals" in seen.observed["evidence"]
+
+
+def test_errors_from_before_a_killed_run_do_not_count():
+    failed = counting({"GET:/": (9, 9)}, 9, 9)
+    assert beside(failed, counting({}), new_first=failed).verdict == "pass"
+
+
+def test_nothing_is_rolled_back_to_a_release_that_takes_no_requests():
+    seen = beside(counting({"GET:/": (9, 9)}), Proxy("refused"))
+    assert seen.verdict == "pass" and "nothing was compared" in seen.observed["evidence"]
+
+
+def test_the_table_of_the_proxy_is_read():
+    table = "# table: app, type: string, size:2000, used:1\n0x55d0: key=GET:/a\\=b use=0 exp=3599 shard=0 gpc0=7 gpc1=2\n\n"
+    assert (pages.parse(table), pages.parse("No such table\n")) == ({"GET:/a\\=b": (7, 2)}, None)

@@ -23,7 +23,8 @@ def test_applications_come_between_the_data_and_the_edge():
     order = list(found)
     assert (problems, order[order.index("neo4j") :]) == ([], ["neo4j", "my-web", "nightly", "edge", "api"])
     web, job = found["my-web"], found["nightly"]
-    assert (web["prefix"], web["hosts"], web["hooks"]) == ("app_my_web", ["a2", "a1"], ["main", "gate", "canary", "drain", "undrain", "migrate", "restored"])
+    assert (web["prefix"], web["hosts"]) == ("app_my_web", ["a2", "a1"])
+    assert web["hooks"] == ["main", "gate", "canary", "local_canary", "drain", "undrain", "migrate", "restored"]
     assert (job["hosts"], job["hooks"], job["images"]) == (["a1"], ["main", "gate", "settle"], [])
     assert "my-web" in found["minio"]["clients"] and "my-web" not in found["redis"]["clients"]
 
