@@ -51,6 +51,8 @@
         # A playbook may have several rollouts, as playbooks/ca_rotation.yml has.
         rollout_outcomes: {}
         rollout_problems: []
+        rollout_notes: []
+        rollout_times: []
         rollout_open: ""
         rollout_watches: false
       run_once: true

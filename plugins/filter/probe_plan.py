@@ -23,6 +23,9 @@ options:
   budget:
     description: What may fail by kind. It is merged with the defaults.
     type: dict
+  planned:
+    description: The C(tiers) of a rollout's plan. An application of which no member runs yet is not asked.
+    type: dict
 """
 
 EXAMPLES = r"""
@@ -33,7 +36,10 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _value:
-  description: C(rates) and C(budget) by kind, the GET requests of each kind in C(http), and the directories of the C(roles) that have settings for the others.
+  description:
+    - C(rates) and C(budget) by kind, the GET requests of each kind in C(http), and the directories of the C(roles) that have settings for the others.
+    - By kind, C(through) has the tiers that it depends on, and C(limits) the part of its budget that holds for announced outages too.
+    - C(new) has the applications that are not asked.
   type: dict
 """
 
@@ -42,8 +48,8 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import probes
 
 
-def probe_plan(catalog: t.Any, *, rates: t.Any = None, budget: t.Any = None) -> dict[str, t.Any]:
-    return probes.probe_plan(catalog, rates or {}, budget or {})
+def probe_plan(catalog: t.Any, *, rates: t.Any = None, budget: t.Any = None, planned: t.Any = None) -> dict[str, t.Any]:
+    return probes.probe_plan(catalog, rates or {}, budget or {}, planned or {})
 
 
 class FilterModule:

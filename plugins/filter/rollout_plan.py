@@ -88,8 +88,9 @@ _value:
       description:
         - By tier C(new), the hosts that start together; C(roll), those that are changed, in this order; C(together), whether these are restarted at once;
           C(at_once), whether members of this tier need the same release; C(canary), the host that is watched before the others follow, or nothing;
-          C(compared), the hosts that it is compared with; C(elections), how many are expected; C(outage), what clients notice;
-          C(starts_first), whether a new release starts beside the old one;
+          C(compared), the hosts that it is compared with, or none for the old release beside it;
+          C(elections), how many are expected; C(outage), what clients notice;
+          C(unavailable), whether the tier does not answer during its turns; C(starts_first), whether a new release starts beside the old one;
           C(baseline), the keys of what the gate found, which policy V(no_worse) tolerates later.
         - C(members) has by host its C(state) (V(silent) where it did not answer), whether it is a C(leader), C(why) something is done to it,
           and in C(stays) why it cannot roll back to its last known good release, or nothing.

@@ -39,6 +39,7 @@ _list:
 
 import dataclasses
 import functools
+import time
 import typing as t
 
 from ansible.errors import AnsibleLookupError
@@ -131,7 +132,8 @@ class Inputs:
         outcomes = {**self.variables.get("rollout_outcomes", {}), **({self.turn["subject"]: decision.outcome} if decision.outcome else {})}
         fields = {field.name: getattr(decision, field.name) for field in dataclasses.fields(decision)}
         lists = {name: list(value) for name, value in fields.items() if isinstance(value, (list, tuple))}
-        return {**fields, **lists, "outcomes": outcomes, "problems": [*self.variables.get("rollout_problems", ()), *decision.problems]}
+        times = [*self.variables.get("rollout_times", ()), *turns.timed(self.turn, float(self.variables["rollout_begun"]), time.time())]
+        return {**fields, **lists, "outcomes": outcomes, "times": times, "problems": [*self.variables.get("rollout_problems", ()), *decision.problems]}
 
 
 class Questions(Inputs):
@@ -248,6 +250,9 @@ class Questions(Inputs):
 
     def ask_verdict(self) -> dict[str, t.Any]:
         return self.run.verdict()
+
+    def ask_times(self) -> list[Values]:
+        return self.run.times()
 
     def ask_ending(self, report: Values) -> dict[str, t.Any]:
         return self.run.ending(report)

@@ -13,6 +13,7 @@ import functools
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Groups, managed_hosts, rolled
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.probes import is_new
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, SILENT, Values
 
 # How a turn ended. BACK: on an older release again. FAILED: and not back either. LOST: a host cannot be reached. UNCLEAR: a gate cannot tell, or the
@@ -91,7 +92,38 @@ class Run:
         """Everything that makes the run fail."""
         told = [problem for facts in self.facts.values() for problem in facts.get("rollout_problems") or ()]
         lost = [f"{subject}: {host} cannot be reached any more." for subject, host in self.abandoned]
-        return list(dict.fromkeys([*told, *lost, *self.plan.get("refused", ()), *self.plan.get("left", ())]))
+        return list(dict.fromkeys([*told, *lost, *self.plan.get("refused", ()), *self.plan.get("left", ()), *self.not_applied()]))
+
+    def not_applied(self) -> list[str]:
+        """The planned changes whose turn never came, since the run had stopped."""
+        if self.apart or self.dry or not self.ends() - {DONE}:
+            return []
+        found, begun = [], {subject.removesuffix(WHOLE) for subject, _host in self.outcomes}
+        for tier, planned in self.plan["tiers"].items():
+            hosts = [*planned["new"], *planned["roll"]]
+            if hosts and tier not in begun and HOST not in begun:
+                changes = "; ".join(dict.fromkeys(planned["members"][host]["why"] or planned["members"][host]["state"] for host in hosts))
+                found.append(f"Not applied: {tier} on {', '.join(hosts)}. {self.why_left(tier)}\n{changes}")
+        return found
+
+    def why_left(self, tier: str) -> str:
+        failed = {subject.removesuffix(WHOLE) for (subject, _host), outcome in self.outcomes.items() if outcome == FAILED}
+        new = [name for name, planned in self.plan["tiers"].items() if name in failed and is_new(planned) and self.catalog[name]["routes"]]
+        names = ", ".join(new)
+        if new and self.catalog[tier]["kind"] == "edge":
+            return (
+                f"Its configuration changes as a whole, and has the routes of {names}, which did not start. They could take requests from an application "
+                f"that works. Fix {names}, or remove it from platform_apps, and run site.yml again."
+            )
+        return "The run stopped before its turn."
+
+    def notes(self) -> list[str]:
+        """What steps have to say that is no problem, such as the evidence of a canary."""
+        return [note for facts in self.facts.values() for note in facts.get("rollout_notes") or ()]
+
+    def times(self) -> list[Values]:
+        """The turns that were taken, with their times."""
+        return [turn for facts in self.facts.values() for turn in facts.get("rollout_times") or ()]
 
     def succeeded(self) -> bool:
         return not self.stopped() and not self.problems()
@@ -121,7 +153,7 @@ class Run:
             title = "Rolled back as asked" if back else "Succeeded"
         else:
             title = "Failed, and not all of it was rolled back" if FAILED in ends else "Failed and rolled back" if BACK in ends else "Stopped before its end"
-        changes = [line for line in self.plan.get("text", "").splitlines() if not line.startswith(" ")]
+        changes = [line for line in self.plan.get("text", "").splitlines() if not line.startswith(" ")] + self.notes()
         return {"title": title, "good": self.succeeded(), "causes": [problem.partition("\n")[0] for problem in self.problems()], "changes": changes}
 
     def ending(self, report: Values) -> dict[str, t.Any]:
@@ -130,7 +162,7 @@ class Run:
         asked_back = bool(self.rollout.get("back_to")) and not findings
         blind = [f"Not measured from the beginning: {title}" for title in report.get("blind", ())]
         # The first line of each finding: the others come from logs, and may hold what is not for everybody.
-        lines = [finding.partition("\n")[0] for finding in findings] or [self.plan.get("text", ""), *blind, *report.get("noticed", ())]
+        lines = [finding.partition("\n")[0] for finding in findings] or [self.plan.get("text", ""), *self.notes(), *blind, *report.get("noticed", ())]
         return {
             "findings": findings,
             "event": "rolled_back" if BACK in self.ends() or asked_back else "failed" if findings else "succeeded",

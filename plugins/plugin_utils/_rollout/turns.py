@@ -215,6 +215,12 @@ def is_due(run: Run, planned: Values) -> bool:
     return planned["way"] == BACK or run.dry or not run.stopped(planned["tier"])
 
 
+def timed(taken: Values, begin: float, end: float) -> list[dict[str, t.Any]]:
+    """What the probe's report needs of a turn: when it was, its ``tiers``, and those of them that the plan announced as ``unavailable``."""
+    tiers = [tier for tier in dict.fromkeys(each.get("tier", taken["tier"]) for each in taken["steps"]) if tier]
+    return [] if taken["kind"] == REHEARSAL else [{"begin": begin, "end": end, "tiers": tiers, "unavailable": list(taken.get("unavailable", ()))}]
+
+
 def hosts_of(turns: t.Sequence[Values], everybody: t.Iterable[str]) -> list[str]:
     """The hosts of a play that takes these turns. A play that loses its only host would end the run with the lock held, so another one stands by."""
     hosts = list(dict.fromkeys(host for each in turns for host in each["hosts"]))

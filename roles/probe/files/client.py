@@ -6,7 +6,8 @@
 stop.py ends it. What it has seen is then in samples.jsonl of its directory.
 
 A line of samples.jsonl is a request, ``[kind, time it was due, seconds until its answer, error or ""]``, or an event, ``{"time", "event", ...}``. Times are in
-seconds since the epoch. The configuration comes by standard input, so that its secrets are in no file, argument or environment.
+seconds since the epoch. A request to an application has the number of its path as a fifth element.
+The configuration comes by standard input, so that its secrets are in no file, argument or environment.
 """
 
 from __future__ import annotations
@@ -42,6 +43,8 @@ PAUSE = 5.0  # seconds between two tries to log in, or to find something to read
 WARM = 8  # requests after which each member of the API has fetched a table
 CONNECTIONS = 16  # that the requests for one application may have; the edge limits those of a client
 RENEWAL = 60.0  # seconds between two logins at most, as users log in all the time
+AGENT = "novacorrente-probe"  # the proxy of an application counts these requests apart from those of visitors
+APPLICATION = "X-Platform-App"  # the header in which that proxy names its application
 # Refusals that only say that not all members have a new password yet, or that too many log in from here.
 UNTOLD = ("HTTP 401", "HTTP 429")
 
@@ -52,6 +55,10 @@ Request = t.Callable[[int], t.Awaitable[str | None]]
 
 class Refused(Exception):
     """An answer that is an error; its text is the class of the failure."""
+
+
+class NotAsked(Exception):
+    """A request that was not sent, as its route still leads to another application."""
 
 
 def failure(exc: BaseException) -> str:
@@ -87,13 +94,22 @@ class Resolver(aiohttp.abc.AbstractResolver):
 def http(session: aiohttp.ClientSession, url: str, requests: list[Config]) -> Request:
     """GET of an application's paths in turn. TLS asks for the platform's own name, since the certificate may not have a new host name yet."""
 
+    unrouted: dict[int, float] = {}  # by path, the time until which it is not asked
+
     async def get(number: int) -> None:
-        request = requests[number % len(requests)]
-        headers = {"Host": request["host"]} if request["host"] else {}
+        page = number % len(requests)
+        request = requests[page]
+        if time.monotonic() < unrouted.get(page, 0.0):
+            raise NotAsked
+        headers = {"User-Agent": AGENT, **({"Host": request["host"]} if request["host"] else {})}
         # A redirect may lead away from the platform.
         async with session.get(url + request["path"], headers=headers, allow_redirects=False) as answer:
             async for _part in answer.content.iter_any():
                 pass
+            other = answer.headers.get(APPLICATION, "")
+            if other and other != request.get("tier", other):
+                unrouted[page] = time.monotonic() + PAUSE
+                raise Refused("answered by another application")
             if answer.status >= request["below"]:
                 raise Refused(f"HTTP {answer.status}")
 
@@ -287,7 +303,9 @@ def redis(config: Config, ca_file: str) -> Request:
     import redis.asyncio.sentinel
     from redis.backoff import NoBackoff
 
-    login: Config = {"username": config["username"], "password": config["password"], "socket_timeout": 1.0, "socket_connect_timeout": 1.0}
+    # A short timeout finds the next master. A single member has none, and a slow answer is no failure.
+    timeout = 1.0 if len(config["sentinels"]) > 1 else TIMEOUT
+    login: Config = {"username": config["username"], "password": config["password"], "socket_timeout": timeout, "socket_connect_timeout": timeout}
     if ca_file:
         login.update(ssl=True, ssl_ca_certs=ca_file, ssl_cert_reqs="required", ssl_check_hostname=True)
     once, never = (redis.asyncio.retry.Retry(NoBackoff(), tries) for tries in (1, 0))
@@ -345,22 +363,29 @@ class Probe:
         self.out = out
         self.epoch = time.time() - time.monotonic()
         self.waiting = dict.fromkeys(self.rates, "no answer")  # kinds that have not succeeded yet, and why
+        self.pages = {kind: len(rows) for kind, rows in config.get("http", {}).items() if kind in self.rates}
+        self.unproven = {(kind, page) for kind, count in self.pages.items() for page in range(count)}  # paths without a success
+        self.failing = False  # whether a request to an application has failed
         self.leaders: dict[str, str] = {}
         self.running: dict[str, set[asyncio.Task[None]]] = {kind: set() for kind in self.rates}
 
     def note(self, event: str, **facts: t.Any) -> None:
         self.out.write(json.dumps({"time": round(time.monotonic() + self.epoch, 3), "event": event, **facts}) + "\n")
 
-    def record(self, kind: str, due: float, error: str) -> None:
-        self.out.write(f'["{kind}",{due + self.epoch:.3f},{time.monotonic() - due:.4f},{json.dumps(error)}]\n')
+    def record(self, kind: str, due: float, error: str, number: int = 0) -> None:
+        page = number % self.pages.get(kind, 1)
+        path = f",{page}" if kind in self.pages else ""
+        self.out.write(f'["{kind}",{due + self.epoch:.3f},{time.monotonic() - due:.4f},{json.dumps(error)}{path}]\n')
+        self.failing = self.failing or (bool(error) and kind in self.pages)
         if not error:
+            self.unproven.discard((kind, page))
             self.waiting.pop(kind, None)
         elif kind in self.waiting:
             self.waiting[kind] = error
 
     async def ready(self) -> None:
-        """Ends once each kind has succeeded."""
-        while self.waiting:
+        """Ends once each kind and path has succeeded. An application that fails already is watched for all of the timeout, to know how often."""
+        while self.waiting or self.unproven or self.failing:
             await asyncio.sleep(0.05)
 
     async def one(self, kind: str, request: Request, number: int, due: float) -> None:
@@ -372,6 +397,8 @@ class Probe:
             await asyncio.wait({task}, timeout=TIMEOUT)
             if task.done():
                 problem = task.exception()
+                if isinstance(problem, NotAsked):
+                    return
                 error = failure(problem) if problem else ""
         except asyncio.CancelledError:
             error = "no answer at the end"
@@ -380,7 +407,7 @@ class Probe:
             if leader and leader != ":" and self.leaders.setdefault(kind, leader) != leader:
                 self.leaders[kind] = leader
                 self.note("leader", tier=kind, address=leader)
-        self.record(kind, due, error)
+        self.record(kind, due, error, number)
 
     async def pace(self, kind: str, request: Request) -> None:
         rate, tasks, number = self.rates[kind], self.running[kind], 0
@@ -398,7 +425,7 @@ class Probe:
                 tasks.add(task)
                 task.add_done_callback(tasks.discard)
             else:
-                self.record(kind, due, "not sent")
+                self.record(kind, due, "not sent", number)
             number += 1
             # The rollout waits for the first success.
             if kind in self.waiting and len(tasks) <= 1 and time.monotonic() < hurried and rate < 1 / EAGER:

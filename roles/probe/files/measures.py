@@ -30,15 +30,18 @@ ENOUGH = 20  # requests without which a percentile says nothing
 OPENING = 2.0  # seconds after the first success in which the probe opens its connections, and is slow by itself; as in `client`
 SLOWER = 3.0  # times the p99 from before the first change from which people are told
 NOTICED = 0.5  # seconds that it must be more by, too
+RECOVERY = 15.0  # seconds after a turn for which its outage may go on, while clients reconnect
+EARLIER = 3  # failures before the first change from which a path counts as failing already
 TOO_LONG = 5.0  # seconds for an answer from which people are told, where the budget allows no longer gap
 
 
 class Sample(t.NamedTuple):
-    """A request: when it was due, seconds until its answer, and the class of its failure."""
+    """A request: when it was due, seconds until its answer, the class of its failure, and the number of its path."""
 
     due: float
     seconds: float
     error: str = ""
+    page: int = 0
 
     @property
     def answered(self) -> float:
@@ -52,6 +55,26 @@ class Gap:
     begin: float
     end: float
     seconds: float  # without those in which the probe itself stood still
+
+
+@dataclasses.dataclass(frozen=True)
+class Terms:
+    """What the plan says about a kind of request.
+
+    `outages` are the turns of its tiers that were announced as outages, `turns` all turns of its tiers (None if they are not known). `limits` is the part of
+    the budget that holds for announced outages too.
+    """
+
+    outages: Spans = dataclasses.field(default_factory=list)
+    turns: Spans | None = None
+    limits: dict[str, float] = dataclasses.field(default_factory=dict)
+
+
+def terms_of(turns: t.Sequence[Event], through: t.Collection[str], limits: dict[str, float]) -> Terms:
+    def times(key: str) -> Spans:
+        return [(turn["begin"], turn["end"]) for turn in turns if any(tier in through for tier in turn[key])]
+
+    return Terms(times("unavailable"), times("tiers") if turns else None, limits)
 
 
 def read(lines: t.Iterable[str]) -> tuple[dict[str, list[Sample]], list[Event]]:
@@ -149,29 +172,114 @@ def steps(events: t.Iterable[Event]) -> list[Event]:
     return found
 
 
-def judge(kind: str, samples: t.Sequence[Sample], rate: float, budget: dict[str, float], changed: float | None, paused: Spans) -> dict[str, t.Any]:
-    """The figures of a kind of request. `changed` is when the first member was in work; `budget` has `failed` (requests) and `gap` (seconds), or lacks them."""
-    title = TITLES.get(kind, kind)
+def with_recovery(spans: Spans, samples: t.Sequence[Sample]) -> Spans:
+    """Each span until the first success after it."""
+    found = []
+    for begin, end in spans:
+        served = next((sample.due for sample in samples if sample.due >= end and not sample.error), math.inf)
+        found.append((begin, min(served, end + RECOVERY)))
+    return found
+
+
+def is_within(sample: Sample, spans: Spans) -> bool:
+    return any(sample.due <= end and sample.answered >= begin for begin, end in spans)
+
+
+def going_on(before: t.Sequence[Sample], after: t.Sequence[Sample]) -> list[Sample]:
+    """The failures of a path that continue those from before the first change: of the same class, not more frequent, and before it has recovered."""
+    classes = collections.Counter(sample.error for sample in before if sample.error)
+    failed = sum(classes.values())
+    if not failed or failed < min(EARLIER, len(before)):
+        return []
+    share = failed / len(before)
+    found, asked, successes = [], 0, 0
+    for sample in after:
+        asked += 1
+        successes = 0 if sample.error else successes + 1
+        if successes >= ENOUGH and (1 - share) ** successes < 1e-6:
+            break
+        if sample.error in classes:
+            found.append(sample)
+    # Three standard errors of the difference between the two shares.
+    chance = 3 * math.sqrt(share * (1 - share) * (1 / len(before) + 1 / max(asked, 1)))
+    return found if len(found) <= asked * (share + chance) else found[: int(asked * share)]
+
+
+def earlier_failures(samples: t.Sequence[Sample], changed: float | None) -> set[Sample]:
+    """Failures that a rollout has not caused: those before its first change, and those that continue them."""
+    if changed is None:
+        return set()
     good = measured(samples)
-    found = gaps(good, rate, paused)
-    errors = collections.Counter(sample.error for sample in good if sample.error)
-    longest = max((gap.seconds for gap in found), default=0.0)
-    spent = {"failed": float(sum(errors.values())), "gap": longest}
+    # The first requests may fail while the probe logs in.
+    asked = good if good and good[0].due < changed else samples
+    found = {sample for sample in asked[: len(asked) - len(good)] if sample.error}
+    for page in {sample.page for sample in asked}:
+        before = [sample for sample in asked if sample.page == page and sample.due < changed]
+        after = [sample for sample in asked if sample.page == page and sample.due >= changed]
+        found.update(sample for sample in before if sample.error)
+        found.update(going_on(before, after))
+    return found
+
+
+def counted(samples: t.Iterable[Sample]) -> str:
+    errors = collections.Counter(sample.error for sample in samples)
+    return ", ".join(f"{count} x {name}" for name, count in errors.most_common())
+
+
+def overspent(failed: t.Sequence[Sample], gap: float, sent: int, budget: dict[str, float]) -> list[str]:
     sentences = []
-    if "failed" in budget and spent["failed"] > budget["failed"]:
-        classes = ", ".join(f"{count} x {name}" for name, count in errors.most_common())
-        sentences.append(f"{title}: {spent['failed']:.0f} of {len(good)} requests failed ({classes}), {budget['failed']:.0f} were allowed.")
-    if "gap" in budget and longest > budget["gap"]:
-        sentences.append(f"{title}: nobody was served for {longest:.1f} s, {budget['gap']:g} s were allowed.")
-    failing = list(itertools.takewhile(lambda sample: sample.error, reversed(good)))
+    if "failed" in budget and len(failed) > budget["failed"]:
+        sentences.append(f"{len(failed)} of {sent} requests failed ({counted(failed)}), {budget['failed']:.0f} were allowed.")
+    if "gap" in budget and gap > budget["gap"]:
+        sentences.append(f"nobody was served for {gap:.1f} s, {budget['gap']:g} s were allowed.")
+    return sentences
+
+
+def share_of(spent: float, allowed: float) -> float:
+    return min(spent / allowed, 9.99) if allowed else 9.99 * (spent > 0)
+
+
+def longest_gap(found: t.Iterable[Gap], besides: Spans) -> float:
+    return max((round(max(gap.seconds - _overlap(gap.begin, gap.end, besides), 0.0), 3) for gap in found), default=0.0)
+
+
+def judge(
+    kind: str, samples: t.Sequence[Sample], rate: float, budget: dict[str, float], changed: float | None, paused: Spans, terms: Terms | None = None
+) -> dict[str, t.Any]:
+    """The figures of a kind of request. `changed` is the time of the first change; `budget` may have `failed`, `unrelated` and `gap` (seconds)."""
+    title, terms = TITLES.get(kind, kind), terms or Terms()
+    good = measured(samples)
+    earlier = earlier_failures(samples, changed)
+    own = measured([sample for sample in good if sample not in earlier])
+    failed = [sample for sample in good if sample.error and sample not in earlier]
+    outages = with_recovery(terms.outages, good)
+    announced = [sample for sample in failed if is_within(sample, outages)]
+    unannounced = [sample for sample in failed if not is_within(sample, outages)]
+    found = gaps(own, rate, paused)
+    unchanged: Spans = [] if changed is None else [(-math.inf, changed)]
+    longest = longest_gap(found, unchanged)
+    spent = {"failed": len(unannounced), "gap": longest_gap(found, unchanged + outages)}
+    sentences = overspent(unannounced, spent["gap"], len(good), budget) or overspent(failed, longest, len(good), terms.limits)
+    if "failed" not in budget and terms.turns is not None:
+        # A budget for failovers is none for the time in which other tiers change.
+        turns = with_recovery(terms.turns, good)
+        unrelated = [sample for sample in unannounced if not is_within(sample, turns)]
+        if len(unrelated) > budget.get("unrelated", 0):
+            sentences.append(f"{len(unrelated)} of {len(good)} requests failed ({counted(unrelated)}) while none of its tiers was being updated.")
+    failing = list(itertools.takewhile(lambda sample: sample.error, reversed(own)))
     # That is no price of a rollout, whatever may fail meanwhile.
     if not sentences and failing and failing[0].answered - failing[-1].due > LASTING:
-        sentences.append(f"{title}: nobody was served any more when the probe ended.")
+        sentences.append("nobody was served any more when the probe ended.")
     answered = [sample for sample in good if not sample.error]
     before = [sample.seconds for sample in answered if changed is not None and answered[0].due + OPENING <= sample.due < changed]
     during = [sample.seconds for sample in answered if changed is None or sample.due >= changed]
     p99, p99_before = percentile(during, 0.99), percentile(before, 0.99)
     noticed = []
+    if earlier:
+        still = " It still fails." if any(sample in earlier for sample in samples[-ENOUGH:]) else ""
+        noticed.append(f"{title}: failed before the first change already. {len(earlier)} failures ({counted(earlier)}) are not counted.{still}")
+    if announced:
+        noticed.append(f"{title}: {len(announced)} requests failed ({counted(announced)}) in the outage that the plan announced.")
     # A few who wait for long are in no percentile, nor in a gap where others are answered. That the probe itself stood still matters to long waits only.
     waits = [
         sample.seconds - (_overlap(sample.due, sample.answered, paused) if sample.seconds > SILENCE else 0.0)
@@ -189,9 +297,12 @@ def judge(kind: str, samples: t.Sequence[Sample], rate: float, budget: dict[str,
         "kind": kind,
         "title": title,
         "requests": len(good),
-        "failed": int(spent["failed"]),
-        "classes": dict(errors.most_common()),
+        "failed": len(failed),
+        "announced": len(announced),
+        "earlier": len(earlier),
+        "classes": dict(collections.Counter(sample.error for sample in failed).most_common()),
         "longest_gap": longest,
+        "unannounced_gap": spent["gap"],
         "gaps": [dataclasses.asdict(gap) for gap in found],
         "p50": percentile(during, 0.5),
         "p99": p99,
@@ -200,8 +311,8 @@ def judge(kind: str, samples: t.Sequence[Sample], rate: float, budget: dict[str,
         "slower": slower,
         "budget": budget,
         # The share of the budget that is gone, the larger of the two; 9.99 stands for all that exceeds a budget of nothing.
-        "used": max((min(spent[name] / allowed, 9.99) if allowed else 9.99 * (spent[name] > 0) for name, allowed in budget.items()), default=0.0),
-        "exceeded": sentences,
+        "used": max((share_of(spent[name], budget[name]) for name in spent if name in budget), default=0.0),
+        "exceeded": [f"{title}: {sentence}" for sentence in sentences],
         "noticed": noticed,
         "blind": bool(budget) and (not good or (changed is not None and good[0].due > changed)),
         "unmeasured": "" if good else (samples[-1].error if samples else "no request was answered"),
@@ -209,15 +320,29 @@ def judge(kind: str, samples: t.Sequence[Sample], rate: float, budget: dict[str,
 
 
 def summary(
-    samples: dict[str, list[Sample]], seen: list[Event], events: list[Event], budgets: dict[str, dict[str, float]], rates: dict[str, float]
+    samples: dict[str, list[Sample]],
+    seen: list[Event],
+    events: list[Event],
+    budgets: dict[str, dict[str, float]],
+    rates: dict[str, float],
+    plan: Event | None = None,
 ) -> dict[str, t.Any]:
-    """All kinds together, and the verdict. `seen` are the probe's own events, `events` those of the hosts' journals."""
+    """All kinds together, and the verdict. `seen` are the probe's own events, `events` those of the hosts' journals.
+
+    `plan` may have the `turns` that were taken, by kind the tiers that it goes `through` and its `limits`, and the applications that are `new`.
+    """
+    plan = {"turns": [], "through": {}, "limits": {}, "new": [], **(plan or {})}
     paused = [(event["time"] - event["seconds"], event["time"]) for event in seen if event["event"] == "paused"]
     times = [event["time"] for event in seen] + [moment for found in samples.values() if found for moment in (found[0].due, found[-1].answered)]
     first, last = min(times, default=0.0), max(times, default=0.0)
     work = steps(event for event in events if first <= float(event["time"]) <= last)  # journals remember earlier rollouts, too
-    changed = min((step["begin"] for step in work), default=None)
-    kinds = [judge(kind, samples.get(kind, []), rate, budgets.get(kind, {}), changed, paused) for kind, rate in rates.items() if rate > 0]
+    changed = min((step["begin"] for step in plan["turns"] or work), default=None)
+    kinds = []
+    for kind, rate in rates.items():
+        if rate > 0:
+            terms = terms_of(plan["turns"], plan["through"].get(kind, ()), plan["limits"].get(kind, {}))
+            kinds.append(judge(kind, samples.get(kind, []), rate, budgets.get(kind, {}), changed, paused, terms))
+    unasked = [f"{name}: not probed, as it did not run before this rollout." for name in plan["new"]]
     exceeded = [sentence for kind in kinds for sentence in kind["exceeded"]]
     # A probe that was asked to end says so last. One that was killed says nothing, and one that ended by itself why.
     ends = {event["event"] for event in seen}
@@ -229,7 +354,7 @@ def summary(
         "end": last,
         "exceeded": exceeded,
         # What is no failure, and yet met users.
-        "noticed": [sentence for kind in kinds for sentence in kind["noticed"]],
+        "noticed": [sentence for kind in kinds for sentence in kind["noticed"]] + unasked,
         # Kinds with a budget that were not measured when the first member was in work, or never.
         "blind": [kind["title"] for kind in kinds if kind["blind"]],
         "kinds": kinds,

@@ -6,7 +6,8 @@
 The question: ``directory`` (samples.jsonl lies there, the reports go there), ``run``, ``platform``, ``events`` (a list, or the path of a file with one
 a line, of which those count that name the run), ``journals`` (by host, an event a line) and ``since`` when they count (seconds since the epoch),
 ``budget`` and ``rates`` by kind, and ``members`` (inventory names by address). ``outcome`` heads the report: its ``title``, whether it is
-``good``, its ``causes`` and the ``changes``. The summary is printed as JSON.
+``good``, its ``causes`` and the ``changes``. ``turns``, ``through``, ``limits`` and ``new`` are described at measures.summary().
+The summary is printed as JSON.
 """
 
 from __future__ import annotations
@@ -116,11 +117,18 @@ class Picture:
         return {"line": line, "band": band}
 
 
+def outcome_of(outcome: dict[str, t.Any], summary: dict[str, t.Any]) -> dict[str, t.Any]:
+    """A rollout whose turns went well has still failed if requests did."""
+    if not outcome.get("good") or summary["ok"]:
+        return outcome
+    return {**outcome, "good": False, "title": "Failed: the changes were applied, but the probe's budget was exceeded", "causes": summary["exceeded"]}
+
+
 def main(question: dict[str, t.Any]) -> dict[str, t.Any]:
     home = pathlib.Path(question["directory"])
     with (home / "samples.jsonl").open(encoding="utf-8") as lines:
         samples, seen = measures.read(lines)
-    summary = measures.summary(samples, seen, load_events(question["events"], question["run"]), question["budget"], question["rates"])
+    summary = measures.summary(samples, seen, load_events(question["events"], question["run"]), question["budget"], question["rates"], question)
     for event in summary["leaders"]:
         event["member"] = question["members"].get(event["address"].rpartition(":")[0], event["address"])
     for kind in summary["kinds"]:
@@ -128,7 +136,7 @@ def main(question: dict[str, t.Any]) -> dict[str, t.Any]:
             gap["during"] = [
                 f"{step['tier']} {step['member']}" for step in summary["steps"] if step["begin"] - 1 <= gap["end"] and gap["begin"] <= step["end"] + 1
             ]
-    summary = {"run": question["run"], "platform": question["platform"], "outcome": question.get("outcome") or {}, **summary}
+    summary = {"run": question["run"], "platform": question["platform"], "outcome": outcome_of(question.get("outcome") or {}, summary), **summary}
     told = {host: measures.read(text.splitlines())[1] for host, text in question["journals"].items()}
     journals = {host: [event for event in events if event["time"] >= question["since"]] for host, events in told.items()}
     (home / "journals.json").write_text(json.dumps(journals, indent=1) + "\n", encoding="utf-8")

@@ -36,13 +36,16 @@ argument_specs:
           - What a rollout may cost, by kind, as C(failed) (requests) and C(gap) (longest time without an answer, in seconds). What is given here is merged
             with the defaults.
           - Defaults are 0 failed and no gap for C(api_read), 0 failed and 2 s for C(api_write) and C(websocket), 60 s for C(s3), 5 s for C(mongodb), C(redis)
-            and C(neo4j); the last four may fail any number of requests.
+            and C(neo4j); the last four may fail any number of requests while one of their tiers is being updated, and C(unrelated)
+            (default 0) at other times.
           - The default for an application is 0 failed.
-          - There is no default for what goes through a single host of the edge or of a data tier, as nobody is served while that restarts. The report shows it.
+          - An outage that the plan announces, such as the restart of a tier's only member, does not count against the defaults. It does against values given here.
       probe_patience:
         type: int
         default: 15
-        description: Seconds that the start waits at most until each kind of request has succeeded. One that has not is measured from its first success on.
+        description:
+          - Seconds that the start waits at most until each kind of request has succeeded. One that has not is measured from its first success on.
+          - An application that fails already is watched for all of this time.
       probe_baseline_seconds:
         type: int
         default: 0

@@ -50,6 +50,10 @@
           journals: "{{ probe_journals }}"
           since: "{{ rollout.started }}"
           budget: "{{ __probe_plan.budget }}"
+          limits: "{{ __probe_plan.limits }}"
+          through: "{{ __probe_plan.through }}"
+          new: "{{ __probe_plan.new }}"
+          turns: "{{ __probe_turns | default([]) }}"
           rates: "{{ __probe_plan.rates }}"
           members: "{{ dict(__platform_hosts | novacorrente.platform.addresses(hostvars) | zip(__platform_hosts)) }}"
 

@@ -19,6 +19,7 @@
         # The callback `progress` sets this to the file that it writes.
         probe_events: "{{ lookup('ansible.builtin.env', 'PLATFORM_PROGRESS_PATH') }}"
         __probe_outcome: "{{ lookup('novacorrente.platform.rollout', 'verdict') }}"
+        __probe_turns: "{{ lookup('novacorrente.platform.rollout', 'times') }}"
         probe_journals: "{{ dict(groups['all'] | zip(groups['all'] | map('extract', hostvars, ['rollout_journal', 'stdout']) | map('default', ''))) }}"
 
     - name: Show what users noticed

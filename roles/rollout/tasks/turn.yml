@@ -21,7 +21,12 @@
     migrate_phase: "{{ rollout_do.migrate }}"
   block:
     - name: "Begin {{ rollout_turn.title if rollout_reverts | default(false) else rollout_planned.title }}"  # noqa name[template]
-      ansible.builtin.set_fact: {rollout_open: "{{ rollout_turn.subject }}", rollout_switched: {}, rollout_retired: {}, rollout_renewed: {}}
+      ansible.builtin.set_fact:
+        rollout_open: "{{ rollout_turn.subject }}"
+        rollout_begun: "{{ now().timestamp() }}"
+        rollout_switched: {}
+        rollout_retired: {}
+        rollout_renewed: {}
 
     - name: Run the steps
       ansible.builtin.include_tasks: "{{ rollout_do.do }}.yml"
@@ -33,6 +38,7 @@
         rollout_next: "{{ __rollout_decision }}"
         rollout_outcomes: "{{ __rollout_decision.outcomes }}"
         rollout_problems: "{{ __rollout_decision.problems }}"
+        rollout_times: "{{ __rollout_decision.times }}"
         rollout_open: ""
       vars: {__rollout_decision: "{{ lookup('novacorrente.platform.rollout', 'done') }}"}
   rescue:

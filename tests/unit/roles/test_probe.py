@@ -58,7 +58,7 @@ def test_what_is_asked_and_judged_follows_from_the_hosts(changed: dict[str, list
     groups = {**inventory()[0], **changed}
     if not changed.get("mongodb", True):
         del groups["mongodb"]
-    rates, budget, systems = (evaluate("probe", f"{{{{ __probe_{name} }}}}", groups=groups) for name in ("plan.rates", "plan.budget", "systems"))
+    rates, budget, systems = (evaluate("probe", f"{{{{ __probe_{name} }}}}", groups=groups) for name in ("plan.rates", "plan.limits", "systems"))
     assert set(measures.TITLES) - set(rates) == missing
     assert {kind for kind in rates if not budget.get(kind)} == unjudged
     assert systems["api"]["insights"] is ("mongodb" in groups)
@@ -197,7 +197,7 @@ class Server:
         self.sockets: list[web.WebSocketResponse] = []
         self.objects: dict[str, bytes] = {}
         self.pages: set[tuple[str, str]] = set()
-        self.port = 0
+        self.port = self.asked = 0
         self.up = threading.Event()
         self.loop = asyncio.new_event_loop()
         threading.Thread(target=self.loop.run_until_complete, args=(self.serve(context),), daemon=True).start()
@@ -227,7 +227,8 @@ class Server:
 
     async def page(self, request: web.Request) -> web.Response:
         self.pages.add((request.host.partition(":")[0], request.path))
-        return web.Response(status=int(request.match_info["status"]), headers={"Location": "/status/500"})
+        self.asked += 1
+        return web.Response(status=int(request.match_info["status"]), headers={"Location": "/status/500", "X-Platform-App": "shop"})
 
     async def tables(self, _request: web.Request) -> web.Response:
         return web.json_response({"tables": [{"name": "weather"}]})
@@ -368,12 +369,100 @@ def test_each_application_has_a_row_also_with_a_name_that_the_certificate_lacks(
         "web-shop": [{"host": "new.example.org", "path": "/status/302", "below": 400}, {"host": "", "path": "/status/404", "below": 500}],
         "blog": [{"host": "", "path": f"/status/{status}", "below": 400} for status in (200, 400)],
     }
-    config = {**config, "url": config.pop("api")["url"], "http": asked, "rates": dict.fromkeys(asked, 50)}
+    config = {**config, "url": config.pop("api")["url"], "http": asked, "rates": dict.fromkeys(asked, 50), "patience": 2}
     assert json.loads(client("start", config=config))["waiting"] == {}
     report = report_of(config)
     assert [(kind["title"], list(kind["classes"])) for kind in report["kinds"]] == [("web-shop", []), ("blog", ["HTTP 400"])]
     assert [sentence.split(":")[0] for sentence in report["exceeded"]] == ["blog"]
     assert server.pages == {("new.example.org", "/status/302"), *(("platform.test", f"/status/{status}") for status in (200, 400, 404))}
+
+
+@pytest.mark.servers
+def test_the_answers_of_another_application_are_not_counted_and_it_gets_no_load(platform):
+    server, config = platform
+    asked = {"blog": [{"host": "", "path": "/status/200", "below": 400, "tier": "blog"}]}
+    config = {**config, "url": config.pop("api")["url"], "http": asked, "rates": {"blog": 5}, "patience": 3}
+    assert json.loads(client("start", config=config))["waiting"] == {"blog": "answered by another application"}
+    (kind,) = report_of(config)["kinds"]
+    assert (kind["requests"], kind["unmeasured"]) == (0, "answered by another application")
+    assert server.asked < 10, "15 were due"
+
+
+def test_a_rollout_in_which_requests_failed_is_not_headed_succeeded(tmp_path):
+    rows = [["shop", *sample] for sample in samples("." * 10 + "xx" + "." * 10)]
+    (tmp_path / "samples.jsonl").write_text("".join(json.dumps(row) + "\n" for row in rows))
+    report = report_of({"directory": str(tmp_path), "rates": {"shop": 5}}, outcome={"title": "Succeeded", "good": True, "causes": [], "changes": []})
+    assert not report["ok"] and not report["outcome"]["good"]
+    for name in ("report.md", "report.html"):
+        text = (tmp_path / name).read_text()
+        assert "2 of 22 requests failed" in text and "Succeeded" not in text and "Within its budget" not in text
+
+
+def turn(begin, end, tier, announced=False):
+    return {"begin": begin, "end": end, "tiers": [tier], "unavailable": [tier] if announced else []}
+
+
+def row_of(found, turns, budget=None, limits=None):
+    """One request a second to an application behind the edge."""
+    plan = {"turns": turns, "through": {"shop": ["shop", "edge"]}, "limits": {"shop": limits or {}}}
+    return measures.summary({"shop": found}, [], [], {"shop": budget or {"failed": 0}}, {"shop": 1}, plan)["kinds"][0]
+
+
+OUTAGE = "." * 12 + "x" * 4 + "." * 40
+
+
+@pytest.mark.parametrize(
+    ("text", "turns", "announced", "good"),
+    [
+        pytest.param(OUTAGE, [turn(10, 20, "edge", True)], 4, True, id="announced"),
+        pytest.param(OUTAGE, [turn(10, 20, "edge")], 0, False, id="a reload announces nothing"),
+        pytest.param(OUTAGE, [turn(10, 20, "shop")], 0, False, id="the edge did not restart"),
+        pytest.param(OUTAGE, [turn(10, 20, "redis", True)], 0, False, id="a tier that it does not use"),
+        pytest.param(OUTAGE, [turn(10, 20, "shop"), turn(30, 40, "edge", True)], 0, False, id="before the announced turn"),
+        pytest.param(OUTAGE, [turn(5, 10, "edge", True)], 0, False, id="after the announced turn"),
+        pytest.param(OUTAGE, [turn(10, 13, "edge", True)], 4, True, id="clients reconnect"),
+        pytest.param("." * 12 + "x" * 30 + "...", [turn(10, 13, "edge", True)], 17, False, id="clients take too long"),
+        pytest.param("." * 12 + "x" * 6, [turn(10, 20, "edge", True)], 6, False, id="it never ends"),
+    ],
+)
+def test_only_an_announced_outage_is_allowed_for(text, turns, announced, good):
+    row = row_of(samples(text, every=1), turns)
+    assert (row["failed"], row["announced"], not row["exceeded"]) == (text.count("x"), announced, good)
+
+
+@pytest.mark.parametrize(("limits", "good"), [({"gap": 3}, False), ({"gap": 5}, True), ({"failed": 3}, False)])
+def test_a_budget_of_the_inventory_holds_for_announced_outages_too(limits, good):
+    assert (not row_of(samples(OUTAGE, every=1), [turn(10, 20, "edge", True)], limits=limits)["exceeded"]) is good
+
+
+@pytest.mark.parametrize(("tier", "budget", "good"), [("shop", {"gap": 5}, True), ("blog", {"gap": 5}, False), ("blog", {"gap": 5, "unrelated": 4}, True)])
+def test_a_budget_for_failovers_holds_in_the_turns_of_its_tiers(tier, budget, good):
+    assert (not row_of(samples(OUTAGE, every=1), [turn(10, 20, tier)], budget)["exceeded"]) is good
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "earlier", "failed"),
+    [
+        pytest.param("x" * 30, "x" * 10 + "x." * 10 + "." * 30, 50, 0, id="a fix for a broken application"),
+        pytest.param("x" * 30, "x" * 30, 60, 0, id="it stays broken"),
+        pytest.param("x" * 30, "x" * 5 + "." * 30 + "xx...", 35, 2, id="fixed, and then it fails again"),
+        pytest.param("..x" * 20, "..x" * 40, 60, 0, id="as often as before"),
+        pytest.param("." * 57 + "x.x.x.", ".x" * 50 + ".", 7, 46, id="far more often than before"),
+        pytest.param("." * 30 + "x" + "." * 30, "..x...", 1, 1, id="one failure before excuses nothing"),
+        pytest.param("xxxx" + "." * 10, "..x...", 0, 1, id="nor does the probe's login"),
+    ],
+)
+def test_failures_from_before_the_run_are_shown_apart(before, after, earlier, failed):
+    row = row_of(samples(before + after, every=1), [turn(len(before), 500, "shop")])
+    assert (row["earlier"], row["failed"], bool(row["exceeded"])) == (earlier, failed, bool(failed))
+    assert any("failed before the first change" in sentence for sentence in row["noticed"]) is bool(earlier)
+
+
+@pytest.mark.parametrize(("page", "error", "failed"), [(1, "HTTP 500", 0), (0, "HTTP 500", 1), (1, "timeout", 1)])
+def test_a_broken_path_excuses_neither_another_path_nor_another_failure(page, error, failed):
+    found = [measures.Sample(float(n), 0.01, "HTTP 500" if n % 2 else "", n % 2) for n in range(60)]
+    found = sorted([*found, measures.Sample(40.5, 0.01, error, page)])
+    assert row_of(found, [turn(30, 60, "shop")])["failed"] == failed
 
 
 def test_the_outcome_comes_before_the_budget(tmp_path):

@@ -29,4 +29,9 @@ neo4j_open_files: 16384
 neo4j_jvm_options: ["-XX:TieredStopAtLevel=1"]
 # The same goes for the probe of a rollout. Where an answer waits for a processor, that is no outage.
 probe_rates: {api_read: 3, api_write: 3, websocket: 1, s3: 2, mongodb: 4, redis: 2, neo4j: 1}
-probe_budget: {api_read: {gap: 5}, api_write: {gap: 5}, neo4j: {gap: 20}}
+probe_budget:
+  api_read: {gap: 5}
+  api_write: {gap: 5}
+  # These two clients give up after one or two seconds.
+  neo4j: {gap: 20, unrelated: 20}
+  redis: {unrelated: 20}

@@ -11,12 +11,12 @@ EXAMPLE = {name: ["h1", "h2"] for name in ("edge", "api", "minio", "redis", "mon
 
 
 def application(name):
-    descriptor = {"group": "app", "update": {"slots": {"a": 1, "b": 2}}, "probe": {"requests": [{"path": "/"}]}}
+    descriptor = {"group": "app", "uses": ["redis"], "update": {"slots": {"a": 1, "b": 2}}, "probe": {"requests": [{"path": "/"}]}}
     return catalog.Source(name, "app", "", descriptor, prefix=f"app_{name}")
 
 
-def plan(groups, *names, rates=None, budget=None):
-    return probes.probe_plan(catalog.build([*load.own_sources(), *map(application, names)], groups), rates or {}, budget or {})
+def plan(groups, *names, rates=None, budget=None, planned=None):
+    return probes.probe_plan(catalog.build([*load.own_sources(), *map(application, names)], groups), rates or {}, budget or {}, planned or {})
 
 
 @pytest.mark.parametrize(
@@ -35,17 +35,28 @@ def test_kinds_follow_from_the_tiers(absent, kinds):
 
 @pytest.mark.parametrize(
     ("single", "free"),
-    [("api", ""), ("mongodb", "api_read api_write neo4j mongodb"), ("neo4j", "neo4j"), ("edge", "api_read api_write websocket neo4j s3 shop")],
+    [("api", ""), ("mongodb", "api_read api_write neo4j mongodb"), ("neo4j", "neo4j"), ("edge", "api_read api_write websocket neo4j s3")],
 )
-def test_what_goes_through_a_single_host_has_no_budget(single, free):
-    found = plan({**EXAMPLE, "app": ["h1"], single: ["h1"]}, "shop")["budget"]
-    assert {kind for kind, allowed in found.items() if not allowed} == set(free.split())
+def test_a_single_host_lifts_the_budget_for_announced_outages_only(single, free):
+    found = plan({**EXAMPLE, "app": ["h1"], single: ["h1"]}, "shop")
+    assert {kind for kind, allowed in found["limits"].items() if not allowed} == {"shop", *free.split()}
+    assert found["budget"] == plan({**EXAMPLE, "app": ["h1"]}, "shop")["budget"] and all(found["budget"].values())
+
+
+def test_an_application_depends_on_the_edge_and_on_what_it_uses():
+    assert plan({**EXAMPLE, "app": ["h1"]}, "shop")["through"]["shop"] == ["shop", "edge", "redis"]
+
+
+@pytest.mark.parametrize(("new", "asked"), [(["h1", "h2"], False), (["h2"], True), ([], True)])
+def test_an_application_that_does_not_run_yet_is_not_asked(new, asked):
+    found = plan({"edge": ["h1"], "app": ["h1", "h2"]}, "shop", "blog", planned={"blog": {"new": new, "members": {"h1": {}, "h2": {}}}})
+    assert ("blog" in found["rates"], "blog" in found["http"], found["new"]) == (asked, asked, [] if asked else ["blog"])
 
 
 def test_an_application_has_rate_and_budget_by_its_name():
     found = plan({"edge": ["h1", "h2"], "app": ["h1"]}, "shop", "blog", rates={"shop": "20"}, budget={"blog": {"gap": 1}})
     assert (found["rates"], found["budget"]) == ({"shop": 20, "blog": 5}, {"shop": {"failed": 0}, "blog": {"failed": 0, "gap": 1}})
-    assert (found["http"]["shop"], found["roles"]) == ([{"path": "/", "host": "", "below": 400}], [])
+    assert (found["http"]["shop"], found["roles"]) == ([{"path": "/", "host": "", "below": 400, "tier": "shop"}], [])
 
 
 def test_many_applications_share_a_rate():

@@ -16,6 +16,13 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sta
 
 # An application: its group is not its name, and it shares its role.
 SHOP = Source("my-shop", "any.role", "", {"order": 50, "group": "app", "update": {"canary": True}}, ("gate", "canary", "migrate"), "app_my_shop")
+WEB = Source(
+    "web",
+    "any.role",
+    "",
+    {"kind": "application", "order": 50, "update": {"canary": True}, "routes": [{"path": "/"}]},
+    ("gate", "canary", "local_canary", "drain", "undrain"),
+)
 GOOD = [{"set": "s1", "release": "old"}]
 CHANGED = {"state": "changed", "release": "new", "current": "old", "proven": GOOD}
 FIRST = {**CHANGED, "starts_first": True}
@@ -27,7 +34,7 @@ SWITCHED = {"release": "new"}
 
 def run_of(tiers, facts=None, back_to="", **options):
     """`tiers` has what was staged by tier and host, `facts` more facts by host."""
-    catalog = build([*own_sources(), SHOP], {SHOP.descriptor["group"] if tier == SHOP.name else tier: list(hosts) for tier, hosts in tiers.items()})
+    catalog = build([*own_sources(), SHOP, WEB], {SHOP.descriptor["group"] if tier == SHOP.name else tier: list(hosts) for tier, hosts in tiers.items()})
     catalog = {tier: entry for tier, entry in catalog.items() if tier in tiers}
     known = {host: dict((facts or {}).get(host, {})) for hosts in tiers.values() for host in hosts}
     for tier, hosts in tiers.items():
@@ -427,7 +434,7 @@ def test_the_plan_refuses_a_version_that_is_not_supported_before_any_turn():
 )
 def test_the_report_is_headed_by_the_outcome(end, back_to, title):
     problems = [] if end == "done" else ["redis on a: it crashed\na line of its log"]
-    verdict = run_of({"redis": {"a": CHANGED}}, {"a": {**ended(redis=end), "rollout_problems": problems}}, back_to).verdict()
+    verdict = run_of({"redis": {"a": CHANGED, "b": CURRENT}}, {"a": {**ended(redis=end), "rollout_problems": problems}}, back_to).verdict()
     assert verdict == {"title": title, "good": end == "done", "causes": ["redis on a: it crashed"] * len(problems), "changes": ["redis: a"]}
 
 
@@ -468,3 +475,62 @@ def test_the_probe_starts_where_a_running_member_changes_and_beside_the_dry_runs
 def test_a_rollback_names_the_images_that_come_back(current, old, told):
     images = {"new": ["shop:4@sha256:" + "a" * 64, "proxy:1"], "old": [old, "proxy:1"]}
     assert rollback.image_changes({"current": current, "release_images": images}, "old") == told
+
+
+@pytest.mark.parametrize(
+    ("staged", "back_to", "steps"),
+    [
+        pytest.param({"a": FIRST}, "", "local_canary, drain, retire, undrain", id="one host"),
+        pytest.param({"a": {**FIRST, "unfinished": True}}, "", "local_canary, drain, retire, undrain", id="after a killed run"),
+        pytest.param({"a": FIRST, "b": {**CURRENT, "starts_first": True}}, "", "local_canary, drain, retire, undrain", id="the last host"),
+        pytest.param({"a": FIRST, "b": FIRST}, "", "gate after, drain, canary, retire, undrain", id="two hosts"),
+        pytest.param({"a": {**FIRST, "release": "old"}}, "", "gate after, drain, retire, undrain", id="a restart"),
+        pytest.param({"a": FIRST}, "s1", "gate after, drain, retire, undrain", id="a rollback"),
+    ],
+)
+def test_a_member_without_peers_is_compared_with_the_old_release_before_that_is_drained(staged, back_to, steps):
+    assert words(member_turns(run_of({"web": staged}, back_to=back_to))[0]["steps"]) == f"lock, switch active, {steps}"
+
+
+def test_a_failed_canary_gets_no_requests_again_before_it_is_removed():
+    (turn,) = member_turns(run_of({"web": {"a": FIRST}}))
+    decision = outcome.after_failure(turn, "a", Failure(gate_failed(), SWITCHED))
+    assert decision.revert and [step["old_only"] for step in decision.undrain] == [True]
+    assert not any(step.get("old_only") for step in (*turn["revert"]["steps"], *turn["revert"]["undrain"]))
+
+
+@pytest.mark.parametrize(
+    ("tier", "staged", "announced"),
+    [
+        ("edge", {"a": CHANGED}, True),
+        ("edge", {"a": {**CURRENT, "state": "drifted"}}, True),
+        ("edge", {"a": RELOAD}, False),
+        ("edge", {"a": CHANGED, "b": CHANGED}, False),
+        ("minio", {"a": CHANGED, "b": CHANGED}, True),
+        ("web", {"a": CHANGED}, True),
+        ("web", {"a": FIRST}, False),
+        ("scheduler", {"a": CHANGED}, False),
+    ],
+)
+def test_a_turn_is_an_outage_only_if_the_plan_says_so(tier, staged, announced):
+    run = run_of({tier: staged})
+    assert bool(run.plan["tiers"][tier]["outage"]) is announced
+    assert turns.timed(member_turns(run)[0], 1, 2) == [{"begin": 1, "end": 2, "tiers": [tier], "unavailable": [tier] if announced else []}]
+    assert not any(turns.timed(each, 1, 2) for each in turns.rehearsals(run))
+
+
+def test_the_maintenance_of_the_only_host_is_an_announced_outage():
+    run = run_of({"web": {"a": CHANGED}, "edge": {"a": CHANGED}}, {"a": {"host_due": {"due": {"reboot": ["a new kernel"]}}}})
+    assert turns.timed(maintenance.host_turns(run)[0], 1, 2)[0]["unavailable"] == ["web", "edge"]
+
+
+@pytest.mark.parametrize(("staged", "end", "why"), [(NEW, "failed", "has the routes of web, which did not start"), (FIRST, "back", "stopped before its turn")])
+def test_a_failed_run_says_what_it_has_not_applied_and_why(staged, end, why):
+    run = run_of({"web": {"a": staged}, "edge": {"a": {**RELOAD, "reasons": ["live files differ"]}}}, {"a": ended(web=end)})
+    (left,) = run.problems()
+    assert left.startswith("Not applied: edge on a. ") and why in left and left.endswith("\nlive files differ")
+
+
+def test_the_evidence_of_a_canary_is_in_the_report_and_the_notification():
+    run = run_of({"web": {"a": FIRST}}, {"a": {**ended(web="done"), "rollout_notes": ["No visitor."]}})
+    assert run.verdict()["changes"][-1] == run.ending({})["text"].splitlines()[-1] == "No visitor."
