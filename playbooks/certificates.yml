@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Renews the certificates that are due, including the public one, and installs them. Run it daily from the controller.
+# Renews the certificates that are due, including the public ones, and refills each host's reserve. The hosts renew by themselves, so it needs no schedule.
 #   ansible-playbook playbooks/certificates.yml -i inventories/prod
 # Tiers get only their certificates: other inventory changes wait for `site.yml`. The run fails and names each member that keeps an old certificate.
 #
@@ -13,27 +13,8 @@
 - name: Issue certificates of the private CA
   import_playbook: tls.yml
 
-- name: Obtain the public certificate of the edge
-  hosts: "{{ lookup('novacorrente.platform.catalog').values() | selectattr('kind', 'eq', 'edge') | map(attribute='hosts') | flatten | join(',') or 'nobody' }}"
-  gather_facts: false
-  become: false
-  vars_files: [../roles/rollout/vars/main.yml]
-  tasks:
-    - name: Obtain the public certificate
-      block:
-        - name: Ask its authority for it
-          ansible.builtin.include_role:
-            name: novacorrente.platform.tls
-            tasks_from: acme.yml
-      rescue:
-        # The certificates of the private CA are handed over all the same.
-        - name: Note what went wrong
-          ansible.builtin.set_fact:
-            rollout_problems: ["The public certificate was not obtained: {{ __rollout_cause }}"]
-          when: inventory_hostname == ansible_play_hosts_all | first
-
-- name: Save the CA on the hosts
-  import_playbook: internal/state_save.yml
+- name: Let the hosts renew their certificates
+  import_playbook: internal/certificate_renewal.yml
 
 - name: Hand its certificate to the registry
   import_playbook: registry.yml
@@ -55,6 +36,10 @@
 - name: Hand their certificates to the members
   import_playbook: internal/roll.yml
   vars: *renewal
+
+- name: Order the public certificates
+  import_playbook: internal/public_certificates.yml
+  vars: {certificates_required: true}
 
 # They would expire while nobody looks.
 - name: Report the certificates that have to wait

@@ -16,6 +16,9 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._manifests i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._render import pack, read_extra, read_variable, render_tree, role_path
 
+# Part of each request, so that the module runs once for trees that it wrote before it registered certificates.
+FORMAT = 3
+
 
 class ActionModule(ActionBase):
     """Renders the role's tree on the controller and hands it to the module of the same name in one execution."""
@@ -55,7 +58,7 @@ class ActionModule(ActionBase):
             args.pop(name, None)
         args.setdefault("name", os.path.basename(role_path(self)))
         key = str(self._templar.template(task_vars.get("platform_ca_passphrase", ""))).encode()
-        given = json.dumps([args, [(item.path, item.mode, item.digest) for item in files]], sort_keys=True)
+        given = json.dumps([FORMAT, args, [(item.path, item.mode, item.digest) for item in files]], sort_keys=True)
         args.update(payload=pack(files), request=hmac.new(key, given.encode(), "sha256").hexdigest())
         if self._is_intact(args["name"], args["request"], task_vars):
             return {**result, "changed": False, "changed_paths": [], "reactions": [], "diff": []}

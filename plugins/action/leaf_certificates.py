@@ -21,8 +21,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._certificate
     Wanted,
     days_left,
     describe,
+    host_renew_days,
     issue,
-    lifetime_days,
+    leaf_days,
     load_ca_key,
     load_first,
     reason_to_issue,
@@ -44,15 +45,18 @@ ARGUMENTS = {
             "addresses": {"type": "list", "elements": "str", "default": []},
             "usages": {"type": "list", "elements": "str", "choices": sorted(USAGES), "default": ["serverAuth"]},
             "may_wait": {"type": "bool", "default": False},
+            "reserve": {"type": "bool", "default": False},
+            "restart": {"type": "bool", "default": False},
         },
     },
     "common_name": {"type": "str"},
     "ca_certificate": {"type": "path", "required": True},
     "ca_key": {"type": "path", "required": True},
     "passphrase": {"type": "str", "required": True, "no_log": True},
-    "days": {"type": "int", "default": 90},
+    "days": {"type": "float", "default": 90},
     "spread_days": {"type": "int", "default": 20},
-    "renew_days": {"type": "int", "default": 30},
+    "renew_days": {"type": "float", "default": 30},
+    "reserve_days": {"type": "float", "default": 0},
     "ca_warn_days": {"type": "int", "default": 365},
 }
 
@@ -62,7 +66,7 @@ class Due(t.NamedTuple):
 
     path: str
     wanted: Wanted
-    days: int
+    days: float
     reason: str
 
 
@@ -80,7 +84,7 @@ class ActionModule(ActionBase):
         shortest = args["days"] - args["spread_days"]
         try:
             if args["renew_days"] >= shortest:
-                raise CertificateError(f"renew_days is {args['renew_days']}, but the shortest certificates live {shortest} days; it must be less.")
+                raise CertificateError(f"renew_days is {args['renew_days']:g}, but the shortest certificates live {shortest:g} days; it must be less.")
             ca = self._ca(args, now)
             due = [item for row in args["certificates"] if (item := self._judge(row, args, ca, now, args["renew_days"]))]
             key, waiting = None, []
@@ -130,9 +134,12 @@ class ActionModule(ActionBase):
     def _judge(self, row: dict[str, t.Any], args: dict[str, t.Any], ca: x509.Certificate | None, now: datetime.datetime, renew: float) -> Due | None:
         wanted = Wanted.of(row["names"], row["addresses"], row["usages"])
         path = row["path"]
-        days = lifetime_days("/".join(path.split(os.sep)[-2:]), args["days"], args["spread_days"])
+        days = leaf_days(row, args["days"], args["spread_days"], args["reserve_days"])
         if ca is None:
             return Due(path, wanted, days, "there is no CA yet")
+        if row["reserve"] and args["reserve_days"] and reason_to_issue(read_file(path), wanted, ca, host_renew_days(row, args["renew_days"]), now):
+            # The host has gone on to a successor, and the file only names the series.
+            renew = -math.inf
         # Near the CA's own end a new certificate cannot last longer than the present one.
         reason = reason_to_issue(read_file(path), wanted, ca, min(renew, days_left(ca, now) - 1), now)
         return Due(path, wanted, days, reason) if reason else None

@@ -10,6 +10,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import os
 import pwd
@@ -18,6 +19,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_series import with_first
 from ansible_collections.novacorrente.platform.plugins.module_utils._data_directories import DataDirectories
 from ansible_collections.novacorrente.platform.plugins.module_utils._engine import Engine
 from ansible_collections.novacorrente.platform.plugins.module_utils._live_files import LiveFiles
@@ -81,7 +83,8 @@ class Converged:
         directories = {path: [os.path.ismount(mount), path_state(path)] for path, mount in data.known_mounts().items()}
         report = {"state": CURRENT, "reasons": [], "release": here.release, "current": here.release, "serving": True, "proven": proven}
         slots = {"slot": here.slot if record.get("slots") else "", "starts_first": bool(record.get("slots"))}
-        return {"state": digest_of([here.release, record, tree_id(staged), directories]), "staged": {**report, **slots}}
+        unrenewed = [dataclasses.replace(item, content=with_first(item.content)) for item in staged]
+        return {"state": digest_of([here.release, record, tree_id(unrenewed), directories]), "staged": {**report, **slots}}
 
     def part(self, name: str) -> Part | None:
         try:

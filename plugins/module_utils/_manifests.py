@@ -16,6 +16,7 @@ import stat
 import subprocess
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_series import with_first
 from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, json_bytes, read_file, write_file
 
 STATE = "/var/lib/novacorrente"
@@ -26,12 +27,12 @@ def digest_of(value: t.Any) -> str:
 
 
 def path_state(path: str) -> list[t.Any] | None:
-    """Type, mode, owner and content of a path. None where it does not exist."""
+    """Type, mode, owner and content of a path. None where it does not exist. A renewed certificate counts as the same content."""
     try:
         status = os.lstat(path)
     except (FileNotFoundError, NotADirectoryError):
         return None
-    content = hashlib.sha256(read_file(path) or b"").hexdigest() if stat.S_ISREG(status.st_mode) else ""
+    content = hashlib.sha256(with_first(read_file(path) or b"")).hexdigest() if stat.S_ISREG(status.st_mode) else ""
     return [status.st_mode, status.st_uid, status.st_gid, content]
 
 

@@ -21,6 +21,8 @@ import tempfile
 import typing as t
 import zlib
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_series import with_current
+
 MAX_DIFF_BYTES = 64 * 1024
 
 
@@ -65,10 +67,13 @@ def encode_payload(files: t.Iterable[TreeFile]) -> str:
 
 
 def decode_payload(payload: str) -> list[TreeFile]:
-    """Unpack a string made by :func:`encode_payload`. Raises TreeError on anything else and on paths that leave the tree."""
+    """Unpack a string made by :func:`encode_payload`. Raises TreeError on anything else and on paths that leave the tree.
+
+    A certificate that this host has renewed since is replaced by the one in use.
+    """
     try:
         rows = json.loads(zlib.decompress(base64.b64decode(payload)))
-        files = [TreeFile(path, base64.b64decode(content), mode, secret) for path, mode, secret, content in rows]
+        files = [TreeFile(path, with_current(base64.b64decode(content)), mode, secret) for path, mode, secret, content in rows]
     except (ValueError, TypeError, zlib.error) as exc:
         raise TreeError(f"payload: expected what the action plugin packs, found something else ({type(exc).__name__}).") from exc
     for item in files:

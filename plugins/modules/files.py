@@ -170,6 +170,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_users import register_service
 from ansible_collections.novacorrente.platform.plugins.module_utils._manifests import Manifests
 from ansible_collections.novacorrente.platform.plugins.module_utils._tree import (
     TreeError,
@@ -224,6 +225,7 @@ class Files:
                 manifests.forget(self.params["name"])
             if pending:
                 self.remember(pending)
+            register_service(self.params["name"], self.files, self.reactions)
             self.write(wanted, unwanted)
             self.react(pending)
             if self.params["request"]:

@@ -129,6 +129,11 @@ options:
     description: URL that clients use, asked in all phases but V(before).
     type: str
     default: ''
+  edge_tls_name:
+    description: Name to ask for and to verify in TLS handshakes with port 443, whatever the header C(Host) says. By default the same.
+    type: str
+    default: ""
+    version_added: 0.3.0
   through_address:
     description: Where to ask O(through), as C(host:port), whatever its name resolves to.
     type: str
@@ -262,6 +267,8 @@ def fetcher_of(params: t.Mapping[str, t.Any]) -> http.Fetcher:
             place, path = https.place_of(f"{params['scheme']}://{address}{params['path']}", server_name=member["server_name"])
             places.setdefault(member["name"], []).append(place)
     through = https.place_of(params["through"], params["through_address"]) if params["through"] else None
+    places = {name: [https.for_edge(place, params["edge_tls_name"]) for place in own] for name, own in places.items()}
+    through = (https.for_edge(through[0], params["edge_tls_name"]), through[1]) if through else None
     return http.Fetcher(places, path, https.tls_context(params["ca_file"], public=True), params["timeout"], keys, through)
 
 
@@ -284,6 +291,7 @@ def main() -> t.NoReturn:
             "started_key": {"type": "str", "default": "", "no_log": False},
             "dependencies_key": {"type": "str", "default": "dependencies", "no_log": False},
             "through": {"type": "str", "default": ""},
+            "edge_tls_name": {"type": "str", "default": ""},
             "through_address": {"type": "str", "default": ""},
             "member_header": {"type": "str", "default": ""},
         },

@@ -68,6 +68,16 @@ options:
         description: Whether the host can do without it for a while. Then a CA whose key is lost is no error.
         type: bool
         default: false
+      reserve:
+        description: Whether the host renews it from a reserve of successors. With O(reserve_days), its expiry is then no reason to issue it again.
+        type: bool
+        default: false
+        version_added: 0.3.0
+      restart:
+        description: Whether its server must restart for a new one. It then lives longer by one and a half times O(reserve_days).
+        type: bool
+        default: false
+        version_added: 0.3.0
   common_name:
     description: Common name of the certificates. The inventory's name of the host by default.
     type: str
@@ -85,7 +95,7 @@ options:
     required: true
   days:
     description: Lifetime of a certificate in days.
-    type: int
+    type: float
     default: 90
   spread_days:
     description: Each certificate lives up to so many days less, told from its path, so that they do not all end on one day.
@@ -93,8 +103,13 @@ options:
     default: 20
   renew_days:
     description: A certificate with fewer days left is issued again.
-    type: int
+    type: float
     default: 30
+  reserve_days:
+    description: Days for which hosts have successors, see M(novacorrente.platform.certificate_renewal). V(0) stands for none.
+    type: float
+    default: 0
+    version_added: 0.3.0
   ca_warn_days:
     description: Warn where the CA has fewer days left.
     type: int

@@ -100,10 +100,12 @@ import glob
 import itertools
 import json
 import os
+import time
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_renewal import recorded_problems
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import LABEL_TIER
 from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import Releases
 from ansible_collections.novacorrente.platform.plugins.module_utils._status import Service, days_left, faults, services_by_tier
@@ -125,6 +127,9 @@ def main() -> t.NoReturn:
         releases = Releases(module.params["root"], tier)
         if tier in services or os.path.isdir(releases.folder):
             tiers[tier] = member(module, releases, services.get(tier, []))
+    if tiers:
+        # The report has a row for each member and none for the host.
+        list(tiers.values())[-1]["faults"] += recorded_problems(time.time())
     module.exit_json(changed=False, tiers=tiers, backups=backups(module.params["backups"]))
 
 

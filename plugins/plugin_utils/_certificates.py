@@ -120,11 +120,22 @@ def reason_to_issue(pem: bytes | None, wanted: Wanted, ca: x509.Certificate, ren
     return ""
 
 
-def lifetime_days(identity: str, days: int, spread: int) -> int:
+def lifetime_days(identity: str, days: float, spread: int) -> float:
     """Lifetime of a leaf: ``days`` less up to ``spread``, told from its identity, so that not all of them end on one day."""
     if spread <= 0:
         return days
     return days - int.from_bytes(hashlib.sha256(identity.encode()).digest()[:4], "big") % (spread + 1)
+
+
+def leaf_days(row: t.Mapping[str, t.Any], days: float, spread: int, reserve_days: float) -> float:
+    """Lifetime of the leaf in a row of host_certificates. A server that must restart for a new one gets a leaf that outlasts the reserve."""
+    lifetime = lifetime_days("/".join(row["path"].split("/")[-2:]), days, spread)
+    return lifetime + 1.5 * reserve_days if row["restart"] else lifetime
+
+
+def host_renew_days(row: t.Mapping[str, t.Any], renew_days: float) -> float:
+    """Days left at which the host renews a leaf. It restarts a server only as a last resort, since a playbook can announce that and the timer cannot."""
+    return renew_days / 4 if row["restart"] else renew_days
 
 
 def private_keys(pem: bytes) -> list[bytes]:
@@ -153,23 +164,30 @@ def load_ca_key(pem: bytes, passphrase: str, ca: x509.Certificate) -> CaKey:
     raise KeyMissing("the CA's key and the CA's certificate do not belong together.")
 
 
-def issue(common_name: str, wanted: Wanted, ca: x509.Certificate, ca_key: CaKey, days: int, passphrase: str, now: datetime.datetime) -> bytes:
+def issue(common_name: str, wanted: Wanted, ca: x509.Certificate, ca_key: CaKey, days: float, passphrase: str, now: datetime.datetime) -> bytes:
     """A leaf certificate and its encrypted key, as the PEM text that their common file holds."""
     key = ec.generate_private_key(ec.SECP256R1())
+    certificate = signed(common_name, wanted, key, ca, ca_key, now, now + datetime.timedelta(days=days))
+    return certificate.public_bytes(serialization.Encoding.PEM) + encrypted(key, passphrase)
+
+
+def signed(
+    common_name: str, wanted: Wanted, key: CaKey, ca: x509.Certificate, ca_key: CaKey, begin: datetime.datetime, end: datetime.datetime
+) -> x509.Certificate:
+    """A leaf certificate for a key."""
     ca_identifier = ca.extensions.get_extension_for_class(x509.SubjectKeyIdentifier).value
     names: list[x509.GeneralName] = [x509.DNSName(name) for name in sorted(wanted.names)]
     names += [x509.IPAddress(ipaddress.ip_address(address)) for address in sorted(wanted.addresses)]
-    certificate = (
-        unsigned(common_name[:64], key, {"digital_signature", "key_encipherment"}, now)
+    return (
+        unsigned(common_name[:64], key, {"digital_signature", "key_encipherment"}, begin)
         .issuer_name(ca.subject)
-        .not_valid_after(min(now + datetime.timedelta(days=days), ca.not_valid_after_utc))
+        .not_valid_after(min(end, ca.not_valid_after_utc))
         .add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
         .add_extension(x509.ExtendedKeyUsage([USAGES[word] for word in sorted(wanted.usages)]), critical=False)
         .add_extension(x509.SubjectAlternativeName(names), critical=False)
         .add_extension(x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(ca_identifier), critical=False)
         .sign(ca_key, hashes.SHA256())
     )
-    return certificate.public_bytes(serialization.Encoding.PEM) + encrypted(key, passphrase)
 
 
 def unsigned(common_name: str, key: CaKey, usages: t.Collection[str], now: datetime.datetime) -> x509.CertificateBuilder:

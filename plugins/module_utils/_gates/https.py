@@ -75,6 +75,11 @@ def place_of(url: str, address: str = "", server_name: str = "") -> tuple[Place,
     return place, (parts.path or "/") + ("?" + parts.query if parts.query else "")
 
 
+def for_edge(place: Place, name: str) -> Place:
+    """The same place with another name for TLS, if it is the edge's port."""
+    return dataclasses.replace(place, name=name) if name and place.port == 443 else place
+
+
 def is_loopback(host: str) -> bool:
     if host == "localhost":
         return True

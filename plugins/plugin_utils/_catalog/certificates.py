@@ -50,5 +50,8 @@ def host_leaves(catalog: t.Mapping[str, Entry], table: Table, groups: Groups, ho
             "ports": list(leaf.get("ports", ())),
             # No client depends on an agent, so its certificate can wait while the CA's key is lost.
             "may_wait": name in tiers and name not in catalog,
+            # Nobody knows how to reload what no descriptor describes.
+            "reserve": entry is not None,
+            "restart": bool(entry and (entry.get("update") or {}).get("renewal") == "restart"),
         }
     return leaves

@@ -77,6 +77,7 @@ FORMATS = {
     "path": Format("an absolute path of letters, digits and . _ - + @ = /", matching(r"/[\w.+@=/-]*")),
     "mount": Format("an absolute path without a colon", matching("/[^:]*")),
     "calendar": Format("a calendar event of systemd, such as *-*-* 03:30 or daily", matching(r"[\w *:,./~+-]+")),
+    "certificate_name": Format("a host name, or a wildcard such as *.example.org", matching(r"(\*\.)?[A-Za-z0-9][A-Za-z0-9-]*(\.[A-Za-z0-9-]+)*")),
     "interface": Format("the name of a network interface, of at most 15 characters", matching(r"([A-Za-z0-9_][A-Za-z0-9_.:-]{0,14}\*?)?")),
     "network": Format("an IP address or a network such as 192.0.2.0/24, and no DNS name", is_network),
     "network4": Format("an IPv4 address or a network such as 192.0.2.0/24, and no DNS name", lambda value: is_network(value) and ":" not in value),

@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Makes the private CA and a leaf certificate for each host and tier, all on the controller, in C(platform_pki_dir). The CA's key never
         leaves it; all keys are encrypted there with C(platform_ca_passphrase).
-      - Leaf certificates are renewed before they expire, and where names or the CA changed. The tiers take them up by themselves.
+      - Leaf certificates are issued again if names or the CA changed. The hosts renew them from successors that the CA has signed in advance.
       - Supports check mode and diff mode, also on a bare controller.
     author:
       - Nova Corrente platform team
@@ -24,7 +24,7 @@ argument_specs:
         default: 365
         description: Each run warns where the CA has fewer days left.
       tls_leaf_days:
-        type: int
+        type: float
         default: 90
         description: Lifetime of a leaf certificate in days.
       tls_stagger_days:
@@ -32,9 +32,19 @@ argument_specs:
         default: 20
         description: Each leaf lives up to so many days less, so that they do not all expire on one day.
       tls_renew_days:
-        type: int
+        type: float
         default: 30
         description: A leaf with fewer days left is renewed. Must be less than O(tls_leaf_days) - O(tls_stagger_days).
+      tls_reserve_days:
+        type: float
+        default: 730
+        description:
+          - After each run, a host has successors of its certificates for at least this many days, and at most about half as many again.
+          - With V(0) only the controller renews private certificates.
+      tls_check_seconds:
+        type: int
+        default: 600
+        description: Seconds between two checks of a host for certificates that are due.
       tls_tiers:
         type: dict
         description:
@@ -60,12 +70,12 @@ argument_specs:
         type: list
         elements: str
         description:
-          - Names in the public certificate. By default C(platform_domain) and the host names of all routes.
-          - Each must lead to the edge's port 80, where the challenge (http-01) is answered.
+          - Names that get a public certificate, one each. By default C(platform_domain) and the host names of all routes.
+          - A name must lead to the edge's port 80. A wildcard such as V(*.example.org) needs C(tls_acme_dns_provider) instead.
       tls_acme_renew_days:
-        type: int
+        type: float
         default: 30
-        description: The public certificate is renewed when it has fewer days left.
+        description: A public certificate is renewed when it has fewer days left. If that is more than half of its lifetime, it is renewed in the last third.
       tls_acme_terms_agreed:
         type: bool
         default: false
@@ -78,10 +88,33 @@ argument_specs:
         type: str
         default: ""
         description: File on the controller with the certificates that the ACME server's own is checked with. Empty takes the system's.
+      tls_acme_addresses:
+        type: list
+        elements: str
+        default: []
+        description: Further public addresses or host names that lead to the edge. Needed only for those that an edge host cannot reach itself.
+      tls_acme_dns_provider:
+        type: str
+        default: ""
+        choices: ["", cloudflare, desec, google, infomaniak, rfc2136, route53, script]
+        description: The certbot plugin that writes DNS records for wildcards. V(script) runs O(tls_acme_dns_script).
+      tls_acme_dns_credentials:
+        type: dict
+        default: {}
+        no_log: true
+        description: The keys of the plugin's credentials file. For V(route53) and V(script), environment variables. Secret.
+      tls_acme_dns_script:
+        type: str
+        default: ""
+        description: Text of a program that is called with C(add) or C(remove), and with C(CERTBOT_DOMAIN) and C(CERTBOT_VALIDATION) in its environment.
+      tls_acme_dns_seconds:
+        type: int
+        default: 60
+        description: Seconds to wait until a new DNS record has reached all name servers.
   acme:
-    short_description: Obtain the public certificate of the edge
+    short_description: Order the public certificates of the edge
     description:
-      - Obtains the public certificate by ACME where it is due. Runs on the edge hosts, which answer the challenge on port 80; called by
+      - Has an edge host order the public certificates that are due, and warns of each name that gets none. Called by C(site.yml) and
         C(playbooks/certificates.yml).
     author:
       - Nova Corrente platform team
@@ -99,12 +132,12 @@ argument_specs:
         type: list
         elements: str
         description:
-          - Names in the public certificate. By default C(platform_domain) and the host names of all routes.
-          - Each must lead to the edge's port 80, where the challenge (http-01) is answered.
+          - Names that get a public certificate, one each. By default C(platform_domain) and the host names of all routes.
+          - A name must lead to the edge's port 80. A wildcard such as V(*.example.org) needs C(tls_acme_dns_provider) instead.
       tls_acme_renew_days:
-        type: int
+        type: float
         default: 30
-        description: The public certificate is renewed when it has fewer days left.
+        description: A public certificate is renewed when it has fewer days left. If that is more than half of its lifetime, it is renewed in the last third.
       tls_acme_terms_agreed:
         type: bool
         default: false

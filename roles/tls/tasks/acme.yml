@@ -1,10 +1,18 @@
 ---
-# The public certificate of the edge, by ACME. Runs on the edge hosts (playbooks/certificates.yml), which answer the challenge; the keys
-# stay on the controller.
-- name: Read the present public certificate
-  ansible.builtin.set_fact:
-    __tls_acme_present: "{{ lookup('ansible.builtin.file', __tls_acme_file) | community.crypto.x509_certificate_info if __tls_acme_file is file else {} }}"
+# On the edge hosts, after renewal.yml has stored the settings and the edge answers on port 80.
+- name: Install the ACME client
+  ansible.builtin.apt:
+    name: "{{ __tls_acme_packages }}"
+    state: present
+    install_recommends: false
+    cache_valid_time: 86400
+    lock_timeout: 120
+  become: true
+  when: __tls_orders and __tls_acme_packages is not subset(ansible_facts.ansible_local.platform.packages | default([]))
 
-- name: Obtain a public certificate where it is due
-  ansible.builtin.include_tasks: acme_issue.yml
-  when: __tls_acme_reason | length > 0
+- name: Order the public certificates that are due
+  novacorrente.platform.certificate_renewal:
+    order: true
+  become: true
+  register: tls_public
+  when: __tls_orders

@@ -27,5 +27,6 @@
     days: "{{ tls_leaf_days }}"
     spread_days: "{{ tls_stagger_days }}"
     renew_days: "{{ tls_renew_days }}"
+    reserve_days: "{{ tls_reserve_days }}"
     ca_warn_days: "{{ tls_ca_warn_days }}"
   register: tls_leaves

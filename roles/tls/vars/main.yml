@@ -11,28 +11,40 @@ __tls_host: >-
   {{ __platform_catalog | novacorrente.platform.host_certificates(table=__tls_described | combine(tls_tiers, tls_extra_tiers), groups=groups,
      host=inventory_hostname, address=__platform_ip, domain=platform_domain, directory=platform_pki_dir ~ '/hosts/' ~ inventory_hostname) }}
 __tls_certificates: "{{ __tls_host.certificates }}"
-__tls_route_hosts: "{{ __platform_catalog.values() | map(attribute='routes') | flatten | map(attribute='host') | select | sort }}"
+
+# For the renewal on the hosts. The timer runs the same code as the module certificate_renewal.
+__tls_library: usr/local/lib/platform-certificates/ansible_collections/novacorrente/platform/plugins/module_utils
+__tls_program:
+  - {path: "{{ __tls_library }}/_certificate_renewal.py", src: "{{ __tls_sources }}/_certificate_renewal.py"}
+  - {path: "{{ __tls_library }}/_certificate_series.py", src: "{{ __tls_sources }}/_certificate_series.py"}
+  - {path: "{{ __tls_library }}/_certificate_users.py", src: "{{ __tls_sources }}/_certificate_users.py"}
+  - {path: "{{ __tls_library }}/_public_certificates.py", src: "{{ __tls_sources }}/_public_certificates.py"}
+  - {path: "{{ __tls_library }}/_journal.py", src: "{{ __tls_sources }}/_journal.py"}
+  - {path: "{{ __tls_library }}/_tree.py", src: "{{ __tls_sources }}/_tree.py"}
+__tls_sources: "{{ role_path }}/../../plugins/module_utils"
+__tls_edge: "{{ __platform_catalog | dict2items | selectattr('value.kind', 'eq', 'edge') | selectattr('value.hosts', 'contains', inventory_hostname) | list }}"
+__tls_edge_hosts: "{{ __tls_edge | map(attribute='value.hosts') | flatten }}"
+__tls_orders: "{{ __tls_edge | length > 0 and __platform_public_names | length > 0 }}"
 __tls_acme_file: "{{ __tls_acme_dir }}/platform.pem"
-__tls_acme_account_file: "{{ __tls_acme_dir }}/account.key"
-__tls_acme_server_file: "{{ __tls_acme_dir }}/directory.url"
-# Without a record only Let's Encrypt's staging server is recognized, by the name of its issuers.
-__tls_acme_other_server: >-
-  {{ lookup('ansible.builtin.file', __tls_acme_server_file) != tls_acme_directory if __tls_acme_server_file is file
-     else '(STAGING)' in __tls_acme_present.issuer.commonName | default('') and 'staging' not in tls_acme_directory }}
-__tls_acme_webroot: "{{ platform_root }}/edge/live/acme"
-__tls_acme_answers: >-
-  {{ (__tls_acme_order.challenge_data | default({})).values() | selectattr('http-01', 'defined') | map(attribute='http-01') | list }}
-__tls_acme_days: >-
-  {{ ((__tls_acme_present.not_after | to_datetime('%Y%m%d%H%M%SZ')) - (now(utc=true).strftime('%Y%m%d%H%M%SZ') | to_datetime('%Y%m%d%H%M%SZ'))).days
-     if __tls_acme_present else 0 }}
-# Why a public certificate is due; empty where it is not.
-__tls_acme_reason: >-
-  {{ '' if not tls_acme_directory
-     else 'there is none yet' if not __tls_acme_present
-     else 'another server than tls_acme_directory issued it' if __tls_acme_other_server
-     else 'its names differ from tls_acme_names' if __tls_acme_present.subject_alt_name | sort != ['DNS:'] | product(tls_acme_names) | map('join') | sort
-     else 'it has ' ~ __tls_acme_days ~ ' days left' if __tls_acme_days | int < tls_acme_renew_days | int
-     else '' }}
+__tls_acme_packages: "{{ ['certbot', 'openssl'] + ([] if tls_acme_dns_provider in ['', 'script'] else ['python3-certbot-dns-' ~ tls_acme_dns_provider]) }}"
+__tls_public:
+  tier: "{{ __tls_edge[0].key }}"
+  directory: "{{ tls_acme_directory }}"
+  names: "{{ __platform_public_names }}"
+  servers: "{{ (__platform_public_names + __platform_route_hosts) | unique }}"
+  addresses: >-
+    {{ (tls_acme_addresses + [platform_vip | default('')] + __tls_edge_hosts | novacorrente.platform.addresses(hostvars)
+        + __tls_edge_hosts | map('extract', hostvars, 'ansible_host') | select('defined') | list) | select | unique }}
+  renew_days: "{{ tls_acme_renew_days | float }}"
+  terms_agreed: "{{ tls_acme_terms_agreed | bool }}"
+  email: "{{ tls_acme_email }}"
+  validate_certs: "{{ tls_acme_validate_certs | bool }}"
+  trusted: "{{ lookup('ansible.builtin.file', tls_acme_ca_path) if tls_acme_ca_path and __tls_orders else '' }}"
+  dns_provider: "{{ tls_acme_dns_provider }}"
+  dns_script: "{{ tls_acme_dns_script }}"
+  dns_seconds: "{{ tls_acme_dns_seconds | int }}"
+  dns_credentials: "{{ tls_acme_dns_credentials }}"
+  earlier: "{{ __tls_acme_file if __tls_orders else '' }}"
 
 # For rotate.yml. While a CA is replaced, the second certificate is that of the one that does not issue.
 __tls_other_ca: "{{ (platform_ca_certificate | regex_findall('(?s)-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----'))[1] | default('') }}"

@@ -17,7 +17,8 @@ def leaves(host, groups=GROUPS, **given):
 
 def test_an_application_has_a_certificate_on_its_hosts_only():
     names = ["a1", "web-shop.example.org", "localhost"]
-    assert leaves("a1") == {"web-shop": {"names": names, "addresses": ["192.0.2.1", "127.0.0.1"], "usages": ["serverAuth"], "ports": [8101], "may_wait": False}}
+    renewal = {"may_wait": False, "reserve": True, "restart": False}
+    assert leaves("a1") == {"web-shop": {"names": names, "addresses": ["192.0.2.1", "127.0.0.1"], "usages": ["serverAuth"], "ports": [8101], **renewal}}
     assert leaves("x1") == {}
 
 

@@ -1,0 +1,170 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: certificate_renewal
+short_description: Give a host what it needs to renew its certificates, and renew those that are due
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Signs the successors of the host's leaf certificates on the controller, and stores them on the host. The key of the CA stays on the controller.
+  - Stores the settings for public certificates, and runs one pass of the renewal, as the timer C(platform-certificates) does.
+  - A renewal that fails is a warning. Role P(novacorrente.platform.tls#role) calls this module.
+attributes:
+  check_mode:
+    description: Can run in check mode.
+    support: full
+  diff_mode:
+    description: Returns details on what has changed.
+    support: none
+options:
+  root:
+    description: Directory under which the tiers are stored.
+    type: path
+    default: /srv/platform
+  certificates:
+    description: The host's leaves, as P(novacorrente.platform.host_certificates#filter) lists them. Those with C(reserve) get successors.
+    type: list
+    elements: dict
+  ca:
+    description: The paths C(certificate) and C(key) of the CA on the controller, and the C(passphrase).
+    type: dict
+  lifetimes:
+    description: C(days), C(spread_days), C(renew_days) and C(reserve_days).
+    type: dict
+  public:
+    description: Settings for the public certificates of an edge host.
+    type: dict
+  order:
+    description: Only order the public certificates that are due, with the stored settings.
+    type: bool
+    default: false
+  wanted:
+    description: Set by the action plugin. The terms and the required end of each series.
+    type: dict
+  payload:
+    description: Set by the action plugin. Certificates, keys and credentials.
+    type: str
+"""
+
+EXAMPLES = r"""
+- name: Order the public certificates that are due
+  novacorrente.platform.certificate_renewal:
+    order: true
+"""
+
+RETURN = r"""
+renewed:
+  description: Tiers and public names that got a new certificate.
+  returned: success
+  type: list
+  elements: str
+problems:
+  description: Renewals that failed.
+  returned: success
+  type: list
+  elements: str
+notes:
+  description: Names whose DNS does not point here.
+  returned: success
+  type: list
+  elements: str
+lacking:
+  description: For the action plugin. Series that need successors, each with the expiry of the leaf in use.
+  returned: success
+  type: dict
+"""
+
+import base64
+import json
+import os
+import time
+import typing as t
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_renewal import Renewal, Report, claim, save_series, state_path
+from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_series import Leaf, Series, stored_series
+from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_users import RenewalError, read_json, write_json
+
+
+def lacking(wanted: t.Mapping[str, t.Any]) -> dict[str, float]:
+    """0 stands for a series that the host does not have."""
+    stored = {series.identity: series for series in stored_series()}
+    found = {}
+    for identity, wish in wanted.items():
+        series = stored.get(identity)
+        if series is None:
+            found[identity] = 0.0
+        elif series.terms != wish["terms"] or series.leaves[-1].expires < wish["until"]:
+            found[identity] = series.leaves[series.current].expires
+    return found
+
+
+def extend(given: Series) -> None:
+    """The leaves that were in use stay known, as files may still have them. New successors replace those that were not used."""
+    stored = next((series for series in stored_series() if series.identity == given.identity), None)
+    used: list[Leaf] = stored.leaves[: stored.current + 1] if stored else given.leaves[:1]
+    save_series(Series(given.identity, given.name, given.terms, used + given.leaves[1:], len(used) - 1))
+
+
+def configure(module: AnsibleModule, now: float) -> dict[str, t.Any]:
+    payload = json.loads(base64.b64decode(module.params["payload"]))
+    settings = {"root": module.params["root"], "series": sorted(module.params["wanted"]), "public": payload["public"]}
+    changed = bool(payload["series"] or payload["earlier"]) or read_json(state_path("settings.json")) != settings
+    report = Report(now)
+    if not module.check_mode:
+        claim()
+        for series in payload["series"]:
+            extend(Series.of(series))
+        write_json(state_path("settings.json"), settings)
+        renewal = Renewal(now)
+        if renewal.public and payload["earlier"]:
+            renewal.public.adopt(**payload["earlier"])
+        report = renewal.run(order=False, asked=True)
+    # What the timer would have renewed a moment later is no change of the platform.
+    return {**answer(report), "changed": changed, "lacking": lacking(module.params["wanted"])}
+
+
+def order(module: AnsibleModule, now: float) -> dict[str, t.Any]:
+    if module.check_mode or not os.path.exists(state_path("settings.json")):
+        return answer(Report(now))
+    claim()
+    report = Renewal(now).run(order=True, asked=True)
+    return {**answer(report), "changed": bool(report.renewed)}
+
+
+def answer(report: Report) -> dict[str, t.Any]:
+    return {"changed": False, "renewed": report.renewed, "problems": report.problems, "notes": report.notes, "lacking": {}}
+
+
+def main() -> t.NoReturn:
+    module = AnsibleModule(
+        argument_spec={
+            "root": {"type": "path", "default": "/srv/platform"},
+            "order": {"type": "bool", "default": False},
+            "wanted": {"type": "dict"},
+            "payload": {"type": "str", "no_log": True},
+            # The action plugin's own, resolved on the controller.
+            "certificates": {"type": "list", "elements": "dict"},
+            "ca": {"type": "dict"},
+            "lifetimes": {"type": "dict"},
+            "public": {"type": "dict"},
+        },
+        supports_check_mode=True,
+    )
+    # nginx has to pass the directories that are made for it.
+    os.umask(0o022)
+    try:
+        result = (order if module.params["order"] else configure)(module, time.time())
+    except (RenewalError, OSError) as exc:
+        module.fail_json(msg=str(exc))
+    module.exit_json(**result)
+
+
+if __name__ == "__main__":
+    main()
