@@ -39,7 +39,8 @@ argument_specs:
             and C(neo4j); the last four may fail any number of requests while one of their tiers is being updated, and C(unrelated)
             (default 0) at other times.
           - The default for an application is 0 failed.
-          - An outage that the plan announces, such as the restart of a tier's only member, does not count against the defaults. It does against values given here.
+          - An outage that the plan announces, such as the restart of a tier's only member, does not count against the defaults.
+            It does against values given here.
       probe_patience:
         type: int
         default: 15
