@@ -91,6 +91,22 @@ class Resolver(aiohttp.abc.AbstractResolver):
         pass
 
 
+class EdgeContext(ssl.SSLContext):
+    """Asks for the name under which the edge shows its private certificate, since the issuer of a public one may be unknown here."""
+
+    name = ""
+
+    @classmethod
+    def asking_for(cls, name: str, ca_file: str) -> EdgeContext:
+        context = cls(ssl.PROTOCOL_TLS_CLIENT)
+        context.name = name
+        context.load_verify_locations(ca_file)
+        return context
+
+    def wrap_bio(self, *arguments: t.Any, **options: t.Any) -> ssl.SSLObject:
+        return super().wrap_bio(*arguments, **{**options, "server_hostname": self.name})
+
+
 def http(session: aiohttp.ClientSession, url: str, requests: list[Config]) -> Request:
     """GET of an application's paths in turn. TLS asks for the platform's own name, since the certificate may not have a new host name yet."""
 
@@ -138,12 +154,14 @@ class Web:
 
         trace.on_request_headers_sent.append(sent)
 
-        def session(connections: int) -> aiohttp.ClientSession:
-            connector = aiohttp.TCPConnector(limit=connections, ssl=context, resolver=Resolver(config["address"]))
+        edge = EdgeContext.asking_for(config["tls_name"], config["ca_file"]) if config.get("tls_name") else context
+
+        def session(connections: int, trust: ssl.SSLContext = edge) -> aiohttp.ClientSession:
+            connector = aiohttp.TCPConnector(limit=connections, ssl=trust, resolver=Resolver(config["address"]))
             return aiohttp.ClientSession(connector=connector, timeout=limit, cookie_jar=aiohttp.DummyCookieJar(), trace_configs=[trace])
 
         # The edge allows a client 100 to the API. Those to S3 go another way: where it hangs, the API is not to wait for them.
-        self.session, self.store = session(90), session(0)
+        self.session, self.store = session(90), session(0, context)
         self.applications = {kind: http(session(CONNECTIONS), config["url"], rows) for kind, rows in config.get("http", {}).items()}
         self.headers: dict[str, str] = {}
         self.refusal = "no token"  # why there are no headers yet
