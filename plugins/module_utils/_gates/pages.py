@@ -115,7 +115,8 @@ class Comparison:
         if any(page.name == ALL for page in self.pages):
             said = [f"The new release answered {answers} requests, the probe's included. Only totals could be compared."]
         elif self.visits:
-            said = [f"The new release answered {self.visits} requests of visitors on {len(self.visited)} pages, and {answers - self.visits} of the probe."]
+            where = "1 page" if len(self.visited) == 1 else f"{len(self.visited)} pages"
+            said = [f"The new release answered {self.visits} requests of visitors on {where}, and {answers - self.visits} of the probe."]
         else:
             said = [f"No visitor reached the new release, only {answers} requests of the probe. Pages that the key probe does not list are untested."]
         if suspicious:

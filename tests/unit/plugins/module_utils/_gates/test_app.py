@@ -148,7 +148,7 @@ def test_the_new_release_is_compared_with_the_old_one_page_by_page(new, old, bef
     ("new", "old", "watch", "said"),
     [
         ({"probe:/": (70, 0)}, {}, 0, "No visitor reached the new release, only 70 requests of the probe."),
-        ({"probe:/": (70, 0), "GET:/": (9, 0)}, {}, 60, "9 requests of visitors on 1 pages, and 70 of the probe. None failed."),
+        ({"probe:/": (70, 0), "GET:/": (9, 0)}, {}, 60, "9 requests of visitors on 1 page, and 70 of the probe. None failed."),
         ({"GET:/": (1, 1)}, {"GET:/": (1, 0)}, 120, "1 failed on pages that do better in the old release, which is too few"),
         ({"GET:/": (8, 8)}, {"GET:/": (8, 8)}, 60, "8 failed on pages that fail in the old release too."),
     ],
