@@ -11,6 +11,9 @@ import typing as t
 from ansible.module_utils.urls import open_url
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._tunnel import divert
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory
+
 ARGUMENTS = {
     "url": {"type": "str", "required": True},
     "state": {"type": "str", "choices": ["made", "expired"], "default": "made"},
@@ -56,6 +59,7 @@ class ActionModule(ActionBase):
         result.update(changed=True, id="")
         if self._task.check_mode:
             return result
+        divert(Inventory(task_vars or {}, self._templar).value("__platform_tunnel", ""))
         path, method = ("silences", "POST") if made else (f"silence/{args['id']}", "DELETE")
         try:
             answer = open_url(

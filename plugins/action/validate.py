@@ -15,6 +15,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.parsing.vault import EncryptedString
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._tunnel import divert
 from ansible_collections.novacorrente.platform.plugins.plugin_utils import _fingerprints as fingerprints
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry, managed_hosts, on_host, rolled, unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import CatalogError, Inventory, extra_sources, own_sources, survey
@@ -187,6 +188,8 @@ class ActionModule(ActionBase):
         for name in managed:
             raw[name]["hostvars"] = shared
             self._check_secret_templates(findings, name, raw[name], secrets)
+        if online and managed:
+            divert(self._app_view({**raw[managed[0]], "hostvars": task_vars["hostvars"]}).value("__platform_tunnel", ""))
         if inventory.applications() or misfits:
             view = functools.cache(lambda host: self._app_view({**raw[host], "hostvars": task_vars["hostvars"]}))
             check_apps(findings, inventory.applications(), catalog, misfits, view, managed[0], online)

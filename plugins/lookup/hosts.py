@@ -23,6 +23,7 @@ options:
       - V(changed) is like V(managed), but in C(site.yml) without the hosts whose system is unchanged. V(changed names) is their list.
       - V(clusters) matches the first managed host if the inventory has C(platform_kubernetes), and none with C(--limit).
       - V(unrecorded) matches the hosts that have to record the run.
+      - V(tunnel) is the file that says how SSH reaches each host's services. V(tunnel environment) makes a task on the controller use it.
     type: list
     elements: str
     required: true
@@ -50,8 +51,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.cat
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory, catalog_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import check_size, with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._preload import preload
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._tunnel_routes import environment_of, routes_file
 
-TERMS = ("names", "managed", "others", "changed", "changed names", "unrecorded", "clusters", "all", "none")
+TERMS = ("names", "managed", "others", "changed", "changed names", "unrecorded", "clusters", "all", "none", "tunnel", "tunnel environment")
 
 
 class LookupModule(LookupBase):
@@ -68,6 +70,9 @@ class LookupModule(LookupBase):
         preload()
         if terms[0] in ("all", "none"):
             return ["all" if terms[0] == "all" else "nobody"]
+        if terms[0].startswith("tunnel"):
+            file = routes_file(Inventory(variables, self._templar), catalog_of(variables, self._templar))
+            return [file if terms[0] == "tunnel" else environment_of(file)]
         everybody = list(variables["groups"]["all"])
         managed = managed_hosts(catalog_of(with_hostvars(variables, self._loader), self._templar) if everybody else {}, variables["groups"])
         if terms[0] == "clusters":

@@ -127,6 +127,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils import _tunnel as tunnel
 from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
 
 DIGEST = re.compile(r"sha256:[0-9a-f]{64}")
@@ -137,6 +138,7 @@ MANIFEST_TYPES = (
     "application/vnd.docker.distribution.manifest.list.v2+json",
     "application/vnd.docker.distribution.manifest.v2+json",
 )
+ADVICE = "Its firewall admits platform_operations_networks. With platform_ssh_tunnel: true, the host's SSH server must allow TCP forwarding instead."
 
 
 class RegistryError(Exception):
@@ -201,7 +203,7 @@ class RegistryImages:
             missing = self.missing()
         except OSError as exc:
             if not self.module.check_mode:
-                raise RegistryError(f"The registry {self.registry} does not answer: {exc}. Does its firewall let this controller in?") from exc
+                raise RegistryError(f"The registry {self.registry} does not answer: {exc}. {ADVICE}") from exc
             missing = list(self.images)
         if missing and not self.module.check_mode:
             self.copy(missing)
@@ -236,9 +238,10 @@ class RegistryImages:
         if skopeo is None:
             raise RegistryError(f"{self.module.params['skopeo']!r} is not on the controller; install the package skopeo to push images.")
         with tempfile.TemporaryDirectory(prefix="platform-registry-") as folder:
+            registry = tunnel.reachable(self.registry, os.environ.get(tunnel.VARIABLE, ""))
             auth_file = os.path.join(folder, "auth.json")
             with open(os.open(auth_file, os.O_WRONLY | os.O_CREAT, 0o600), "w", encoding="utf-8") as stream:
-                json.dump({"auths": {self.registry: {"auth": self.token}}}, stream)
+                json.dump({"auths": {registry: {"auth": self.token}}}, stream)
             cert_dir = None
             if self.ca:
                 cert_dir = os.path.join(folder, "certs")
@@ -248,7 +251,7 @@ class RegistryImages:
             preserves = "--preserve-digests" in subprocess.run([skopeo, "copy", "--help"], capture_output=True, text=True, check=False).stdout
             for image in images:
                 self.warn_of_windows(skopeo, image)
-                self.copy_one(image, copy_command(skopeo, image, self.registry, auth_file, cert_dir, self.module.params["source_authfile"], preserves))
+                self.copy_one(image, copy_command(skopeo, image, registry, auth_file, cert_dir, self.module.params["source_authfile"], preserves))
         context = ssl.create_default_context(cadata=self.ca)
         for image in images:
             if not self.holds(image, context):

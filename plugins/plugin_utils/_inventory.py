@@ -36,8 +36,8 @@ def check_size(variables: t.Mapping[str, t.Any]) -> None:
         sources = ", ".join(variables.get("ansible_inventory_sources") or ()) or "none"
         raise AnsibleError(f"The inventory ({sources}) is missing, has no hosts or cannot be parsed. Check the path after -i, and the warnings above.")
     for folder in parsed_by_mistake(variables.get("ansible_inventory_sources") or (), vars(constants)["INVENTORY_IGNORE_PATTERNS"]):
-        hidden = os.path.join(os.path.dirname(folder), HIDDEN)
-        raise AnsibleError(f"Ansible reads the files in {folder} as hosts. Move that directory into {hidden}, or hide it by ignore_patterns in ansible.cfg.")
+        hidden = os.path.join(os.path.dirname(folder), HIDDEN, os.path.basename(folder))
+        raise AnsibleError(f"Ansible reads the files in {folder} as hosts. Move them into {hidden}, or hide the directory by ignore_patterns in ansible.cfg.")
     if count > MAX_HOSTS:
         raise AnsibleError(f"The inventory has {count} hosts. Accepted are at most {MAX_HOSTS}: give each platform an inventory of its own.")
 

@@ -18,9 +18,12 @@ import subprocess
 import tempfile
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._tunnel import reachable
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Image, parse_image
 
 TIMEOUT = 120
+# What images call each architecture that `uname -m` names.
+ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 
 
 class ImageError(Exception):
@@ -29,22 +32,38 @@ class ImageError(Exception):
 
 @dataclasses.dataclass(frozen=True)
 class ImageConfig:
-    """``reference`` has the digest, and the tag where one was given."""
+    """``reference`` has the digest, and the tag where one was given. ``architectures`` are those for which it has a Linux image."""
 
     reference: str
     entrypoint: t.Sequence[str] = ()
     command: t.Sequence[str] = ()
     user: str = ""
+    architectures: t.Sequence[str] = ()
 
 
 @dataclasses.dataclass(frozen=True)
 class Access:
-    """``ca_file`` is trusted at the platform's own ``registry``. ``logins`` has user and password by registry, ``helpers`` a credential helper."""
+    """``ca_file`` is trusted at the platform's own ``registry``. ``logins`` has user and password by registry, ``helpers`` a credential helper.
+
+    ``tunnel`` is the file with the routes through SSH, if they are used.
+    """
 
     registry: str = ""
     ca_file: str = ""
     logins: t.Mapping[str, tuple[str, str]] = dataclasses.field(default_factory=dict)
     helpers: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    tunnel: str = ""
+
+    def reachable(self, reference: str) -> str:
+        """The reference, or a registry's name, as a program on the controller has to write it."""
+        registry, slash, rest = reference.partition("/")
+        return f"{reachable(registry, self.tunnel)}{slash}{rest}" if registry == self.registry else reference
+
+    def auth_file(self) -> str:
+        """The text of Docker's config.json. A login comes first, so that the controller does not need the helper."""
+        auths = {self.reachable(registry): {"auth": base64.b64encode(":".join(login).encode()).decode()} for registry, login in self.logins.items()}
+        helpers = {registry: helper for registry, helper in self.helpers.items() if registry not in self.logins}
+        return json.dumps({"auths": auths, **({"credHelpers": helpers} if helpers else {})})
 
 
 def image_of(reference: str) -> Image:
@@ -55,15 +74,19 @@ def image_of(reference: str) -> Image:
     return found
 
 
+def architectures_in(manifest: t.Mapping[str, t.Any]) -> list[str]:
+    """Those of an index's Linux images, with the ones that hosts can have first. Empty for a single image."""
+    platforms = [entry.get("platform") or {} for entry in manifest.get("manifests") or ()]
+    found = {str(platform.get("architecture")) for platform in platforms if platform.get("os") == "linux"}
+    return sorted(found, key=lambda name: (name not in ARCHITECTURES.values(), name))
+
+
 def inspect(image: Image, access: Access, folder: str, skopeo: str = "skopeo") -> ImageConfig:
     """Asks the registry. The login goes by a file in ``folder``."""
     name = f"{image.registry}/{image.name}"
     with tempfile.TemporaryDirectory(dir=folder) as private:
-        auths = {registry: {"auth": base64.b64encode(":".join(login).encode()).decode()} for registry, login in access.logins.items()}
         with open(os.path.join(private, "auth.json"), "w", encoding="utf-8") as stream:
-            # A login comes first, so that the controller does not need the helper.
-            helpers = {registry: helper for registry, helper in access.helpers.items() if registry not in auths}
-            json.dump({"auths": auths, **({"credHelpers": helpers} if helpers else {})}, stream)
+            stream.write(access.auth_file())
         options = ["--authfile", stream.name, "--retry-times", "2"]
         environment = dict(os.environ)
         if image.registry == access.registry:
@@ -72,8 +95,9 @@ def inspect(image: Image, access: Access, folder: str, skopeo: str = "skopeo") -
                 os.symlink(os.path.abspath(access.ca_file), os.path.join(private, "ca.crt"))
                 options += ["--cert-dir", private]
 
-        def ask(what: str, version: str) -> bytes:
-            words = [skopeo, "--override-os", "linux", "inspect", *options, what, f"docker://{name}{version}"]
+        def ask(what: str, version: str, architecture: str = "") -> bytes:
+            chosen = [f"--override-arch={architecture}"] if architecture else []
+            words = [skopeo, "--override-os", "linux", "inspect", *options, *chosen, what, f"docker://{access.reachable(name)}{version}"]
             try:
                 done = subprocess.run(words, capture_output=True, timeout=TIMEOUT, env=environment, stdin=subprocess.DEVNULL, check=False)
             except (OSError, subprocess.TimeoutExpired) as error:
@@ -82,10 +106,17 @@ def inspect(image: Image, access: Access, folder: str, skopeo: str = "skopeo") -
                 raise ImageError(done.stderr.decode(errors="replace").strip().rpartition("msg=")[2].strip('"').replace('\\"', '"'))
             return done.stdout
 
-        digest = image.digest or "sha256:" + hashlib.sha256(ask("--raw", f":{image.version}")).hexdigest()
-        config = json.loads(ask("--config", f"@{digest}")).get("config") or {}
+        manifest = ask("--raw", f"@{image.digest}" if image.digest else f":{image.version}")
+        digest = image.digest or "sha256:" + hashlib.sha256(manifest).hexdigest()
+        architectures = architectures_in(json.loads(manifest))
+        # Left alone, skopeo takes the controller's architecture, which the image need not have.
+        described = json.loads(ask("--config", f"@{digest}", architectures[0] if architectures else ""))
+    if not architectures and described.get("architecture"):
+        architectures = [described["architecture"]]
+    config = described.get("config") or {}
     tag = image.tag or ("" if image.digest else "latest")
-    return ImageConfig(f"{name}{':' if tag else ''}{tag}@{digest}", config.get("Entrypoint") or [], config.get("Cmd") or [], config.get("User") or "")
+    reference = f"{name}{':' if tag else ''}{tag}@{digest}"
+    return ImageConfig(reference, config.get("Entrypoint") or [], config.get("Cmd") or [], config.get("User") or "", architectures)
 
 
 def resolve(reference: str, access: Access, folder: str) -> ImageConfig:

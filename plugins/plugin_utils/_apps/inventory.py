@@ -28,6 +28,7 @@ REGISTRY_VARIABLES = (
     "docker_registry_logins",
     "docker_credential_helpers",
     "platform_pki_dir",
+    "__platform_tunnel",
 )
 
 
@@ -39,6 +40,7 @@ def access_of(values: t.Mapping[str, t.Any]) -> image.Access:
         f"{values.get('platform_pki_dir')}/ca.crt",
         registry_logins({"": values}),
         helpers if isinstance(helpers, dict) else {},
+        str(values.get("__platform_tunnel") or ""),
     )
 
 

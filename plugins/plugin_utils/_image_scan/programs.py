@@ -8,7 +8,6 @@ Private to this collection.
 
 from __future__ import annotations
 
-import base64
 import hashlib
 import json
 import os
@@ -47,9 +46,7 @@ class Programs:
     def __init__(self, folder: pathlib.Path, access: Access, architecture: str) -> None:
         self.folder, self.access, self.architecture = folder, access, architecture
         self.archive = folder / "image.tar"
-        auths = {registry: {"auth": base64.b64encode(":".join(login).encode()).decode()} for registry, login in access.logins.items()}
-        helpers = {registry: helper for registry, helper in access.helpers.items() if registry not in auths}
-        (folder / "config.json").write_text(json.dumps({"auths": auths, "credHelpers": helpers}), encoding="utf-8")
+        (folder / "config.json").write_text(access.auth_file(), encoding="utf-8")
         (folder / "empty.toml").touch()
         (folder / "trust").mkdir()
         if os.path.isfile(access.ca_file):
@@ -88,7 +85,8 @@ class Programs:
         # OSV-Scanner reads Docker's archives only, and skopeo writes none from layers that are compressed with zstd.
         with tempfile.TemporaryDirectory(dir=self.folder) as layers:
             options += ["--quiet", "--remove-signatures", "--retry-times=2", "--dest-decompress"]
-            self.run("skopeo", *platform, "copy", *options, source, f"dir:{layers}", environment=self.direct(source))
+            reached = f"docker://{self.access.reachable(source.removeprefix('docker://'))}" if source.startswith("docker://") else source
+            self.run("skopeo", *platform, "copy", *options, reached, f"dir:{layers}", environment=self.direct(source))
             self.run("skopeo", "copy", "--quiet", f"dir:{layers}", f"docker-archive:{self.archive}")
 
     def write_sbom(self, file: pathlib.Path, name: str, digest: str) -> None:
@@ -110,7 +108,7 @@ class Programs:
         (self.folder / "key.pub").write_text(key, encoding="utf-8")
         (self.folder / "root.json").write_text('{"mediaType": "application/vnd.dev.sigstore.trustedroot+json;version=0.1"}', encoding="utf-8")
         trust = ["--registry-cacert=trust/ca.crt"] if self.is_own(reference) else []
-        words = ["cosign", "verify", "--key=key.pub", "--private-infrastructure", "--trusted-root=root.json", *trust, reference]
+        words = ["cosign", "verify", "--key=key.pub", "--private-infrastructure", "--trusted-root=root.json", *trust, self.access.reachable(reference)]
         self.run(*words, environment={"DOCKER_CONFIG": str(self.folder), **self.direct(reference)})
 
 

@@ -17,16 +17,21 @@ HIDDEN = ".platform"
 NAMES = {"pki": "pki", "reports": "reports", "verified_backup": "verified_backup.json"}
 
 
+def has_only_audit(folder: str) -> bool:
+    """An earlier release wrote its audit there in every project. Ansible does not read Markdown as inventory."""
+    return os.path.isdir(folder) and os.listdir(folder) == ["audit.md"]
+
+
 def place(inventory: str, term: str, ignored: t.Iterable[str] = ()) -> str:
     """What exists keeps its place. A directory that ansible.cfg hides by ``ignored`` (ignore_patterns) is used too."""
     name = NAMES[term]
     hidden, beside = os.path.join(inventory, HIDDEN, name), os.path.join(inventory, name)
     if os.path.lexists(hidden):
         return hidden
-    return beside if os.path.lexists(beside) or any(re.search(pattern, name) for pattern in ignored) else hidden
+    return beside if (os.path.lexists(beside) and not has_only_audit(beside)) or any(re.search(pattern, name) for pattern in ignored) else hidden
 
 
 def parsed_by_mistake(sources: t.Iterable[str], ignored: t.Collection[str]) -> list[str]:
     """The directories of earlier runs whose files Ansible reads as inventory."""
     folders = [os.path.join(source, name) for source in sources for name in ("pki", "reports") if not any(re.search(pattern, name) for pattern in ignored)]
-    return [folder for folder in folders if os.path.isdir(folder) and os.listdir(folder)]
+    return [folder for folder in folders if os.path.isdir(folder) and os.listdir(folder) and not has_only_audit(folder)]

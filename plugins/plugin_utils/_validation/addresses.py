@@ -18,6 +18,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, show
 
+OPEN_TO_ALL = "Remove that network: it opens the databases to everybody. If the controller's address changes, set platform_ssh_tunnel: true."
+
 
 def as_address(value: t.Any) -> ipaddress.IPv4Address | None:
     """An IPv4 address: tiers, firewall and virtual address are made for these only."""
@@ -107,7 +109,7 @@ def _check_networks(findings: Findings, hosts: Hosts, owners: t.Mapping[t.Any, l
         operations = values.get("platform_operations_networks")
         networks = []
         if isinstance(operations, (list, tuple)):
-            if not operations:
+            if not operations and not values.get("platform_ssh_tunnel"):
                 findings.add(
                     "OPERATIONS_NETWORKS_EMPTY",
                     "platform_operations_networks is empty: nobody reaches consoles and metrics.",
@@ -115,7 +117,7 @@ def _check_networks(findings: Findings, hosts: Hosts, owners: t.Mapping[t.Any, l
                     variable="platform_operations_networks",
                     value="[]",
                     accepted="networks such as 192.0.2.0/27",
-                    mend="List the networks of the operators and of the controller.",
+                    mend="Set platform_ssh_tunnel: true, or list the networks of the operators and of the controller.",
                 )
             for item in operations:
                 networks.append(("platform_operations_networks", item, _network(findings, host, "platform_operations_networks", item)))
@@ -131,14 +133,15 @@ def _check_networks(findings: Findings, hosts: Hosts, owners: t.Mapping[t.Any, l
             used.append(f"{vip} (platform_vip)")
         used += [f"{item} ({name})" for name, item, network in networks if network is not None and network.version == pool.version and network.overlaps(pool)]
         if used:
+            everybody = any(network is not None and network.prefixlen == 0 for _name, _item, network in networks)
             findings.add(
                 "NETWORK_OVERLAP",
                 f"The containers' pool {pool} overlaps with {listing(used)}; what is there could not be reached from a container.",
                 host,
-                variable="platform_container_networks",
-                value=show(text),
-                accepted="a network that nobody else uses",
-                mend="Choose another private network, for example 198.19.0.0/17 or a free part of 10.0.0.0/8.",
+                variable="platform_operations_networks" if everybody else "platform_container_networks",
+                value=show(operations if everybody else text),
+                accepted="networks that leave the pool free",
+                mend=OPEN_TO_ALL if everybody else f"Set platform_container_networks to a private network other than {pool} that nobody else uses.",
             )
 
 

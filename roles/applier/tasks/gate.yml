@@ -14,6 +14,7 @@
   register: applier_gate
   # The drivers are on the controller. Arguments hold a secret.
   delegate_to: localhost
+  environment: "{{ __platform_tunnel_environment }}"
   become: false
   no_log: "{{ platform_secure_logging }}"
   vars:

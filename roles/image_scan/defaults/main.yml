@@ -9,7 +9,7 @@ image_scan_waivers: []
 image_scan_signatures: []
 image_scan_ignored: []
 image_scan_architecture: amd64
-image_scan_reports: "{{ inventory_dir }}/reports/images"
+image_scan_reports: "{{ lookup('novacorrente.platform.state', 'reports') }}/images"
 image_scan_database: ~/.cache/novacorrente/advisories
 image_scan_database_days: 7
 image_scan_update_database: true

@@ -74,7 +74,7 @@ argument_specs:
         description: Architecture of the hosts, as images name it.
       image_scan_reports:
         type: path
-        default: "{{ inventory_dir }}/reports/images"
+        default: "{{ lookup('novacorrente.platform.state', 'reports') }}/images"
         description: Directory on the controller for the SBOM (CycloneDX) and the result of each image.
       image_scan_database:
         type: path

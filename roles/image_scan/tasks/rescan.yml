@@ -25,6 +25,7 @@
       # A scan of some hosts cannot end the alert.
       loop: "{{ platform_alertmanager_urls if __image_scan_problems or not ansible_limit | default('') else [] }}"
       delegate_to: localhost
+      environment: "{{ __platform_tunnel_environment }}"
       vars: {ansible_become: false, ansible_python_interpreter: "{{ ansible_playbook_python }}"}
       when: not ansible_check_mode
       no_log: "{{ platform_secure_logging }}"

@@ -11,6 +11,7 @@
   register: minio_gate
   # The library of MinIO is on the controller. Arguments hold a secret.
   delegate_to: localhost
+  environment: "{{ __platform_tunnel_environment }}"
   become: false
   no_log: "{{ platform_secure_logging }}"
   vars:

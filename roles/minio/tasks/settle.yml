@@ -14,6 +14,7 @@
     users: "{{ minio_users + __minio_apps | map(attribute='user') | list + __minio_people.users
       + __platform_ended_logins | map('community.general.dict_kv', 'access_key') | map('combine', {'state': 'absent'}) | list }}"
   delegate_to: localhost
+  environment: "{{ __platform_tunnel_environment }}"
   become: false
   vars:
     __minio_people: "{{ __platform_people | novacorrente.platform.people_accounts('s3') }}"

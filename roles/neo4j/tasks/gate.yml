@@ -16,6 +16,7 @@
   register: neo4j_gate
   # The driver is on the controller. Arguments hold a secret.
   delegate_to: localhost
+  environment: "{{ __platform_tunnel_environment }}"
   become: false
   no_log: "{{ platform_secure_logging }}"
   vars:

@@ -13,6 +13,7 @@
     constraints: "{{ neo4j_constraints }}"
     indexes: "{{ neo4j_indexes }}"
   delegate_to: localhost
+  environment: "{{ __platform_tunnel_environment }}"
   become: false
   vars:
     # The role architect reads and writes data, indexes and constraints.

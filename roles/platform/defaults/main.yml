@@ -10,6 +10,10 @@ platform_domain: platform.example.org
 platform_s3_address: ""
 platform_time_zone: Etc/UTC
 platform_operations_networks: []
+platform_ssh_tunnel: false
+# The file with the tunnel's routes, and the environment of a task that runs on the controller and connects to a service.
+__platform_tunnel: "{{ lookup('novacorrente.platform.hosts', 'tunnel') if platform_ssh_tunnel | bool else '' }}"
+__platform_tunnel_environment: "{{ lookup('novacorrente.platform.hosts', 'tunnel environment') if platform_ssh_tunnel | bool else {} }}"
 platform_container_networks: 198.19.0.0/17
 platform_registry: "{{ groups['registry'][:1] | novacorrente.platform.addresses(hostvars) | first ~ ':5000' if groups['registry'] | default([]) else '' }}"
 platform_registry_username: platform

@@ -115,7 +115,11 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Networks of operators and of the controller in CIDR form. Only they reach consoles.
+        description: Networks in CIDR form that reach consoles and databases directly. Without C(platform_ssh_tunnel), the controller must be in one of them.
+      platform_ssh_tunnel:
+        type: bool
+        default: false
+        description: Whether the controller reaches the hosts' services through SSH, so that it needs no other port. C(init) turns it on.
       platform_container_networks:
         type: str
         default: 198.19.0.0/17

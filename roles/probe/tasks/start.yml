@@ -22,6 +22,7 @@
       ansible.builtin.command:
         argv: ["{{ probe_python }}", "{{ __probe_programs }}/client.py", start]
         stdin: "{{ __probe_config | to_json }}"
+      environment: "{{ __platform_tunnel_environment if probe_host == 'localhost' else {} }}"
       register: __probe_started
       changed_when: true
       failed_when: false

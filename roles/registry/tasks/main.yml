@@ -59,6 +59,7 @@
     source_authfile: "{{ registry_source_authfile | default(omit, true) }}"
     skopeo: "{{ registry_skopeo }}"
   delegate_to: localhost
+  environment: "{{ __platform_tunnel_environment }}"
   run_once: true
   become: false
   vars:

@@ -154,4 +154,4 @@ def test_files_of_an_earlier_release_do_not_become_hosts(tmp_path: pathlib.Path)
     machine = Machine(tmp_path)
     write_files(machine.project, {"prod/hosts.yml": {"all": {"hosts": {"a": NOWHERE}}}, "prod/reports/run/pid": "127.0.0.1:1\n"})
     code, shown = machine.run("ansible-playbook", "novacorrente.platform.site", "-i", "prod")
-    assert code != 0 and "prod/reports as hosts. Move that directory into" in shown and "TASK" not in shown, shown
+    assert code != 0 and "prod/reports as hosts. Move them into" in shown and "TASK" not in shown, shown

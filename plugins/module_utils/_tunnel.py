@@ -1,0 +1,155 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Sends the controller's TCP connections to the platform's addresses through OpenSSH (`ssh -W`).
+
+It needs only the standard library. Python imports it as `sitecustomize` in tasks that have __platform_tunnel_environment, so that modules, their
+drivers and the probe need not know of it. The listeners end with their process; an idle SSH connection ends after LINGER seconds.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import fcntl
+import functools
+import json
+import os
+import socket
+import subprocess
+import threading
+import time
+import typing as t
+
+# Names the file with the routes.
+VARIABLE = "PLATFORM_TUNNEL"
+LINGER = 60
+# Seconds for which a host that did not answer is not asked again. The hosts' firewall limits new SSH connections.
+RETRY = 3
+CONNECT = socket.socket.connect
+
+
+class Host(t.NamedTuple):
+    """``ssh`` is the command that logs in, and ``control`` the socket of the connection that all processes share."""
+
+    name: str
+    ssh: t.Sequence[str]
+    control: str
+
+    def command(self, *options: str) -> list[str]:
+        """OpenSSH takes the first value of an option, so these override the inventory's."""
+        return [self.ssh[0], "-S", self.control, "-o", "BatchMode=yes", *options, *self.ssh[1:]]
+
+    def is_connected(self) -> bool:
+        with socket.socket(socket.AF_UNIX) as asking:
+            return asking.connect_ex(self.control) == 0
+
+
+class Tunnel:
+    """``routes`` has, for each address, the hosts that can reach it. The first one that answers is used."""
+
+    def __init__(self, routes: t.Mapping[str, t.Sequence[Host]], directory: str) -> None:
+        self.routes, self.directory = routes, directory
+        self.failures: dict[str, tuple[float, str]] = {}
+        self.ports: dict[tuple[str, int], int] = {}
+        self.lock = threading.Lock()
+
+    def log_in(self, host: Host) -> str:
+        """Opens the shared connection if there is none. Returns why that failed, or nothing."""
+        if host.is_connected():
+            return ""
+        with open(f"{host.control}.lock", "a+b") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            if host.is_connected():
+                return ""
+            failed_at, cause = self.failures.get(host.name, (0.0, ""))
+            if cause and time.monotonic() < failed_at + RETRY:
+                return cause
+            options = ["-o", "ControlMaster=auto", "-o", f"ControlPersist={LINGER}", "-o", "ServerAliveInterval=5"]
+            done = subprocess.run([*host.command(*options), "true"], cwd=self.directory, stdin=subprocess.DEVNULL, capture_output=True, check=False)
+            if done.returncode == 0:
+                return ""
+            cause = done.stderr.decode(errors="replace").strip().rpartition("\n")[2] or f"status {done.returncode}"
+            self.failures[host.name] = time.monotonic(), cause
+            return cause
+
+    def host_for(self, address: str) -> Host:
+        """Raises OSError if none answers."""
+        causes = []
+        # One that is connected comes first, so that a lost host delays only the first connection.
+        for host in sorted(self.routes[address], key=lambda host: not host.is_connected()):
+            cause = self.log_in(host)
+            if not cause:
+                return host
+            causes.append(f"SSH to {host.name} failed: {cause}")
+        raise OSError(errno.EHOSTUNREACH, "; ".join(causes))
+
+    def carry(self, connection: socket.socket, address: str, port: int) -> None:
+        """A port that is closed on the host shows as a connection that ends at once."""
+        with connection:
+            try:
+                host = self.host_for(address)
+            except OSError:
+                return
+            # Without the shared connection, ssh would open one of its own for each client.
+            command = host.command("-o", "ControlMaster=no", "-o", "ProxyCommand=false", "-W", f"{address}:{port}")
+            process = subprocess.Popen(command, cwd=self.directory, stdin=connection.fileno(), stdout=connection.fileno(), stderr=subprocess.DEVNULL)
+        process.wait()
+
+    def serve(self, listener: socket.socket, address: str, port: int) -> None:
+        while True:
+            with contextlib.suppress(ConnectionError):
+                connection, _client = listener.accept()
+                connection.setblocking(True)
+                connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+                threading.Thread(target=self.carry, args=(connection, address, port), daemon=True).start()
+
+    def local_port(self, address: str, port: int) -> int:
+        """A port of the loopback that leads there, for as long as this process lives."""
+        with self.lock:
+            if (address, port) not in self.ports:
+                listener = socket.create_server(("127.0.0.1", 0))
+                listener.settimeout(None)
+                self.ports[address, port] = listener.getsockname()[1]
+                threading.Thread(target=self.serve, args=(listener, address, port), daemon=True).start()
+            return self.ports[address, port]
+
+
+@functools.lru_cache(maxsize=None)  # noqa: UP033 -- Python 3.8
+def tunnel_of(file: str, _process: int) -> Tunnel:
+    """One for each process, since a fork does not inherit the threads."""
+    with open(file, encoding="utf-8") as stream:
+        stored = json.load(stream)
+    hosts = {row["name"]: Host(**row) for row in stored["hosts"]}
+    return Tunnel({address: [hosts[name] for name in names] for address, names in stored["routes"].items()}, stored["directory"])
+
+
+def reachable(authority: str, file: str) -> str:
+    """The `host:port` at which another program, such as skopeo, reaches ``authority``. The private CA's certificates name the loopback too."""
+    address, _colon, port = authority.partition(":")
+    if not file or address not in tunnel_of(file, os.getpid()).routes:
+        return authority
+    return f"127.0.0.1:{tunnel_of(file, os.getpid()).local_port(address, int(port or 443))}"
+
+
+def divert(file: str) -> None:
+    """From now on, this process connects to the platform's addresses through SSH. Without a file, nothing changes."""
+
+    def connect(client: socket.socket, target: t.Any) -> None:
+        if client.family == socket.AF_INET and client.type == socket.SOCK_STREAM:
+            tunnel = tunnel_of(file, os.getpid())
+            if target[0] in tunnel.routes:
+                # A client that waits gets the cause of a failure. An event loop must not wait.
+                if client.gettimeout() != 0:
+                    tunnel.host_for(target[0])
+                target = "127.0.0.1", tunnel.local_port(*target)
+        CONNECT(client, target)
+
+    if file:
+        socket.socket.connect = connect  # type: ignore[assignment,method-assign]
+
+
+if __name__ == "sitecustomize":
+    divert(os.environ[VARIABLE])
