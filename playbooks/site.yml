@@ -16,6 +16,9 @@
 - name: Issue certificates
   import_playbook: tls.yml
 
+- name: Let the hosts renew their certificates
+  import_playbook: internal/certificate_renewal.yml
+
 - name: Find what is unchanged
   import_playbook: internal/fast_path.yml
 
@@ -42,6 +45,9 @@
 
 - name: Roll the tiers
   import_playbook: internal/roll.yml
+
+- name: Order the public certificates
+  import_playbook: internal/public_certificates.yml
 
 - name: Remove the applications that the inventory no longer has
   import_playbook: internal/remove_apps.yml

@@ -32,6 +32,19 @@ platform_leaf_key: "{{ __platform_leaf | novacorrente.platform.pem_private_key(p
 __platform_leaf_file: "{{ platform_pki_dir ~ '/acme/platform.pem' if tier | default('') == 'edge' and (platform_pki_dir ~ '/acme/platform.pem') is file
   else platform_pki_dir ~ '/hosts/' ~ inventory_hostname ~ '/' ~ tier | default('') ~ '.pem' }}"
 __platform_leaf: "{{ lookup('ansible.builtin.file', __platform_leaf_file) if __platform_leaf_file is file else '' }}"
+# Names for which the edge hosts order a public certificate. A certificate that the inventory gives to the edge takes their place.
+__platform_public_names: >-
+  {{ tls_acme_names | default([platform_domain] + __platform_route_hosts) | map('lower') | unique
+     if tls_acme_directory | default('') and not __platform_edge_has_own_certificate else [] }}
+__platform_route_hosts: "{{ __platform_catalog.values() | map(attribute='routes') | flatten | map(attribute='host') | select | sort }}"
+__platform_edge_has_own_certificate: "{{ groups['edge'] | default([]) | map('extract', hostvars, 'edge_certificate') | select('defined') | list | length > 0 }}"
+# Under this name the edge always shows its certificate of the private CA, so gates, the probe and Prometheus ask for it. Empty without ACME.
+__platform_edge_name: >-
+  {{ ['edge.' ~ platform_domain | lower, 'localhost'] | reject('in', __platform_public_names + __platform_route_hosts) | first
+     if __platform_public_names else '' }}
+# An edge that has had the controller's public certificate may still show it for every name.
+__platform_edge_tls_name: >-
+  {{ '' if (platform_pki_dir ~ '/acme/platform.pem') is file or (platform_pki_dir ~ '/acme/platform.pem.replaced') is file else __platform_edge_name }}
 platform_apps: {}
 platform_kubernetes: {}
 platform_app_secret: "{{ platform_ca_passphrase }}"

@@ -352,7 +352,7 @@ argument_specs:
       platform_canary_seconds:
         type: int
         default: 60
-        description: Seconds that the first new member of the API or of the workers has to do well before the others follow.
+        description: Seconds that the first new member of an application has to do well before the others follow, or on one host before the old release stops.
       platform_canary_patience:
         type: int
         default: 300

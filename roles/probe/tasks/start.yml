@@ -30,7 +30,7 @@
       vars:
         __probe_config: >-
           {{ __probe_systems | combine({'directory': __probe_directory, 'rates': __probe_plan.rates, 'http': __probe_plan.http,
-             'url': 'https://' ~ platform_domain, 'address': probe_address,
+             'url': 'https://' ~ platform_domain, 'address': probe_address, 'tls_name': __platform_edge_tls_name,
              'ca': platform_ca_certificate, 'patience': probe_patience | int, 'max_seconds': probe_max_seconds | int}) }}
 
     - name: End with an error where it did not start

@@ -1,5 +1,5 @@
 ---
-__probe_plan: "{{ __platform_catalog | novacorrente.platform.probe_plan(rates=probe_rates, budget=probe_budget) }}"
+__probe_plan: "{{ __platform_catalog | novacorrente.platform.probe_plan(rates=probe_rates, budget=probe_budget, planned=rollout.plan.tiers | default({})) }}"
 
 # Where the client writes. On another machine than the controller that is a directory of the user's own, from which the samples are fetched.
 __probe_directory: "{{ probe_reports if probe_host == 'localhost' else '.novacorrente-probe/' ~ rollout.run }}"
