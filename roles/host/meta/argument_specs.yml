@@ -189,7 +189,7 @@ argument_specs:
       host_audit_report:
         type: path
         default: ""
-        description: File on the controller that C(audit.yml) writes. Empty means C(reports/audit.md) in the inventory's directory.
+        description: File on the controller that C(audit.yml) writes. Empty means C(audit.md) beside the reports of rollouts.
       host_journal_max_use:
         type: str
         default: 1G

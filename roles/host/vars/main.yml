@@ -106,7 +106,7 @@ __host_hardening_sysctl:
   kernel.sysrq: 0
 
 # Not the option's default: the inventory's path differs between AWX jobs, and would make every host look changed.
-__host_audit_report: "{{ host_audit_report or inventory_dir ~ '/reports/audit.md' }}"
+__host_audit_report: "{{ host_audit_report or lookup('novacorrente.platform.state', 'reports') ~ '/audit.md' }}"
 # What an audit finds on every host of the platform, and why it stays.
 __host_audit_exceptions:
   - {check: "lynis KRNL-6000 net.ipv4.conf.all.forwarding", reason: Containers are reached through the host.}
