@@ -34,6 +34,9 @@
     reactions:
       - paths: [^/etc/systemd/system/]
         command: [systemctl, daemon-reload]
+      # With containers running, the limit waits for the next start of containerd. An upgrade of its package is one.
+      - paths: [/containerd\.service\.d/]
+        command: [/bin/sh, -c, 'if systemctl --quiet is-active $0 && ! pgrep containerd-shim; then systemctl restart $0; fi', containerd.service]
       - paths: ['^/etc/docker/daemon\.json$']
         command: [/usr/local/lib/platform/docker-apply]
       - paths: [/docker-bridges$]
