@@ -35,6 +35,8 @@
         min_inodes: "{{ __validate_me.inodes | default(omit) }}"
         min_memory_mib: "{{ __validate_me.memory_mib | default(omit) }}"
         memory_limits: "{{ __validate_me.memory | default(omit) }}"
+        recorded_cpus: "{{ platform_host_cpus | default(0) | int }}"
+        recorded_memory_mib: "{{ platform_host_memory_mib | default(0) | int }}"
         clock_tolerance: "{{ __validate_me.clock_tolerance | default(omit) }}"
         engine: "{{ docker_engine | default(omit) }}"
         connection: "{{ __validate_me.connection | default(omit) }}"

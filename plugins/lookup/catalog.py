@@ -28,6 +28,7 @@ _list:
     - One dictionary of the tiers by name. Each tier has the keys of its descriptor, with their defaults.
     - It also has C(name), C(hosts), C(role) and the role's C(path), C(hooks) (the role's task files), C(clients) (the tiers that use it), and C(prefix), with
       which the names of the variables that the role sets begin.
+    - C(size) is the size that fits its hosts, and C(limits) has the values of the descriptor's C(sizes) at that size.
   type: list
   elements: dict
 """

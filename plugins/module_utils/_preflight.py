@@ -369,10 +369,38 @@ def judge_disk(spaces: t.Iterable[Space], minimum_gib: float, minimum_inodes: in
     return findings
 
 
-def judge_memory(total_mib: int, needed_mib: int, limits: t.Mapping[str, int]) -> list[Finding]:
+def has_memory(total_mib: int, needed_mib: int) -> bool:
     # The kernel keeps a part of the memory that is built in for itself, so the total is never quite the nominal size.
-    if not needed_mib or total_mib * 1.03 >= needed_mib:
+    return total_mib * 1.03 >= needed_mib
+
+
+def is_same_memory(total_mib: int, recorded_mib: int) -> bool:
+    """The total moves a little with each kernel."""
+    return abs(total_mib - recorded_mib) <= recorded_mib * 0.05
+
+
+def judge_size(cpus: int, total_mib: int, recorded_cpus: int, recorded_mib: int) -> list[Finding]:
+    """Whether the host still has the size that the inventory records. 0 is not recorded."""
+    changed = []
+    if recorded_cpus and recorded_cpus != cpus:
+        changed.append(("platform_host_cpus", recorded_cpus, cpus, "processor count"))
+    if recorded_mib and not is_same_memory(total_mib, recorded_mib):
+        changed.append(("platform_host_memory_mib", recorded_mib, total_mib, "memory in MiB"))
+    findings = []
+    for variable, recorded, found, what in changed:
+        message = f"The host's {what} is {found}, but its default limits are made for {recorded}."
+        advice = f"Set {variable}: {found} for this host. The next run restarts the members whose limits change."
+        findings.append(finding("HOST_SIZE_CHANGED", message, variable, str(recorded), str(found), advice, WARNING))
+    return findings
+
+
+def judge_memory(total_mib: int, needed_mib: int, limits: t.Mapping[str, int], recorded_mib: int = 0) -> list[Finding]:
+    # Limits that were chosen for the recorded memory must not be refused after a kernel update.
+    if has_memory(max(total_mib, recorded_mib) if is_same_memory(total_mib, recorded_mib) else total_mib, needed_mib):
         return []
+    advice = "Give the host more memory, lower the limits, or move a tier to another host."
+    if not is_same_memory(total_mib, recorded_mib):
+        advice = f"Set platform_host_memory_mib: {total_mib} for this host, so that the default limits follow it. Otherwise: {advice}"
     parts = ", ".join(f"{name} {limits[name]} MiB" for name in sorted(limits))
     return [
         finding(
@@ -381,7 +409,7 @@ def judge_memory(total_mib: int, needed_mib: int, limits: t.Mapping[str, int]) -
             " + ".join([*sorted(limits), "platform_memory_reserve_mib"]),
             f"{total_mib} MiB",
             f"{needed_mib} MiB or more",
-            "Give the host more memory, lower the limits, or move a tier to another host.",
+            advice,
         )
     ]
 
@@ -687,6 +715,8 @@ class Wanted:
     stoppable: t.Collection[str] | None = None
     dry_run: bool = False
     engine: str = "distribution"
+    recorded_cpus: int = 0
+    recorded_memory_mib: int = 0
 
 
 def look(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
@@ -714,7 +744,8 @@ def look(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
     findings += judge_dry_run(installed(["python3-apt"])) if wanted.dry_run else []
     findings += judge_address(wanted.address, addresses)
     findings += judge_disk(spaces, wanted.minimum_disk_gib, wanted.minimum_inodes, space_of_images())
-    findings += judge_memory(total_mib, wanted.memory_mib, wanted.memory_limits)
+    findings += judge_memory(total_mib, wanted.memory_mib, wanted.memory_limits, wanted.recorded_memory_mib)
+    findings += judge_size(len(os.sched_getaffinity(0)), total_mib, wanted.recorded_cpus, wanted.recorded_memory_mib)
     if os.geteuid() == 0:
         containers = ask_engine()
         findings += judge_ports(wanted.ports, taken, holders, containers) + judge_left(wanted.tiers, containers, wanted.stoppable)

@@ -97,6 +97,14 @@ options:
     description: What O(min_memory_mib) is made of, in MiB by variable, for the message.
     type: dict
     default: {}
+  recorded_cpus:
+    description: Processors that the inventory records for the host. Another number gives a warning. V(0) accepts any.
+    type: int
+    default: 0
+  recorded_memory_mib:
+    description: Memory in MiB that the inventory records for the host. A difference of more than 5 % gives a warning. V(0) accepts any.
+    type: int
+    default: 0
   clock_tolerance:
     description: Seconds by which the host's clock may be off the controller's, beyond the time that the call took.
     type: float
@@ -289,6 +297,8 @@ def main() -> None:
             "min_inodes": {"type": "int", "default": 100000},
             "min_memory_mib": {"type": "int", "default": 0},
             "memory_limits": {"type": "dict", "default": {}},
+            "recorded_cpus": {"type": "int", "default": 0},
+            "recorded_memory_mib": {"type": "int", "default": 0},
             "clock_tolerance": {"type": "float", "default": 5},
             "connection": {"type": "dict", "default": {}},
             "drift": {"type": "bool", "default": True},
@@ -311,6 +321,8 @@ def main() -> None:
         minimum_inodes=params["min_inodes"],
         memory_mib=params["min_memory_mib"],
         memory_limits=params["memory_limits"],
+        recorded_cpus=params["recorded_cpus"],
+        recorded_memory_mib=params["recorded_memory_mib"],
         supported=params["supported"],
         tiers=params["tiers"],
         stoppable=params["stoppable"],

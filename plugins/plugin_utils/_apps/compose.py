@@ -139,7 +139,7 @@ def proxy_service(member: Member, inbound: bool) -> Service:
         "read_only": True,
         "volumes": mounts,
         "networks": {"default": {"aliases": member.proxied}},
-        "mem_limit": f"{PROXY_MEMORY_MIB}m",
+        "mem_limit": f"{member.app.get('proxy_memory_mib', PROXY_MEMORY_MIB)}m",
         "pids_limit": 32,
         # The application has stopped by then.
         "stop_signal": "SIGTERM",

@@ -134,6 +134,7 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
         # They need all keys.
         problems += [Problem(name, *fault) for fault in target.faults(app, stated)] if only is KEYS else []
     problems += contradictions(app, stated)
+    app["follows_host"] = "memory_mib" not in stated and not app["kubernetes"]
     return {**app, **derived(app, stated)}, problems
 
 

@@ -282,6 +282,10 @@ DESCRIPTOR: Spec = {
     "versions": optional("Supported versions of its server. The plan refuses an image that tells another one, unless the tier runs it already.", VERSIONS),
     "memory": names("Variables with the memory limits of its containers."),
     "memory_mib": whole("Memory of a member beside those variables."),
+    "sizes": table(
+        "Defaults of variables at the sizes `full`, `medium`, `small` and `tiny`, such as `{a_memory_mib: {full: 512, small: 128}}`. A size that is left out "
+        "has the next larger one's value. The role's defaults read the chosen values from the key `limits` of the tier in the catalog."
+    ),
     "packages": names("OS packages that its hosts need."),
     "sysctl": table("Kernel settings of its hosts."),
     "units": names("Its systemd units, or patterns of them. Those that are enabled and running are in the host's fact ansible_local.platform.services."),

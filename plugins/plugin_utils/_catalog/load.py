@@ -8,6 +8,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import importlib
 import os
@@ -23,6 +24,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.target import cluster_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import Refused
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sizes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Source, build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import problems
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import MAX_APPLICATIONS
@@ -159,6 +161,20 @@ class Inventory:
                 return self.flag(host, other[1])
         return None if found is None else boolean(found, strict=False)
 
+    def stated(self, host: str, names: t.Sequence[str]) -> dict[str, t.Any]:
+        """Those of these variables that the inventory sets for a host. Ansible collects a host's variables at each access, so they are kept with hostvars."""
+        hostvars = self.variables.get("hostvars") or {}
+        kept: dict[tuple[str, ...], dict[str, t.Any]] = getattr(hostvars, "__dict__", {}).setdefault("_platform_stated", {})
+        if (host, *names) not in kept:
+            variables, found = hostvars.get(host, {}), {}
+            for name in names:
+                # A template may raise anything. Validation reports it.
+                with contextlib.suppress(Exception):
+                    if name in variables:
+                        found[name] = str(variables[name])
+            kept[host, *names] = found
+        return kept[host, *names]
+
 
 def sources_of(inventory: Inventory) -> list[Source]:
     """The tiers that come from roles."""
@@ -178,16 +194,21 @@ def clusters_of(inventory: Inventory) -> tuple[dict[str, dict[str, t.Any]], list
     return found, wrong
 
 
+def with_sizes(catalog: Catalog, inventory: Inventory) -> Catalog:
+    names = sizes.variables_of(catalog)
+    return sizes.fitted(catalog, lambda host: inventory.stated(host, names), shared_defaults()[sizes.RESERVE])
+
+
 def survey(inventory: Inventory) -> tuple[Catalog, list[Problem]]:
     """The catalog, and what is wrong with the applications as tiers. Raises CatalogError."""
     sources = sources_of(inventory)
     given = {name: inventory.application(name, SHAPING) for name in inventory.applications()}
     clusters, wrong = clusters_of(inventory)
     if not given:
-        return build(sources, inventory.groups, inventory.flag), wrong
+        return with_sizes(build(sources, inventory.groups, inventory.flag), inventory), wrong
     images, domain = inventory.value("platform_images", {}), inventory.value("platform_domain", "")
     catalog, misfits = with_applications(sources, given, os.path.join(ROLES, "app"), inventory.groups, images, domain, inventory.flag, clusters)
-    return catalog, [*wrong, *misfits]
+    return with_sizes(catalog, inventory), [*wrong, *misfits]
 
 
 def catalog_of(variables: t.Mapping[str, t.Any], templar: t.Any) -> Catalog:

@@ -19,7 +19,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, show
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import several_zones, zones_of
 
-LEAST_MIB = {"postgresql_memory_limit": 384, "postgresql_wal_keep_limit": 256}
+LEAST_MIB = {"postgresql_memory_limit": 256, "postgresql_wal_keep_limit": 256}
 # The first member's values are stored in etcd for all.
 CLUSTER_WIDE = ("postgresql_max_connections", "postgresql_leader_ttl", "postgresql_accounts")
 OWN_USERS = ("admin", "backup", *(name + login for name in ("member", "pooler", "monitor") for login in ("", "_b")))

@@ -8,12 +8,12 @@ Private to this collection.
 
 from __future__ import annotations
 
-import math
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sizes import in_mib
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values, mebibytes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values
 
 
 def ports_of(host: str, values: Values, tiers: Tiers, own: bool = False) -> list[dict[str, t.Any]]:
@@ -57,8 +57,6 @@ def memory_of(values: Values, tiers: Tiers) -> dict[str, int]:
     limits = {name: tier.memory_mib for name, tier in tiers.items() if tier.memory_mib}
     for tier in tiers.values():
         for name in tier.memory:
-            value = values.get(name)
-            amount = mebibytes(f"{value}m" if name.endswith("_mib") and str(value).isdigit() else value)
-            if amount:
-                limits[name] = math.ceil(amount)
+            if amount := in_mib(name, values.get(name)):
+                limits[name] = amount
     return limits

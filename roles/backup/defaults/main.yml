@@ -11,7 +11,7 @@ backup_schedules: {}
 backup_prune_schedule: "*-*-* 03:30"
 backup_drill_schedule: "*-*-01 05:00"
 backup_keep: {}
-backup_memory_max: 1G
+backup_memory_max: "{{ __platform_catalog.backup.limits.backup_memory_max | default('1G') }}"
 backup_max_age: 86400
 backup_escrow_recipient: ""
 backup_paused: false

@@ -107,7 +107,7 @@ argument_specs:
       backup_memory_max:
         type: str
         default: 1G
-        description: Memory that one backup may take, with a suffix K, M or G. The repository's server has 256 MiB.
+        description: Memory that one backup may take, with a suffix K, M or G. The repository's server has 256 MiB. The default is less on a small host.
       backup_max_age:
         type: int
         default: 86400

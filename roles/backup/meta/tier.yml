@@ -4,6 +4,8 @@ title: the backups
 kind: service
 order: 3
 memory: [backup_memory_max]
+sizes:
+  backup_memory_max: {full: 1G, medium: 512M, small: 192M}
 ports:
   # Hosts of the data never reach the repositories.
   - {port: 8440, purpose: repository, from: [self, ops, operations], tls: true}

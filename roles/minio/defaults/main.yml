@@ -13,7 +13,7 @@ minio_region: us-east-1
 minio_root_user: platform-root
 minio_metrics_auth: jwt
 minio_stale_upload_hours: 168
-minio_memory_limit: 1024m
+minio_memory_limit: "{{ __platform_catalog.minio.limits.minio_memory_limit | default('1024m') }}"
 minio_cpu_limit: 2.0
 minio_environment: {}
 

@@ -65,7 +65,7 @@ argument_specs:
       minio_memory_limit:
         type: str
         default: 1024m
-        description: Memory limit of the container. MinIO takes the number of requests that it serves at a time from it.
+        description: Memory limit of the container. MinIO takes the number of requests that it serves at a time from it. The default is less on a small host.
       minio_cpu_limit:
         type: float
         default: 2.0

@@ -5,6 +5,8 @@ order: 10
 members: {minimum: 4, noun: NODES, fixed: true, why: "with fewer than 4 the loss of one stops writes, or leaves them no drive to spare"}
 images: [minio]
 memory: [minio_memory_limit]
+sizes:
+  minio_memory_limit: {full: 1024m, medium: 768m, small: 512m}
 sysctl:
   vm.max_map_count: 262144
   vm.vfs_cache_pressure: 50

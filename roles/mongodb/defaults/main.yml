@@ -5,7 +5,7 @@ mongodb_version: "8.0"
 mongodb_uid: 10030
 mongodb_root: "{{ platform_root }}/mongodb"
 
-mongodb_memory_limit: 1024m
+mongodb_memory_limit: "{{ __platform_catalog.mongodb.limits.mongodb_memory_limit | default('1024m') }}"
 mongodb_cpu_limit: 2.0
 # Half of what is left of the limit after 1 GiB, as the server itself would take of a machine's memory.
 mongodb_cache_gb: "{{ [0.25, ((mongodb_memory_limit | novacorrente.platform.size_in_bytes(0)) / 1073741824 - 1) / 2] | max | round(2) }}"

@@ -28,7 +28,7 @@ argument_specs:
       mongodb_memory_limit:
         type: str
         default: 1024m
-        description: Memory limit of the container, 512m or more.
+        description: Memory limit of the container, 512m or more. The default is less on a small host.
       mongodb_cpu_limit:
         type: float
         default: 2.0

@@ -6,6 +6,8 @@ members: {minimum: 3, noun: MEMBERS, why: a majority must be left after the loss
 images: [mongodb]
 versions: {oldest: "7.0", newest: "8"}
 memory: [mongodb_memory_limit]
+sizes:
+  mongodb_memory_limit: {full: 1024m, medium: 768m, small: 512m}
 packages: [python3-pymongo]
 # https://www.mongodb.com/docs/manual/administration/production-notes/ and .../tcmalloc-performance/; huge pages are in the host's tmpfiles.d.
 sysctl:

@@ -39,7 +39,7 @@ argument_specs:
       neo4j_memory_mib:
         type: int
         default: 1024
-        description: Memory limit of the server's container in MiB. Heap and page cache follow from it.
+        description: Memory limit of the server's container in MiB. Heap and page cache follow from it. The default is less on a small host.
       neo4j_heap_mib:
         type: int
         description: Heap in MiB.

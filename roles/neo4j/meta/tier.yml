@@ -6,6 +6,8 @@ members: {minimum: 1, noun: NODES}
 images: [neo4j]
 versions: {oldest: "5.26", newest: "2026"}
 memory: [neo4j_memory_mib]
+sizes:
+  neo4j_memory_mib: {full: 1024, medium: 768, small: 640}
 ports:
   # The controller configures users and constraints, and asks the gate.
   - {port: 7687, purpose: Bolt, from: [self, clients, ops, operations, containers], tls: true}

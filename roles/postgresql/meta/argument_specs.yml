@@ -16,7 +16,27 @@ argument_specs:
       postgresql_memory_limit:
         type: str
         default: 1g
-        description: Memory limit of the server's container, at least 384m. Buffers and work memory follow from it.
+        description: Memory limit of the server's container, at least 256m. Buffers and work memory follow from it. The default is less on a small host.
+      postgresql_etcd_memory_limit:
+        type: str
+        default: 256m
+        description: Memory limit of etcd. The default is less on a small host.
+      postgresql_transaction_pooler_memory_limit:
+        type: str
+        default: 96m
+        description: Memory limit of the pooler for transactions. The default is less on a small host.
+      postgresql_session_pooler_memory_limit:
+        type: str
+        default: 96m
+        description: Memory limit of the pooler for sessions. The default is less on a small host.
+      postgresql_router_memory_limit:
+        type: str
+        default: 192m
+        description: Memory limit of the router. The default is less on a small host.
+      postgresql_exporter_memory_limit:
+        type: str
+        default: 64m
+        description: Memory limit of the exporter. The default is less on a small host.
       postgresql_cpu_limit:
         type: float
         default: 2.0

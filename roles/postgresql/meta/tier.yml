@@ -6,9 +6,20 @@ order: 35
 enabled: {variable: platform_postgresql, default: false}
 members: {minimum: 3, noun: MEMBERS, why: "after the loss of one, a commit needs a primary and a replica, and an election a majority"}
 images: [postgresql]
-memory: [postgresql_memory_limit]
-# etcd, two poolers, the router and the exporter.
-memory_mib: 704
+memory:
+  - postgresql_memory_limit
+  - postgresql_etcd_memory_limit
+  - postgresql_transaction_pooler_memory_limit
+  - postgresql_session_pooler_memory_limit
+  - postgresql_router_memory_limit
+  - postgresql_exporter_memory_limit
+sizes:
+  postgresql_memory_limit: {full: 1g, medium: 768m, small: 320m, tiny: 256m}
+  postgresql_etcd_memory_limit: {full: 256m, medium: 128m, small: 64m}
+  postgresql_transaction_pooler_memory_limit: {full: 96m, medium: 32m, small: 16m}
+  postgresql_session_pooler_memory_limit: {full: 96m, medium: 32m, small: 16m}
+  postgresql_router_memory_limit: {full: 192m, medium: 64m, small: 40m}
+  postgresql_exporter_memory_limit: {full: 64m, medium: 48m, small: 32m}
 packages: [python3-psycopg2]
 ports:
   # PostgreSQL and the poolers begin in plain text and then ask for TLS, so a handshake cannot check them.

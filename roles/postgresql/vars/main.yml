@@ -23,7 +23,8 @@ __postgresql_backed_up: "{{ groups['backup'] | default([]) | length > 0 }}"
 
 __postgresql_config: >-
   {{ postgresql_parameters | novacorrente.platform.postgresql_config(
-       members=__postgresql_hosts | length, memory=postgresql_memory_limit, cpus=postgresql_cpu_limit | float,
+       members=__postgresql_hosts | length, memory=postgresql_memory_limit,
+       cpus=[postgresql_cpu_limit | float, platform_host_cpus | default(0) | int or postgresql_cpu_limit | float] | min,
        connections=postgresql_max_connections | int, wal_limit=postgresql_wal_keep_limit, ttl=postgresql_leader_ttl | int, backed_up=__postgresql_backed_up) }}
 
 # One secret gives all of them, in a form that needs no quoting. A container gets only those that it needs.

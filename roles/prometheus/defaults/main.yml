@@ -2,7 +2,7 @@
 # Each variable is documented in meta/argument_specs.yml.
 prometheus_retention_days: 15
 prometheus_retention_size: 2GB
-prometheus_memory_max: 512M
+prometheus_memory_max: "{{ __platform_catalog.prometheus.limits.prometheus_memory_max | default('512M') }}"
 prometheus_channels: []
 prometheus_heartbeat_url: ""
 prometheus_oncall_people: []

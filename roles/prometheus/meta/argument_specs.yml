@@ -26,7 +26,7 @@ argument_specs:
       prometheus_memory_max:
         type: str
         default: 512M
-        description: Memory that Prometheus may take, with a suffix K, M or G. Alertmanager has 128 MiB.
+        description: Memory that Prometheus may take, with a suffix K, M or G. Alertmanager has 128 MiB. The default is less on a small host.
       prometheus_channels:
         type: list
         elements: dict

@@ -4,6 +4,8 @@ title: Prometheus
 kind: service
 order: 2
 memory: [prometheus_memory_max]
+sizes:
+  prometheus_memory_max: {full: 512M, small: 384M}
 ports:
   # The controller asks gates and makes silences.
   - {port: 9090, purpose: Prometheus, from: [ops, operations], tls: true}

@@ -5,11 +5,11 @@ redis_uid: 10020
 redis_root: "{{ platform_root }}/redis"
 redis_members: "{{ groups['redis'] | novacorrente.platform.addresses(hostvars) }}"
 
-redis_cache_maxmemory: 256mb
-redis_cache_memory_limit: 384m
-redis_queue_maxmemory: 256mb
-redis_queue_memory_limit: 640m
-redis_sentinel_memory_limit: 96m
+redis_cache_maxmemory: "{{ __platform_catalog.redis.limits.redis_cache_maxmemory | default('256mb') }}"
+redis_cache_memory_limit: "{{ __platform_catalog.redis.limits.redis_cache_memory_limit | default('384m') }}"
+redis_queue_maxmemory: "{{ __platform_catalog.redis.limits.redis_queue_maxmemory | default('256mb') }}"
+redis_queue_memory_limit: "{{ __platform_catalog.redis.limits.redis_queue_memory_limit | default('640m') }}"
+redis_sentinel_memory_limit: "{{ __platform_catalog.redis.limits.redis_sentinel_memory_limit | default('96m') }}"
 redis_cpu_limit: 1.0
 redis_queue_min_replicas: "{{ 1 if redis_members | length > 1 else 0 }}"
 redis_backlog_size: 16mb

@@ -29,23 +29,25 @@ argument_specs:
       redis_cache_maxmemory:
         type: str
         default: 256mb
-        description: Memory for the cache's data, with a unit that Redis knows. What was used longest ago goes first.
+        description: Memory for the cache's data, with a unit that Redis knows. What was used longest ago goes first. The default is less on a small host.
       redis_cache_memory_limit:
         type: str
         default: 384m
-        description: Memory limit of the cache's container, above O(redis_cache_maxmemory).
+        description: Memory limit of the cache's container, above O(redis_cache_maxmemory). The default is less on a small host.
       redis_queue_maxmemory:
         type: str
         default: 256mb
-        description: Memory for the queue's data, with a unit that Redis knows. When it is full, writes are refused.
+        description: Memory for the queue's data, with a unit that Redis knows. When it is full, writes are refused. The default is less on a small host.
       redis_queue_memory_limit:
         type: str
         default: 640m
-        description: Memory limit of the queue's container. Rewriting the log forks, which takes up to the data's size again.
+        description: >-
+          Memory limit of the queue's container. Rewriting the log forks, which takes up to the data's size again.
+          The default is less on a small host.
       redis_sentinel_memory_limit:
         type: str
         default: 96m
-        description: Memory limit of the Sentinel's container.
+        description: Memory limit of the Sentinel's container. The default is less on a small host.
       redis_cpu_limit:
         type: float
         default: 1.0

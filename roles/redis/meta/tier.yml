@@ -6,6 +6,12 @@ members: {minimum: 3, noun: NODES, why: Sentinels need a majority after the loss
 images: [redis]
 versions: {oldest: "7.0", newest: "8"}
 memory: [redis_cache_memory_limit, redis_queue_memory_limit, redis_sentinel_memory_limit]
+sizes:
+  redis_cache_maxmemory: {full: 256mb, medium: 128mb, small: 24mb, tiny: 12mb}
+  redis_cache_memory_limit: {full: 384m, medium: 192m, small: 48m, tiny: 32m}
+  redis_queue_maxmemory: {full: 256mb, medium: 128mb, small: 32mb, tiny: 24mb}
+  redis_queue_memory_limit: {full: 640m, medium: 320m, small: 80m, tiny: 64m}
+  redis_sentinel_memory_limit: {full: 96m, medium: 32m, small: 24m}
 packages: [python3-redis]
 sysctl:
   # A snapshot forks: without overcommit it fails where half the memory is in use.

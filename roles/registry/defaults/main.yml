@@ -1,7 +1,7 @@
 ---
 # Each variable is documented in meta/argument_specs.yml.
 registry_directory: /var/lib/docker-registry
-registry_memory_max: 1G
+registry_memory_max: "{{ __platform_catalog.registry.limits.registry_memory_max | default('1G') }}"
 registry_images: []
 registry_source_authfile: ""
 registry_skopeo: skopeo

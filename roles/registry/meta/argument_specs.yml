@@ -17,7 +17,7 @@ argument_specs:
       registry_memory_max:
         type: str
         default: 1G
-        description: Memory that the service may take, with a suffix K, M or G.
+        description: Memory that the service may take, with a suffix K, M or G. The default is less on a small host.
       registry_images:
         type: list
         elements: dict

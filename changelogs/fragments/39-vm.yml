@@ -1,0 +1,10 @@
+---
+minor_changes:
+  - Default memory limits follow ``platform_host_memory_mib`` and the members that share the host. An application with PostgreSQL and Redis fits in 2 GiB.
+    Hosts without the variable keep their limits. Validation warns if a host no longer has its recorded size.
+  - The memory limits of PostgreSQL's etcd, poolers, router and exporter are variables, and ``postgresql_memory_limit`` may be as low as 256m.
+  - "``make test-vm`` runs a platform on a Debian 13 virtual machine with 1 processor and 2 GiB."
+bugfixes:
+  - A host with one processor runs every tier. Processor limits are capped at the host's number.
+  - Containers get ``docker_open_files`` also with Docker 29. Nothing is restarted for it, so on a host with running containers it applies from the next reboot.
+  - The log shipper and the log store start on Ubuntu, whose AppArmor profile for rsyslogd kept them from reading their configuration.
