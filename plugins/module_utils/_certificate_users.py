@@ -17,7 +17,7 @@ import signal
 import subprocess
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils import _certificate_series
+from ansible_collections.novacorrente.platform.plugins.module_utils import _certificate_series, _manifests
 from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, json_bytes, list_files, read_file, write_file
 
 # The label of a container whose server reads its certificate only when it starts.
@@ -124,15 +124,16 @@ def is_running(reaction: t.Mapping[str, t.Any]) -> bool:
     return True
 
 
-def service_path(name: str) -> str:
-    return os.path.join(_certificate_series.STATE, "services", f"{name}.json")
+def service_path(state: str, name: str) -> str:
+    """Beside the manifests: while one of those is intact, the module files does not run and could not register its tree again."""
+    return os.path.join(state, "certificate-users", f"{name}.json")
 
 
-def register_service(name: str, files: t.Iterable[TreeFile], reactions: list[dict[str, t.Any]]) -> None:
-    """Tell the timer of a tree that has certificates or keys. Hosts without the timer's directory are left alone."""
+def register_service(state: str, name: str, files: t.Iterable[TreeFile], reactions: list[dict[str, t.Any]]) -> None:
+    """Tell the timer of a tree that has certificates or keys."""
     paths = ["/" + item.path for item in files if _certificate_series.holds_pem(item.content)]
-    if paths and os.access(_certificate_series.STATE, os.W_OK):
-        write_json(service_path(name), dataclasses.asdict(Service(name, paths, reactions)))
+    if paths:
+        write_json(service_path(state, name), dataclasses.asdict(Service(name, paths, reactions)))
 
 
 def users(root: str) -> dict[str, Member | Service]:
@@ -140,7 +141,7 @@ def users(root: str) -> dict[str, Member | Service]:
     for live in sorted(glob.glob(os.path.join(glob.escape(root), "*", "live"))):
         member = Member(os.path.dirname(live))
         found[f"tier {member.name}"] = member
-    for path in sorted(glob.glob(service_path("*"))):
+    for path in sorted(glob.glob(service_path(_manifests.STATE, "*"))):
         service = Service(**read_json(path))
         found[f"service {service.name}"] = service
     return found

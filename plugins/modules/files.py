@@ -225,7 +225,7 @@ class Files:
                 manifests.forget(self.params["name"])
             if pending:
                 self.remember(pending)
-            register_service(self.params["name"], self.files, self.reactions)
+            register_service(os.path.dirname(PENDING), self.params["name"], self.files, self.reactions)
             self.write(wanted, unwanted)
             self.react(pending)
             if self.params["request"]:

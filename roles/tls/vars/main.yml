@@ -19,6 +19,7 @@ __tls_program:
   - {path: "{{ __tls_library }}/_certificate_series.py", src: "{{ __tls_sources }}/_certificate_series.py"}
   - {path: "{{ __tls_library }}/_certificate_users.py", src: "{{ __tls_sources }}/_certificate_users.py"}
   - {path: "{{ __tls_library }}/_public_certificates.py", src: "{{ __tls_sources }}/_public_certificates.py"}
+  - {path: "{{ __tls_library }}/_manifests.py", src: "{{ __tls_sources }}/_manifests.py"}
   - {path: "{{ __tls_library }}/_journal.py", src: "{{ __tls_sources }}/_journal.py"}
   - {path: "{{ __tls_library }}/_tree.py", src: "{{ __tls_sources }}/_tree.py"}
 __tls_sources: "{{ role_path }}/../../plugins/module_utils"

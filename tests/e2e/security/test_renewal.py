@@ -17,6 +17,7 @@ import lab_hosts
 import pytest
 import support
 import user_project
+from cryptography import x509
 from plays import write_files
 
 pytestmark = pytest.mark.long
@@ -158,12 +159,30 @@ def check_later_runs(project):
     assert project.play().changed() == {}
 
 
+def check_takeover(project, server):
+    """An earlier release stored the public certificate on the controller. A leaf of the project's CA stands in for it."""
+    address, pki = project.addresses[0], project.ca_file().parent
+    earlier = (pki / "hosts/node1/edge.pem").read_text()
+    (pki / "hosts/node1/edge.pem").unlink()
+    write_files(pki, {"acme/platform.pem": earlier, "acme/directory.url": server.directory})
+    configure(project, server, tls_acme_directory="")
+    project.play()
+    on("certs1", "rm -r /var/lib/platform-certificates/public")
+    configure(project, server)
+    project.play()
+    assert not (pki / "acme/platform.pem").exists()
+    serial = x509.load_pem_x509_certificate(earlier.encode()).serial_number
+    assert int(ask(address, DOMAIN, project.ca_file())[1], 16) == serial
+    assert project.play().changed() == {}
+
+
 def test_one_host_renews_all_its_certificates_twice_without_a_failed_request():
     with user_project.project("renewal", 1, names=HOSTS) as project, acme_server.pebble(project.addresses[0], PUBLIC_SECONDS) as server:
         prepare_one_host(project, server)
         check_first_run(project, server, project.play())
         check_renewals(project, server)
         check_later_runs(project)
+        check_takeover(project, server)
 
 
 def prepare_two_edges(project, server):

@@ -14,7 +14,7 @@ import time
 import pytest
 from cryptography import x509
 
-from ansible_collections.novacorrente.platform.plugins.module_utils import _certificate_series
+from ansible_collections.novacorrente.platform.plugins.module_utils import _certificate_series, _manifests
 from ansible_collections.novacorrente.platform.plugins.module_utils import _public_certificates as public
 from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_renewal import (
     Renewal,
@@ -56,7 +56,7 @@ class Host:
         save_series(Series("one", "registry", str(TERMS), [first, *later]))
         write_json(state_path("settings.json"), {"root": str(folder / "root"), "series": ["one"], "public": {}})
         reload = ["sh", "-c", f"test ! -e {self.broken} && echo >> {self.reloads}"]
-        register_service("registry", [self.rendered], [{"paths": ["tls"], "command": reload, "holds": None}])
+        register_service(_manifests.STATE, "registry", [self.rendered], [{"paths": ["tls"], "command": reload, "holds": None}])
 
     def on_day(self, day):
         return Renewal(NOW + day * DAY).run(order=False, asked=False)
@@ -65,6 +65,7 @@ class Host:
 @pytest.fixture
 def host(tmp_path, monkeypatch):
     monkeypatch.setattr(_certificate_series, "STATE", str(tmp_path / "state"))
+    monkeypatch.setattr(_manifests, "STATE", str(tmp_path / "manifests"))
     return Host(tmp_path)
 
 
