@@ -6,7 +6,7 @@
     started_key: started
     ca_file: "{{ platform_root }}/api/live/tls/ca.crt"
     through: "https://{{ platform_domain }}/health"
-    edge_tls_name: "{{ __platform_edge_tls_name | default('') }}"
+    edge_tls_name: "{{ __platform_edge_tls_name }}"
     through_address: "{{ platform_vip }}:443"
   register: api_gate
   vars:

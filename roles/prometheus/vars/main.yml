@@ -19,7 +19,7 @@ __prometheus_chat_escaped: '\1{{ __prometheus_chat_escape }}'
 # A public certificate of the edge is not of the private CA.
 __prometheus_edge_is_public: "{{ (platform_pki_dir ~ '/acme/platform.pem') is file
   or __prometheus_edges[:1] | map('extract', hostvars, 'edge_certificate') | select('defined') | list | length > 0 }}"
-__prometheus_edge_name: "{{ '' if __prometheus_edge_is_public else __platform_edge_name | default('') }}"
+__prometheus_edge_name: "{{ '' if __prometheus_edge_is_public else __platform_edge_name }}"
 __prometheus_edges: "{{ __platform_catalog.values() | selectattr('kind', 'eq', 'edge') | map(attribute='hosts') | flatten }}"
 __prometheus_routing: >-
   {{ __platform_catalog | novacorrente.platform.alert_routing(channels=__prometheus_channels, oncall=__prometheus_oncall, heartbeat=prometheus_heartbeat_url) }}

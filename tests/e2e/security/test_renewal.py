@@ -139,7 +139,8 @@ def check_renewals(project, server):
             shown[place].add(serial)
         return len(public) >= 3 and all(len(serials) >= 3 for serials in shown.values())
 
-    started = "docker inspect --format '{{.Name}} {{.State.StartedAt}}' $(docker ps -q) | sort"
+    # Sentinel cannot reload, and its tier's reload step restarts it.
+    started = "docker inspect --format '{{.Name}} {{.State.StartedAt}}' $(docker ps -q) | grep -v sentinel | sort"
     before, begin = on("certs1", started), time.monotonic()
     with load(project.addresses[0], server.root) as (outcomes, public):
         try:
