@@ -17,9 +17,9 @@ heading = printf '\n==== %4d s  %s\n' "$$(( $$(date +%s) - $$MAKE_STARTED ))" "$
 env = . .cache/env
 inventory = inventories/lab
 unit_tests = pytest -q -m "not servers" -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true
-areas = $(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py))))
+areas = $(filter-out vm,$(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py)))))
 
-.PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-kubernetes host-image lint unit unit-roles unit-plugins apps servers molecule e2e machines test test-all bench bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
+.PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-kubernetes host-image lint unit unit-roles unit-plugins apps servers molecule e2e machines test test-vm test-all bench bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -110,6 +110,11 @@ $(areas:%=test-%): test-%: programs
 	@$(call heading,End to end: $*)
 	@$(env); pytest -v -rP --durations=12 -m "$(if $(shell grep -l 'mark\.long' tests/e2e/$*/test_*.py),long)" $(if $(K),-k '$(K)') tests/e2e/$*
 
+test-vm: setup-test lab images ## Run a platform on a virtual machine with 1 processor and 2 GiB (as root; hours without KVM)
+	@$(call heading,End to end: a virtual machine)
+	@tools/setup.sh vm
+	@$(env); pytest -v -x -rP --durations=12 tests/e2e/vm
+
 machines:
 	@$(MAKE) --no-print-directory TOGETHER= lab images apps
 
@@ -122,7 +127,7 @@ test: setup-test ## A representative set: lint, unit, apps, Molecule, end to end
 test-all: programs ## test, servers, every role's own Molecule scenario, the long end-to-end tests, other versions of Python and ansible-core, sanity, bench
 	@tools/once test $(MAKE) --no-print-directory test
 	@$(MAKE) --no-print-directory demo
-	@for file in $$(grep -l 'mark\.long' tests/e2e/*/test_*.py); do tools/once "$$(basename $$file .py)" pytest -v -rP --durations=12 -m long $$file; done
+	@for file in $$(grep -l 'mark\.long' $(areas:%=tests/e2e/%/test_*.py)); do tools/once "$$(basename $$file .py)" pytest -v -rP --durations=12 -m long $$file; done
 	@tools/once bench $(MAKE) --no-print-directory bench
 	@tools/once servers $(MAKE) --no-print-directory servers
 	@tools/once properties pytest -q -m "hypothesis and not servers" --hypothesis-profile=search tests/unit

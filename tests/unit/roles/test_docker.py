@@ -76,3 +76,10 @@ def test_a_credential_helper_replaces_the_login_of_its_registry() -> None:
     given = {"platform_registry": "", "platform_registry_password": "", "docker_registry_logins": logins, "docker_credential_helpers": {ecr: "ecr-login"}}
     config = json.loads(render("docker", "root/.docker/config.json", "files", **given))
     assert config == {"auths": {"registry.example.org": {"auth": "YTpi"}}, "credHelpers": {ecr: "ecr-login"}}
+
+
+@pytest.mark.parametrize(("guest", "limits"), [("kvm", ["LimitNOFILE=1048576"]), ("docker", [])])
+def test_containers_inherit_their_open_files_from_containerd(guest: str, limits: list[str]) -> None:
+    """A host that is a container cannot raise its own limit."""
+    unit = render("docker", "etc/systemd/system/containerd.service.d/60-platform.conf", "files", ansible_facts={"virtualization_tech_guest": [guest]})
+    assert [line for line in unit.splitlines() if line.startswith("Limit")] == limits

@@ -38,7 +38,7 @@ def test_members(zones, codes):
 @pytest.mark.parametrize(
     ("variable", "value", "text"),
     [
-        ("postgresql_memory_limit", "256m", "384m or more"),
+        ("postgresql_memory_limit", "128m", "256m or more"),
         ("postgresql_wal_keep_limit", "0", "256m or more"),
         ("postgresql_parameters", {"FSYNC": "off"}, "sets the parameter fsync itself"),
         ("postgresql_parameters", {"max_connections": 500}, "the variable postgresql_max_connections"),
