@@ -131,7 +131,8 @@ def assert_secret_files(host: Host, root: str, tier: str, uid: int, expect: bool
 def assert_current_release(host: Host, root: str, tier: str, containers: dict[str, dict[str, t.Any]]) -> None:
     """All containers run the release to which `current` points."""
     release = host.check_output("basename $(readlink -f %s/%s/current)", root, tier)
-    assert {c["Config"]["Labels"]["novacorrente.release"] for c in containers.values()} == {release}
+    # What follows a dash changes by a reload.
+    assert {c["Config"]["Labels"]["novacorrente.release"].partition("-")[0] for c in containers.values()} == {release.partition("-")[0]}
 
 
 def get(host: Host, url: str, ca: str, headers: dict[str, str] | None = None) -> Answer:

@@ -21,6 +21,7 @@ options:
   settings:
     description:
       - The variables C(edge_waf_mode), C(edge_waf_applications), C(edge_waf_exclusions), C(edge_limits), C(edge_ban_after) and C(edge_max_body_mib), by name.
+      - C(edge_waf_lenient) is optional.
     type: dict
     required: true
 """

@@ -145,7 +145,9 @@ class Engine:
 
     def run(self, place: Place, service: str, command: list[str]) -> Answer:
         """Run a command in a container of its own, with the image and mounts of a service."""
-        return self.compose(place, ["run", "--rm", "--no-deps", "-T", "--entrypoint", command[0], service, *command[1:]])
+        words = ["run", "--rm", "--no-deps", "-T", "--entrypoint", command[0], service, *command[1:]]
+        # It gets the configuration of its own release, and not the one that the running servers have loaded.
+        return self.compose(place, words, {"PLATFORM_LOADED": "."})
 
     def execute(self, place: Place, service: str, command: list[str]) -> Answer:
         """Run a command in the container of a service."""
@@ -193,11 +195,12 @@ class Engine:
 
     # The programs
 
-    def compose(self, place: Place, words: list[str]) -> Answer:
+    def compose(self, place: Place, words: list[str], environment: dict[str, str] | None = None) -> Answer:
         base = self.releases.path(place.release)
         slots = self.releases.slots(place.release)
         project = ["--project-name", project_of(self.tier, place.slot), "--project-directory", base, "--file", os.path.join(base, "compose.yml")]
-        return self.docker(["compose", *project, *words], {"SLOT_PORT": str(slots[place.slot])} if slots else None)
+        port = {"SLOT_PORT": str(slots[place.slot])} if slots else {}
+        return self.docker(["compose", *project, *words], {**port, **(environment or {})} or None)
 
     def docker(self, words: list[str], environment: dict[str, str] | None = None) -> Answer:
         if not self.module.get_bin_path("docker"):

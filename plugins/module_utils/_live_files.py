@@ -45,8 +45,11 @@ class LiveFiles:
 
     def change(self, files: list[TreeFile], owner: Owner) -> None:
         """Write live files that the servers are to read, which is owed until they have."""
-        write_file(self.reload_marker, TreeFile("reload-pending", b"", "0600"), ROOT)
+        self.owe_reload()
         write_tree(self.now, files, owner)
+
+    def owe_reload(self) -> None:
+        write_file(self.reload_marker, TreeFile("reload-pending", b"", "0600"), ROOT)
 
     def reload_owed(self) -> bool:
         return os.path.exists(self.reload_marker)

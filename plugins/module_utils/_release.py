@@ -172,6 +172,19 @@ class Seen:
     slot: str = SLOTS[0]
 
 
+def same_containers(one: str, other: str) -> bool:
+    """Whether the containers of one release can run the other. Names that are equal up to a dash differ only in files that servers reload."""
+    return one.partition("-")[0] == other.partition("-")[0]
+
+
+def needs_only_reload(wanted: Wanted, seen: Seen) -> bool:
+    """Whether the containers are healthy and can stay, whichever of the releases in question they have loaded."""
+    releases = [seen.current or ""] if seen.switched_from is None else [seen.current or "", seen.switched_from]
+    if "-" not in wanted.release or not all(same_containers(release, wanted.release) for release in releases):
+        return False
+    return not faults(wanted, seen) and not any(older(c, wanted.since) for c in seen.containers)
+
+
 def judge(wanted: Wanted, seen: Seen) -> tuple[str, list[str]]:
     """Name the member's state and the reasons for it.
 
@@ -184,10 +197,13 @@ def judge(wanted: Wanted, seen: Seen) -> tuple[str, list[str]]:
     """
     if not any(c.state == "running" for c in seen.containers):
         return NEW, ["nothing of this tier is running on the host"]
+    reloads = needs_only_reload(wanted, seen)
+    if seen.current != wanted.release and reloads:
+        return RELOAD, [f"reload, no restart: release {seen.current} -> {wanted.release}"]
     if seen.current != wanted.release:
         return CHANGED, [f"release {seen.current or 'unknown'} -> {wanted.release}"]
     if seen.switched_from is not None:
-        return CHANGED, [f"an earlier run did not finish its switch from release {seen.switched_from or 'none'}"]
+        return RELOAD if reloads else CHANGED, [f"an earlier run did not finish its switch from release {seen.switched_from or 'none'}"]
     if any(older(c, wanted.since) for c in seen.containers if c.slot == seen.slot):
         return CHANGED, ["a restart was asked for"]
     reasons = faults(wanted, seen)
@@ -212,7 +228,7 @@ def faults(wanted: Wanted, seen: Seen) -> list[str]:
             reasons.append(f"{service}: no container")
         elif container.state != "running":
             reasons.append(f"{service}: container is {container.state}")
-        elif container.release != wanted.release:
+        elif not same_containers(container.release, wanted.release):
             reasons.append(f"{service}: container runs release {container.release or 'unknown'}")
         elif container.blind_to:
             reasons.append(f"{service}: container does not see the disk that was mounted on {container.blind_to} after its start")

@@ -60,6 +60,7 @@ class Record(t.TypedDict, total=False):
     owner: str
     slots: dict[str, int] | None
     hints: dict[str, str]
+    reloadable: list[str]
 
 
 class Switch:
@@ -230,15 +231,15 @@ class Releases:
     def set_proven(self, proven: list[dict[str, str]]) -> None:
         write_file(self.proven_list, TreeFile("proven.json", json_bytes(proven), "0644"), ROOT)
 
-    def prune(self, keep: int) -> list[str]:
-        """Remove old releases, but for the ``keep`` newest of them. Returns the images that no release on this host has any more."""
+    def prune(self, keep: int, mounted: t.Iterable[str] = ()) -> list[str]:
+        """Remove old releases, except the ``keep`` newest and those ``mounted`` by containers. Returns the images that no release here has any more."""
         ages = {name: os.stat(self.path(name)).st_mtime for name in os.listdir(self.folder)}
         unfinished = {name for name in ages if name.startswith(PARTIAL)}
         for name in unfinished:
             if time.time() - ages.pop(name) > PARTIAL_AGE:
                 shutil.rmtree(self.path(name), ignore_errors=True)
         back = self.switch.way_back()
-        in_use = {self.link("current"), self.link("previous"), self.staged(), back.release if back else ""}
+        in_use = {self.link("current"), self.link("previous"), self.staged(), back.release if back else "", *mounted}
         in_use |= {entry["release"] for entry in self.proven()[:PROVEN_KEPT]}
         unused: set[str] = set()
         for name in releases_to_remove(ages, in_use, keep):

@@ -18,6 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release imp
     LABEL_RELEASE,
     LABEL_SERVICE,
     LABEL_TIER,
+    same_containers,
     slot_of,
 )
 
@@ -96,6 +97,6 @@ def faults(services: t.Sequence[Service], current: str, slot: str = "a") -> list
             found.append(f"{service.service} is {service.health}")
         if service.out_of_memory:
             found.append(f"{service.service} was killed for want of memory")
-        if service.release != current:
+        if not same_containers(service.release, current):
             found.append(f"{service.service} runs release {service.release or 'unknown'}, not {current or 'any known'}")
     return found

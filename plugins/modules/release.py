@@ -151,6 +151,15 @@ options:
           - For a service whose image has no client that could do it.
         type: list
         elements: str
+  reloadable:
+    description:
+      - Directories below C(config/) of the release that O(reload) makes running services read again. A release that differs only in them is activated
+        without a restart. Not for a tier with O(slots), and not for secrets.
+      - The Compose file mounts C(${PLATFORM_LOADED:-../../loaded}), and the services find these directories below C(config/) there.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.3.0
   slots:
     description:
       - Two places on the host for the member, so that a release can be started beside the one that runs. Given when staging.
@@ -241,7 +250,7 @@ state:
     - What the member is, compared with the staged release, before this execution changed anything.
     - V(new) nothing of the tier runs here. V(changed) another release runs, a restart was asked for, or a switch has not come to its end.
       V(drifted) a container is missing, stopped, unhealthy, of another release, left in the other slot, or does not see a disk that
-      was mounted for its data after its start. V(reload) only live files differ. V(current) nothing is to be done.
+      was mounted for its data after its start. V(reload) only live files or O(reloadable) ones differ. V(current) nothing is to be done.
   returned: always
   type: str
   sample: changed
@@ -370,6 +379,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release imp
     NEW,
     RELOAD,
     SLOTS,
+    Container,
     Place,
     Seen,
     Wanted,
@@ -377,10 +387,12 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release imp
     judge,
     older,
     project_of,
+    same_containers,
     serving,
     slot_to_start,
     version_in,
 )
+from ansible_collections.novacorrente.platform.plugins.module_utils._release_configuration import LoadedConfiguration, release_name
 from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import Record, Releases
 from ansible_collections.novacorrente.platform.plugins.module_utils._tree import (
     ROOT,
@@ -392,7 +404,6 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._tree import
     resolve_owner,
     tree_diff,
     tree_differences,
-    tree_id,
     write_tree,
 )
 
@@ -407,6 +418,7 @@ class Release:
         self.releases = Releases(self.params["root"], self.tier)
         self.last_switch = self.releases.switch
         self.live = LiveFiles(self.releases.base)
+        self.loaded = LoadedConfiguration(self.releases)
         self.data = DataDirectories(self.releases.base)
         self.engine = Engine(module, self.releases)
         self.journal = Journal(self.params["root"])
@@ -418,7 +430,7 @@ class Release:
         owner = resolve_owner(self.params["owner"])
         content = [_below(f, "release/") for f in files if f.path.startswith("release/")]
         live = [_below(f, "live/") for f in files if f.path.startswith("live/")]
-        release = tree_id(content, [self.params["owner"]])
+        release = release_name(content, self.params["owner"], self.params.get("reloadable") or [])
         seen, renews = self.seen(self.live.differ(live, owner)), self.live.renewed_by(live)
         self.check_owner(seen)
         state, reasons = judge(self.wanted(release, self.params["services"]), seen)
@@ -488,14 +500,17 @@ class Release:
             self.live.change(live, owner)
         times = {}
         if state == RELOAD:
+            self.load(release, seen.containers)
             self.validate_live(record["validate"], owner)
+        if state == RELOAD and seen.current == release and seen.switched_from is None:
             self.reload(record["reload"])
         else:
             times = self.switch(wanted, seen)
             # New processes have read the new files, those that were kept have not.
             if self.live.reload_owed():
                 self.reload(record["reload"])
-            self.engine.remove_images(self.releases.prune(self.params["keep_releases"]))
+            mounted = [c.release for c in seen.containers if same_containers(c.release, release)]
+            self.engine.remove_images(self.releases.prune(self.params["keep_releases"], mounted))
         return {**self.answer(state, True, reasons, release), **times}
 
     def retire(self) -> dict[str, t.Any]:
@@ -533,25 +548,25 @@ class Release:
         back = self.last_switch.way_back() or ended or here
         if not back.release or not os.path.isdir(self.releases.path(back.release)):
             raise TreeError(f"tier: {self.tier!r} has no release before {here.release or 'this one'} on this host to roll back to.")
-        if back != here and not any(c.well and (c.release, c.slot) == back for c in containers):
+        if back != here and not any(c.well and _runs(c, back) for c in containers):
             # It was stopped meanwhile, and is started in the free slot as any other.
             services = self.releases.recorded(back.release).get("services", [])
             back = self.place_for(Wanted(back.release, services), Seen(here.release, containers, slot=here.slot))
-        other = [c for c in containers if (c.release, c.slot) != back or not c.well]
+        other = [c for c in containers if not _runs(c, back) or not c.well]
         former = read_tree(self.live.former) if activated or self.last_switch.way_back() else []
         record = self.releases.record(back.release)
         owner = resolve_owner(record["owner"])
         live_differs = self.live.differ(former, owner)
-        changed = bool(other) or back.release != here.release or live_differs
+        changed = bool(other) or back.release != here.release or live_differs or self.loaded.differs(back.release)
         if not self.module.check_mode:
             begin = time.time()
             if live_differs:
                 self.live.change(former, owner)
-            self.engine.start(back, [c.service for c in other if (c.release, c.slot) == back and c.unhealthy], self.params["wait_timeout"])
+            self.start(back, containers, [c.service for c in other if _runs(c, back) and c.unhealthy])
             self.releases.make_current(back)
             self.engine.remove_others(back, containers)
             self.last_switch.end()
-            if former and self.live.reload_owed():
+            if (former or record.get("reloadable")) and self.live.reload_owed():
                 self.reload(record["reload"])
             self.forget_way_back()
             if changed:
@@ -602,7 +617,8 @@ class Release:
         if self.params["restarted_since"]:
             containers = self.engine.timed(containers)
         containers = self.engine.sighted(containers, self.data.disks())
-        return Seen(here.release or None, containers, live_differs, self.live.reload_owed(), back.release if back else None, here.slot)
+        pending = self.live.reload_owed() or self.loaded.differs(here.release)
+        return Seen(here.release or None, containers, live_differs, pending, back.release if back else None, here.slot)
 
     def wanted(self, release: str, services: list[str]) -> Wanted:
         return Wanted(release, services, self.params["restarted_since"] or 0.0)
@@ -610,8 +626,8 @@ class Release:
     def record(self) -> Record:
         """What is given with the release that is staged."""
         names = ("images", "services", "reload", "validate", "owner", "slots")
-        hints = {"hints": self.params["hints"]} if self.params.get("hints") else {}
-        return t.cast(Record, {**{name: self.params[name] for name in names}, **hints})
+        optional = {name: self.params[name] for name in ("hints", "reloadable") if self.params.get(name)}
+        return t.cast(Record, {**{name: self.params[name] for name in names}, **optional})
 
     def version_of(self, release: str | None, known: t.Mapping[str, list[str]]) -> str:
         """The version of a release's server. The engine is asked only about images that are not ``known``."""
@@ -678,9 +694,9 @@ class Release:
         if not self.releases.slots(place.release):
             # The release before may have had slots.
             self.engine.remove_others(place, list(seen.containers))
-        there = [c for c in seen.containers if (c.release, c.slot) == place]
+        there = [c for c in seen.containers if _runs(c, place)]
         recreate = [c.service for c in there if c.unhealthy or c.blind_to or older(c, wanted.since)]
-        self.engine.start(place, recreate, self.params["wait_timeout"])
+        self.start(place, seen.containers, recreate)
         end = time.time()
         before = back.release if back.release != place.release else here.release
         if before and before != place.release:
@@ -697,6 +713,20 @@ class Release:
             # A run that was killed has started them.
             return {"begun": min(times)} if times else {}
         return {"begun": begin, "stopped_seconds": round(min(new) - begin, 1), "started_seconds": round(end - min(new), 1)}
+
+    def load(self, release: str, containers: t.Sequence[Container]) -> None:
+        """Put the release's reloadable files in their place. Containers that stay have yet to read them."""
+        if not self.loaded.differs(release):
+            return
+        if any(same_containers(c.release, release) for c in containers):
+            self.live.owe_reload()
+        self.loaded.load(release)
+
+    def start(self, place: Place, containers: t.Sequence[Container], recreate: list[str]) -> None:
+        """Have the release's containers run. Compose keeps those that can stay only if it is run from the release that made them."""
+        self.load(place.release, containers)
+        origin = next((c.release for c in containers if _runs(c, place) and self.releases.recorded(c.release)), place.release)
+        self.engine.start(Place(origin, place.slot), recreate, self.params["wait_timeout"])
 
     def forget_way_back(self) -> None:
         """There is nothing to go back to any more."""
@@ -728,6 +758,11 @@ class Release:
             if code != 0:
                 raise TreeError(f"tier {self.tier}: the reload of {step['service']} failed and is repeated by the next run: {(err or out).strip()}")
         self.live.set_reloaded()
+        self.loaded.prune()
+
+
+def _runs(container: Container, place: Place) -> bool:
+    return container.slot == place.slot and same_containers(container.release, place.release)
 
 
 def _below(item: TreeFile, prefix: str) -> TreeFile:
@@ -779,6 +814,7 @@ def main() -> t.NoReturn:
                 "required_one_of": [("signal", "command", "host_command")],
                 "mutually_exclusive": [("signal", "command", "host_command")],
             },
+            "reloadable": {"type": "list", "elements": "str", "default": []},
             "slots": {"type": "dict", "options": {slot: {"type": "int", "required": True} for slot in SLOTS}},
             "release": {"type": "str"},
             "set": {"type": "str"},

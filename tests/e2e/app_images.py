@@ -31,7 +31,10 @@ IMAGES: dict[str, dict[str, str]] = {
     "nginx:frontend": {"FILES": f"{support.LAB}/frontend:latest"},
     "tasks:1": {},
     "wagtail:7": {"VERSION": "7.4.5"},
+    "gitea:1.25": {},
 }
+# Programs that Debian lacks. The package from conda-forge is unpacked to conda/ in the build context.
+CONDA = {"gitea:1.25": "gitea=1.25.5"}
 PROXIES = ("http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY")
 
 
@@ -50,6 +53,8 @@ def build(image: str) -> str:
         # A tier that the lab's inventory lacks has its image among the platform's.
         source = next(path for parent in (FOLDER, support.REPO / "images") if (path := parent / image.partition(":")[0]).is_dir())
         dockerfile = pathlib.Path(shutil.copytree(source, f"{folder}/context")) / "Dockerfile"
+        if image in CONDA:
+            run("micromamba", "create", "--yes", "--no-deps", "--channel=conda-forge", f"--prefix={dockerfile.parent}/conda", CONDA[image])
         # The lab has base images of its own, unless it was made with LAB_IMAGES=registry.
         own = re.sub(r"(?m)^FROM (\S+)", lambda m: f"FROM {support.LAB}/{m[1]}" if f"{support.LAB}/{m[1]}" in present else m[0], dockerfile.read_text())
         dockerfile.write_text(own)

@@ -16,9 +16,11 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import socket
 import ssl
 import subprocess
+import sys
 import threading
 import time
 import typing as t
@@ -83,7 +85,7 @@ class Echo(http.server.BaseHTTPRequestHandler):
         body = json.dumps({"method": self.command, "path": self.path, "sha256": digest.hexdigest(), "headers": {k.lower(): v for k, v in self.headers.items()}})
         self.wfile.write(f"HTTP/1.1 200 OK\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
 
-    do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = do_OPTIONS = do_PROPFIND = answer
+    do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = do_OPTIONS = do_PROPFIND = do_MKCOL = do_MOVE = do_LOCK = do_REPORT = answer
 
 
 class Backend(http.server.ThreadingHTTPServer):
@@ -105,9 +107,9 @@ def application(authority: Authority) -> t.Iterator[int]:
         server.shutdown()
 
 
-def release_files(**variables: t.Any) -> dict[str, str]:
+def release_files(apps: t.Mapping[str, t.Any] = APPS, **variables: t.Any) -> dict[str, str]:
     """The release for the example's API and APPS, by path."""
-    catalog, problems = catalog_with(APPS, without=("minio", "redis", "mongodb", "neo4j"))
+    catalog, problems = catalog_with(apps, without=("minio", "redis", "mongodb", "neo4j"))
     assert not problems, problems
     given = {
         "__platform_catalog": catalog,
@@ -151,13 +153,33 @@ class Edge:
         self.services = {name: service for name, service in yaml.safe_load(files["compose.yml"])["services"].items() if name != "keepalived"}
         pair = leaf.certificate.read_text() + leaf.key.read_text()
         live = {"ca.crt": authority.file.read_text(), "tls.crt": pair, "private/tls.key": pair, "private/haproxy.pem": pair}
-        moved = {name: text if "/crs/" in name else self.on_loopback(text, backend) for name, text in files.items()}
+        moved = {name: self.on_loopback(text, backend) for name, text in files.items() if "/crs/" not in name}
         for name, text in {**moved, ".env": "RELEASE_ID=one", **{f"../../live/tls/{name}": text for name, text in live.items()}}.items():
             (self.release / name).parent.mkdir(parents=True, exist_ok=True)
             (self.release / name).write_text(text, encoding="utf-8", errors="surrogateescape")
+        self.backend = backend
+        self.load(files)
         for name in ("api", "haproxy"):
             (home / "run" / name).mkdir(parents=True)
             (home / "run" / name).chmod(0o777)
+
+    def load(self, files: t.Mapping[str, str]) -> None:
+        """Put the configuration where the module release does."""
+        copy = self.home / "loaded" / uuid.uuid4().hex
+        for name, text in files.items():
+            path = copy / name.removeprefix("config/")
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(text if "/crs/" in name else self.on_loopback(text, self.backend), encoding="utf-8", errors="surrogateescape")
+        (copy.parent / "next").symlink_to(copy.name)
+        (copy.parent / "next").rename(copy.parent / "config")
+
+    def reload(self, **variables: t.Any) -> None:
+        """Change to other variables, by the role's own script."""
+        before = (self.home / "loaded/config").resolve()
+        self.load(release_files(**variables))
+        script = [sys.executable, RELEASE / "config/scripts/reload.py", self.container("haproxy"), self.container("nginx")]
+        subprocess.run(script, cwd=self.release, check=True, timeout=300)
+        shutil.rmtree(before)
 
     def on_loopback(self, text: str, backend: int) -> str:
         text = re.sub(r"127\.0\.0\.1:[0-9]+ ssl verify", f"127.0.0.1:{backend} ssl verify", text)
@@ -169,7 +191,8 @@ class Edge:
     def __enter__(self) -> Edge:
         with contextlib.ExitStack() as stack:
             for name, service in self.services.items():
-                volumes = [f"--volume={(self.release / volume.partition(':')[0]).resolve()}:{volume.partition(':')[2]}" for volume in service["volumes"]]
+                mounts = [re.sub(r"\$\{\w+:-(.*)\}", r"\1", volume).partition(":") for volume in service["volumes"]]
+                volumes = [f"--volume={(self.release / source).resolve()}:{target}" for source, _colon, target in mounts]
                 limits = [f"--user={service['user']}", f"--memory={service['mem_limit']}", f"--pids-limit={service['pids_limit']}", "--cap-drop=ALL"]
                 limits += ["--read-only", *(f"--tmpfs={mount}" for mount in service.get("tmpfs", ())), f"--stop-signal={service['stop_signal']}"]
                 made = docker("create", "--pull=never", f"--name={self.container(name)}", *OPTIONS, *limits, *volumes, IMAGE, *service["entrypoint"])

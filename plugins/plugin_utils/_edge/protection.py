@@ -16,7 +16,7 @@ import typing as t
 Values = t.Mapping[str, t.Any]
 
 # ModSecurity's word for each mode.
-ENGINES = {"off": "Off", "detect": "DetectionOnly", "block": "On"}
+ENGINES = {"off": "Off", "detect": "DetectionOnly", "standard": "On", "block": "On"}
 PATH = r"/[A-Za-z0-9._~/-]*"
 TARGET = r"(ARGS|REQUEST_COOKIES|REQUEST_HEADERS):[A-Za-z0-9_.\[\]-]{1,100}"
 # A good password looks like anything.
@@ -24,6 +24,8 @@ PASSWORDS = ("ARGS:password", "ARGS:json.password")
 # Below the numbers of the Core Rule Set, and above those of rules.conf.
 FIRST_RULE = 1000
 MIB = 1024 * 1024
+# With edge_waf_lenient, larger bodies go around ModSecurity.
+LENIENT_BODY_MIB = 1
 
 
 @dataclasses.dataclass(frozen=True)
@@ -55,7 +57,7 @@ def problems(settings: Values, applications: t.Collection[str]) -> t.Iterator[Pr
         if name not in applications:
             yield Problem("A key of edge_waf_applications", name, known)
         if mode_of(mode) not in ENGINES:
-            yield Problem(f"edge_waf_applications.{name}", mode, "off, detect or block")
+            yield Problem(f"edge_waf_applications.{name}", mode, "off, detect, standard or block")
     for where, entry in (*entries(settings, "edge_waf_exclusions"), *entries(settings, "edge_limits")):
         if str(entry.get("application")) not in applications:
             yield Problem(f"{where}.application", entry.get("application"), known)
@@ -105,6 +107,18 @@ def controls(exclusion: Values) -> list[str]:
     return [f"ruleRemoveById={rule}" for rule in rules] + [f"ruleRemoveTargetByTag=OWASP_CRS;{target}" for target in targets] or ["ruleEngine=Off"]
 
 
+def checks_of(mode: str, settings: Values) -> str:
+    """What waf/lenient.conf does in a mode: `standard`, `lenient`, or nothing for `all`."""
+    if mode == "standard":
+        return mode
+    return "lenient" if settings.get("edge_waf_lenient") else "all"
+
+
+def checked_body_mib(settings: Values) -> int:
+    """The largest body that ModSecurity gets. It keeps a body in memory."""
+    return int(settings["edge_max_body_mib"]) if checks_of(mode_of(settings["edge_waf_mode"]), settings) == "all" else LENIENT_BODY_MIB
+
+
 def directives(mode: str, exclusions: t.Iterable[Values]) -> list[str]:
     """For ModSecurity, in a location. The rules of a location run before the inherited ones."""
     found = [(path_pattern(exclusion.get("path") or "/"), control) for exclusion in exclusions for control in controls(exclusion)]
@@ -145,11 +159,14 @@ def application_of(name: str, entry: Values, settings: Values) -> dict[str, t.An
             raise ValueError(Problem(f"A path in {variable}", path, f"a path in a route of {name}: {', '.join(route['path'] for route in routes)}"))
     mode = mode_of(settings["edge_waf_applications"].get(name, settings["edge_waf_mode"]))
     logins = [{"path": route["path"], "targets": PASSWORDS} for route in routes if route["login"]]
+    rules = directives(mode, [*logins, *own["edge_waf_exclusions"]])
+    checks = checks_of(mode, settings)
+    if rules and checks != checks_of(mode_of(settings["edge_waf_mode"]), settings):
+        rules.append(f'SecAction "id:{FIRST_RULE - 1},phase:1,pass,nolog,t:none,setvar:tx.platform_checks={checks}"')
     return {
         "name": name,
-        "directives": directives(mode, [*logins, *own["edge_waf_exclusions"]]),
-        # ModSecurity would keep such a body in memory.
-        "streams": mode != "off" and entry["backend"]["max_body_mib"] > int(settings["edge_max_body_mib"]),
+        "directives": rules,
+        "streams": mode != "off" and (entry["backend"]["max_body_mib"] or int(settings["edge_max_body_mib"])) > checked_body_mib(settings),
         "limits": [limit_of(each) for each in own["edge_limits"]],
     }
 
@@ -163,13 +180,17 @@ def protection(catalog: t.Mapping[str, Values], settings: Values) -> dict[str, t
     mode = mode_of(settings["edge_waf_mode"])
     waf = mode != "off" or any(each["directives"] for each in applications.values())
     limits = [limit for each in applications.values() for limit in each["limits"]]
+    modes = [mode, *map(mode_of, settings["edge_waf_applications"].values())]
     bans = int(settings["edge_ban_after"]) > 0
     return {
         "waf": waf,
         "engine": ENGINES[mode],
+        "checks": checks_of(mode, settings),
+        "lenient": waf and any(checks_of(each, settings) != "all" for each in modes),
+        "checked_body_mib": checked_body_mib(settings),
         "bans": bans,
         "on": waf or bans or bool(limits),
         "applications": applications,
         "limits": limits,
-        "large": greater_than(int(settings["edge_max_body_mib"]) * MIB),
+        "large": greater_than(checked_body_mib(settings) * MIB),
     }

@@ -33,19 +33,20 @@ edge_trusted_proxies: []
 edge_hsts: max-age=31536000; includeSubDomains
 edge_content_security_policy: default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'
 edge_permissions_policy: camera=(), geolocation=(), microphone=(), payment=(), usb=()
-edge_max_body_mib: 1
+edge_max_body_mib: "{{ 1024 if platform_security_profile == 'standard' else 1 }}"
 edge_request_rate: 50
-edge_request_burst: 200
+edge_request_burst: "{{ 500 if platform_security_profile == 'standard' else 200 }}"
 edge_auth_rate: 10
 edge_auth_burst: 5
-edge_connections_per_client: 100
+edge_connections_per_client: "{{ 300 if platform_security_profile == 'standard' else 100 }}"
 edge_unlimited_networks: []
 edge_websocket_timeout_seconds: 3600
 edge_reload_grace_seconds: 60
 edge_stop_grace_seconds: 10
 
 # Protection: docs/guides/protect-the-edge.md.
-edge_waf_mode: "{{ {'hardened': 'detect', 'strict': 'block'}.get(platform_security_profile, 'off') }}"
+edge_waf_mode: "{{ {'hardened': 'detect', 'standard': 'standard', 'strict': 'block'}.get(platform_security_profile, 'off') }}"
+edge_waf_lenient: "{{ platform_security_profile == 'standard' }}"
 edge_waf_applications: {}
 edge_waf_exclusions: []
 edge_waf_paranoia: 1

@@ -133,16 +133,14 @@ argument_specs:
         description: Value of the header C(Permissions-Policy) of pages.
       edge_max_body_mib:
         type: int
-        default: 1
-        description: Largest request body in MiB; a larger one is answered with 413.
+        description: Largest request body in MiB; a larger one is answered with 413. By default 1, or 1024 where C(platform_security_profile) is V(standard).
       edge_request_rate:
         type: int
         default: 50
         description: Requests a second that a client address may go on making; more are answered with 429.
       edge_request_burst:
         type: int
-        default: 200
-        description: Requests above O(edge_request_rate) that are let through at once.
+        description: Requests above O(edge_request_rate) that are let through at once. By default 200, or 500 where C(platform_security_profile) is V(standard).
       edge_auth_rate:
         type: int
         default: 10
@@ -154,10 +152,9 @@ argument_specs:
         description: Requests above O(edge_auth_rate) that are let through at once.
       edge_connections_per_client:
         type: int
-        default: 100
         description: >-
           Connections (with HTTP/2, requests) that a client address may have open at once. Those without a request are limited by the firewall
-          (C(host_firewall_connections_per_client)).
+          (C(host_firewall_connections_per_client)). By default 100, or 300 where C(platform_security_profile) is V(standard).
       edge_unlimited_networks:
         type: list
         elements: str
@@ -170,16 +167,23 @@ argument_specs:
       edge_reload_grace_seconds:
         type: int
         default: 60
-        description: Seconds that connections may last on after a certificate was renewed; then clients reconnect.
+        description: Seconds that connections may last on after a reload; then clients reconnect.
       edge_stop_grace_seconds:
         type: int
         default: 10
         description: Seconds that requests have to end when a container stops. The virtual address has left the host before, on a rollout.
       edge_waf_mode:
         type: str
-        choices: ["off", detect, block]
-        default: "{{ {'hardened': 'detect', 'strict': 'block'}.get(platform_security_profile, 'off') }}"
-        description: Mode of the web application firewall. V(detect) only logs. Any but V(off) needs an nginx image with ModSecurity.
+        choices: ["off", detect, standard, block]
+        default: "{{ {'hardened': 'detect', 'standard': 'standard', 'strict': 'block'}.get(platform_security_profile, 'off') }}"
+        description:
+          - Mode of the web application firewall. V(detect) only logs. V(standard) blocks clear attacks in the URL and headers, and logs what V(block) would
+            refuse in bodies. Any but V(off) needs an nginx image with ModSecurity.
+      edge_waf_lenient:
+        type: bool
+        description:
+          - Whether the modes V(detect) and V(block) accept any method, content type and file name, and look only for clear attacks in the URL and headers,
+            as V(standard) always does. Bodies above 1 MiB are then not checked. True where C(platform_security_profile) is V(standard).
       edge_waf_applications:
         type: dict
         default: {}

@@ -6,11 +6,14 @@
     # The edge's own page: whether an application answers is not for the edge to say.
     path: /.platform/edge
     ca_file: "{{ __edge_root }}/live/tls/ca.crt"
+    edge_tls_name: "{{ __platform_edge_tls_name | default('') }}"
     # Before the last reload another member answers there, maybe with the very certificate that is being replaced.
     # Many load balancers do not let a host reach itself through them.
     through: "{{ omit if rollout_only_reloads | default(false) or __edge_balanced else 'https://' ~ platform_domain ~ '/.platform/edge' }}"
     through_address: "{{ platform_vip }}:443"
   register: edge_gate
+  # Before a reload no member has to be spared.
+  when: not (rollout_only_reloads | default(false) and rollout_step | default('') == 'gate before')
 
 # That page says nothing of what the edge passes on: a wrong rule or backend would take an application from everybody, one member after the other. What
 # answered through the member before its turn has to answer after it.
@@ -20,6 +23,7 @@
       | map('combine', {'server_name': platform_domain}) }}"
     path: "{{ item }}"
     ca_file: "{{ __edge_root }}/live/tls/ca.crt"
+    edge_tls_name: "{{ __platform_edge_tls_name | default('') }}"
     # An application's answer may be any document.
     dependencies_key: ""
     phase: preflight
@@ -40,6 +44,7 @@
     members: *member
     path: "{{ item }}"
     ca_file: "{{ __edge_root }}/live/tls/ca.crt"
+    edge_tls_name: "{{ __platform_edge_tls_name | default('') }}"
     dependencies_key: ""
     # The gate above has waited.
     min_healthy_time: 0

@@ -14,6 +14,7 @@
         mode: "0755"
         owner: "0"
     images: "{{ [edge_nginx_image, edge_haproxy_image] + ([] if __edge_balanced else [edge_keepalived_image]) }}"
+    reloadable: [haproxy, nginx]
     files_from: "{{ '__edge_rule_files' if edge_waf_rule_set else omit }}"
     validate: "{{ ([__edge_waf_check] if __edge_protection.waf else []) + __edge_checks | selectattr('service', 'in', __edge_services) | list }}"
     reload: "{{ __edge_reloads | selectattr('service', 'in', __edge_services) | list }}"
@@ -22,20 +23,19 @@
     __edge_services: [nginx, haproxy, "{{ __edge_front }}"]
     __edge_waf_check:
       service: nginx
-      command: [bash, /etc/platform/start.sh, --check]
+      command: [bash, /platform/nginx.sh, --check]
     __edge_checks:
       - service: nginx
-        command: [nginx, -t, -q, -c, /etc/platform/nginx.conf]
+        command: [nginx, -t, -q, -c, /etc/platform/config/nginx/nginx.conf]
       - service: haproxy
-        command: [haproxy, -c, -q, -f, /etc/platform/haproxy.cfg]
+        command: [haproxy, -c, -q, -f, /etc/platform/config/haproxy]
       - service: keepalived
         command: [/bin/bash, /etc/platform/start.sh, --config-test]
       - service: health
         command: [haproxy, -c, -q, -f, /etc/platform/haproxy.cfg]
     __edge_reloads:
+      # HAProxy too: their order matters.
       - service: nginx
-        signal: HUP
-      - service: haproxy
         host_command: [/usr/bin/python3, config/scripts/reload.py]
       # The virtual address stays where it is.
       - service: keepalived

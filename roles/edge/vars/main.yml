@@ -17,6 +17,9 @@ __edge_tries: 3
 # Seconds for which clients use one connection.
 __edge_keepalive_seconds: 20
 
+# nginx's directory for request bodies, which counts as memory. It does not follow edge_max_body_mib, so that a change of that needs no restart.
+__edge_buffer_mib: "{{ [64, edge_nginx_memory_mib | int // 2] | max }}"
+
 # Behind an external load balancer. The ports are also in plugins/plugin_utils/_edge/load_balancer.py, for the firewall.
 __edge_balanced: "{{ edge_load_balancer_networks | length > 0 }}"
 __edge_health_port: 8480
@@ -27,7 +30,7 @@ __edge_front: "{{ 'health' if __edge_balanced else 'keepalived' }}"
 __edge_protection: >-
   {{ __platform_catalog | novacorrente.platform.edge_protection({'edge_waf_mode': edge_waf_mode, 'edge_waf_applications': edge_waf_applications,
      'edge_waf_exclusions': edge_waf_exclusions, 'edge_limits': edge_limits, 'edge_ban_after': edge_ban_after | int,
-     'edge_max_body_mib': edge_max_body_mib | int}) }}
+     'edge_max_body_mib': edge_max_body_mib | int, 'edge_waf_lenient': edge_waf_lenient | bool}) }}
 __edge_rule_files: "{{ edge_waf_rule_set | novacorrente.platform.edge_rule_set('release/config/nginx/crs') }}"
 __edge_waf_module: /usr/lib/nginx/modules/ngx_http_modsecurity_module.so
 __edge_never_banned: >-

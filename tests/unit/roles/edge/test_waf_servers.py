@@ -176,7 +176,7 @@ def test_other_refusals_keep_their_answers(edge):
 
 
 def test_it_blocks_and_logs_after_a_reload(edge):
-    docker("exec", edge.container("nginx"), "nginx", "-t", "-q", "-c", "/etc/platform/nginx.conf")
+    docker("exec", edge.container("nginx"), "nginx", "-t", "-q", "-c", "/etc/platform/config/nginx/nginx.conf")
     workers = docker("top", edge.container("nginx"))
     (old,) = (line.split()[1] for line in workers.splitlines() if "worker process" in line)
     docker("exec", edge.container("nginx"), "bash", "-c", "kill -HUP 1")

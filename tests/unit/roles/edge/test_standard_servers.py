@@ -1,0 +1,103 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The firewall of the profile standard, with real nginx, ModSecurity and rules. EDGE_RULE_SET names a release archive of the Core Rule Set 4."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import pathlib
+
+import pytest
+import yaml
+from edge_servers import wait_for
+from waf_samples import CLEAR_ATTACKS, HTML, ORDINARY, SAMPLES, form
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.exclusions import as_yaml, proposals
+
+pytestmark = pytest.mark.servers
+
+
+@pytest.fixture(scope="module", params=["rules of the image", "version 4"])
+def settings(request):
+    given = {"platform_security_profile": "standard"}
+    if request.param == "version 4":
+        path = os.environ.get("EDGE_RULE_SET") or pytest.skip("needs EDGE_RULE_SET")
+        given["edge_waf_rule_set"] = {"src": path, "sha256": hashlib.sha256(pathlib.Path(path).read_bytes()).hexdigest()}
+    return given
+
+
+@pytest.fixture(scope="module")
+def edge(make_edge, settings):
+    exclusions = [{"application": "shop", "path": "/shop/sql", "targets": ["ARGS:q"], "reason": "People search for SQL."}]
+    with make_edge(**settings, edge_waf_applications={"blog": "block"}, edge_waf_exclusions=exclusions) as running:
+        yield running
+
+
+def send(edge, route, request):
+    return edge.ask(route + request.path, request.method, request.body, request.headers)
+
+
+def rules(edge, answer, last):
+    def logged():
+        return {event["rule"]: event["target"] for event in edge.events(answer.headers["X-Request-ID"]) if "waf" in event}
+
+    wait_for(f"rule {last} is logged", lambda: last in logged(), 50)
+    return logged()
+
+
+def test_ordinary_requests_pass(edge):
+    assert [name for name, request in ORDINARY.items() if send(edge, "/shop", request).status != 200] == []
+
+
+def test_clear_attacks_are_blocked_by_their_rules(edge):
+    answers = {name: send(edge, "/shop", request) for name, (_rule, request) in CLEAR_ATTACKS.items()}
+    assert [name for name, answer in answers.items() if answer.status != 403] == []
+    for name, (rule, _request) in CLEAR_ATTACKS.items():
+        assert list(rules(edge, answers[name], rule)) == [rule]
+    assert rules(edge, answers["sql"], 110) == {110: "ARGS:q"}
+
+
+def test_a_body_does_not_hide_an_attack_in_the_query(edge):
+    path = f"/shop?{SAMPLES['sql'].query}"
+    assert edge.ask(path, "POST", b"a=b").status == 403
+    assert edge.ask(path, "PUT", headers={"Content-Length": "5000000"}).status == 403
+
+
+def test_an_exclusion_covers_the_query(edge):
+    assert [edge.ask(f"/shop/{page}?{SAMPLES['sql'].query}").status for page in ("sql", "other")] == [200, 403]
+
+
+def test_20_mb_arrive_whole(edge):
+    body = os.urandom(20_000_000)
+    for sent in (body, iter([body])):
+        assert edge.ask("/shop/a", "PUT", sent).json()["sha256"] == hashlib.sha256(body).hexdigest()
+
+
+def test_an_attack_in_a_body_is_logged_and_blocked_only_on_request(edge):
+    attack = form(SAMPLES["sql"].value)
+    answer = send(edge, "/shop", attack)
+    assert (answer.status, rules(edge, answer, 949110)[942100]) == (200, "ARGS:text")
+    assert send(edge, "/blog", attack).status == 403
+
+
+def test_blocking_refuses_no_method_type_name_or_search(edge):
+    texts = {"html", "markdown", "quoted sql", "200 KB of prose", "1,000 numbers"}
+    assert [name for name, request in ORDINARY.items() if name not in texts and send(edge, "/blog", request).status != 200] == []
+
+
+def test_with_the_proposed_exclusions_blocking_can_be_switched_on(make_edge, settings):
+    with make_edge(**settings) as running:
+        for request in ORDINARY.values():
+            send(running, "/shop/editor/7", request)
+        rules(running, send(running, "/shop/editor/8", form(HTML + "<script></script>")), 949110)
+        proposed = yaml.safe_load(as_yaml(proposals(running.log().splitlines())))
+        running.reload(**settings, **proposed, edge_waf_mode="block")
+        assert [name for name, request in ORDINARY.items() if send(running, "/shop/editor/9", request).status != 200] == []
+        assert send(running, "/shop/cart", form(SAMPLES["sql"].value)).status == 403
+
+
+def test_strict_blocks_each_category_with_either_rule_set(make_edge, settings):
+    with make_edge(**{**settings, "platform_security_profile": "strict"}) as running:
+        statuses = {name: running.ask(f"/shop?{sample.query}", sample.method, headers=sample.headers).status for name, sample in SAMPLES.items()}
+        assert statuses == dict.fromkeys(SAMPLES, 403)
+        assert [send(running, "/shop", ORDINARY[name]).status for name in ("search 1", "git push")] == [200, 403]
