@@ -373,6 +373,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._data_direct
 from ansible_collections.novacorrente.platform.plugins.module_utils._engine import Engine
 from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._live_files import LiveFiles
+from ansible_collections.novacorrente.platform.plugins.module_utils._processors import capped, processors
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import (
     CHANGED,
     CURRENT,
@@ -426,7 +427,7 @@ class Release:
     # States
 
     def stage(self) -> dict[str, t.Any]:
-        files = decode_payload(self.params["payload"])
+        files = capped(decode_payload(self.params["payload"]), processors())
         owner = resolve_owner(self.params["owner"])
         content = [_below(f, "release/") for f in files if f.path.startswith("release/")]
         live = [_below(f, "live/") for f in files if f.path.startswith("live/")]

@@ -32,7 +32,7 @@ argument_specs:
       edge_nginx_memory_mib:
         type: int
         default: 256
-        description: Memory limit of nginx in MiB, request bodies on their way to the API included.
+        description: Memory limit of nginx in MiB, request bodies on their way to the API included. The default is less on a small host.
       edge_nginx_cpus:
         type: float
         default: 2.0
@@ -40,7 +40,7 @@ argument_specs:
       edge_haproxy_memory_mib:
         type: int
         default: 256
-        description: Memory limit of HAProxy in MiB.
+        description: Memory limit of HAProxy in MiB. The default is less on a small host.
       edge_haproxy_cpus:
         type: float
         default: 2.0
@@ -48,7 +48,7 @@ argument_specs:
       edge_keepalived_memory_mib:
         type: int
         default: 64
-        description: Memory limit of keepalived in MiB.
+        description: Memory limit of keepalived in MiB. The default is less on a small host.
       edge_keepalived_cpus:
         type: float
         default: 0.5

@@ -7,6 +7,10 @@ order: 60
 members: {minimum: 2, why: the virtual address needs a second host to move to}
 images: ["frontend|nginx", haproxy, keepalived]
 memory: [edge_nginx_memory_mib, edge_haproxy_memory_mib, edge_keepalived_memory_mib]
+sizes:
+  edge_nginx_memory_mib: {full: 256, small: 160, tiny: 128}
+  edge_haproxy_memory_mib: {full: 256, medium: 128, small: 64}
+  edge_keepalived_memory_mib: {full: 64, medium: 32, small: 24}
 sysctl:
   # Docker never tries again to start a container whose port was bound before the host had its address.
   net.ipv4.ip_nonlocal_bind: 1
