@@ -15,6 +15,8 @@ RECORD = support.REPO / ".lab" / "e2e-known-state.json"
 CONTAINER = '{{.Label "novacorrente.tier"}}|{{.Label "com.docker.compose.service"}}|{{.Label "novacorrente.release"}}|{{.Status}}'
 INSPECT = (
     f"docker ps --filter label=novacorrente.release --format '{CONTAINER}'; "
+    # A reload leaves the containers' labels as they are.
+    "readlink /srv/platform/edge/loaded/config | sed 's/.*/edge|loaded|&|Up/'; "
     "ls /srv/platform/journal/open 2>/dev/null | sed 's/^/||open|/'; "
     "grep -qs '\"run\": *\"[^\"]' /srv/platform/journal/lock.json && echo '||lock|held'; true"
 )

@@ -36,7 +36,7 @@ def harmless(number: int = 0) -> dict[str, t.Any]:
         "mongodb_slow_ms": 150 + number,
         "neo4j_tx_log_retention": f"{3 + number} days 1G",
         "neo4j_applier_memory_mib": 200 + number,
-        "edge_max_body_mib": 9 + number,
+        "edge_haproxy_memory_mib": 220 + number,
         "api_log_level": level,
         "worker_log_level": level,
         "scheduler_log_level": level,

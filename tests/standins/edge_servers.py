@@ -177,7 +177,7 @@ class Edge:
         """Change to other variables, by the role's own script."""
         before = (self.home / "loaded/config").resolve()
         self.load(release_files(**variables))
-        script = [sys.executable, RELEASE / "config/scripts/reload.py", self.container("haproxy"), self.container("nginx")]
+        script = [sys.executable, str(RELEASE / "config/scripts/reload.py"), self.container("haproxy"), self.container("nginx")]
         subprocess.run(script, cwd=self.release, check=True, timeout=300)
         shutil.rmtree(before)
 

@@ -68,7 +68,7 @@ def test_nobody_else_may_send_the_proxy_protocol(port):
 
 def test_both_edges_are_rolled_and_rolled_back_without_a_failed_request():
     for name, run in (
-        ("rollout", lambda: rollouts.converge("balancer-roll", "edge", edge_max_body_mib=2)),
+        ("rollout", lambda: rollouts.converge("balancer-roll", "edge", edge_haproxy_memory_mib=220)),
         ("rollback", lambda: rollouts.back("balancer-back", "edge")),
     ):
         before = rollouts.running()

@@ -28,7 +28,7 @@ def settings(number: int) -> list[str]:
         "worker_log_level": level,
         "redis_cache_maxmemory": f"{200 + number}mb",
         "host_journal_max_use": f"{800 + number}M",
-        "edge_max_body_mib": 9 + number,
+        "edge_haproxy_memory_mib": 220 + number,
     }
     return ["-e", json.dumps(values)]
 

@@ -17,7 +17,7 @@ pytestmark = pytest.mark.long
 SEED = 20261217
 # Steps of the critical section, and a setting that leads through them. A new member of the API is there before the old one is drained.
 STEPS = {
-    ("edge", "edge_max_body_mib"): ["gate before", "drain", "switch", "gate after", "undrain"],
+    ("edge", "edge_haproxy_memory_mib"): ["gate before", "drain", "switch", "gate after", "undrain"],
     ("mongodb", "mongodb_slow_ms"): ["gate before", "drain", "switch", "gate after"],
     ("api", "api_cache_ttl"): ["switch", "gate after", "drain", "canary", "undrain"],
 }

@@ -33,7 +33,7 @@ CHANGES: dict[str, dict[str, str | int]] = {
     "api": {"api_token_ttl": 3600 + NUMBER},
     "worker": {"worker_stop_grace_seconds": 300 + NUMBER},
     "scheduler": {"scheduler_misfire_seconds": 21600 + NUMBER},
-    "edge": {"edge_websocket_timeout_seconds": 3600 + NUMBER},
+    "edge": {"edge_haproxy_memory_mib": 256 + NUMBER},
 }
 # Looks at the processes of a machine until nobody reads it any more: ps is then refused its output.
 WATCH = "while ps -eww -o args; do sleep 1; done"

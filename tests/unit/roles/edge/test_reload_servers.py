@@ -8,7 +8,7 @@ import concurrent.futures
 import threading
 
 import pytest
-from edge_servers import APPS, docker, release_files
+from edge_servers import APPS, release_files
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._haproxy import Haproxy
 from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
@@ -60,7 +60,7 @@ def test_keep_alive_clients_see_no_failure_while_routes_change(make_edge, profil
         finally:
             stop.set()
         seen = sum((client.result() for client in clients), collections.Counter())
-        print(seen, docker("stats", "--no-stream", "--format={{.MemUsage}}", edge.container("nginx")))
+        print(seen)
         assert list(seen) == [(200, True)]
         assert "app_store" not in edge.ask("/metrics", port=edge.ports[8404]).body.decode()
         assert edge.ask("/shop").headers["Connection"] == "keep-alive"
