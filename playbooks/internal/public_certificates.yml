@@ -23,7 +23,7 @@
       vars:
         certificates_report: "{{ tls_public if tls_public.problems is defined else tls_renewal | default({}) }}"
         certificates_problems: "{{ [inventory_hostname ~ ': '] | product(certificates_report.problems | default([])) | map('join') | list }}"
-        certificates_lines: "{{ certificates_problems + certificates_report.notes | default([]) }}"
+        certificates_lines: "{{ [certificates_problems, certificates_report.notes | default([])] | flatten }}"
       block:
         - name: Warn of the certificates that are missing or were not renewed
           ansible.builtin.debug:
