@@ -8,6 +8,7 @@
 - name: Compare the canary with the members that are still to come
   when: platform_prometheus_url | length > 0 and rollout_tier in platform_canary_metrics
   delegate_to: localhost
+  environment: "{{ __platform_tunnel_environment }}"
   become: false
   vars:
     ansible_become: false
