@@ -12,7 +12,7 @@ import os
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services, target
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, App, Problem, parse, route_of, suggestion
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import KEYS, SHAPING, App, Problem, parse, route_of, suggestion
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import OWN_PATH
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Flags, Groups, Source, build, unset
 
@@ -22,6 +22,8 @@ Clusters = t.Mapping[str, target.Values]
 READY = f"{OWN_PATH}/ready"
 METRICS = f"{OWN_PATH}/metrics"
 PROXY_MEMORY_MIB = 96
+# By size: the limit of an application that states none, and that of its proxy.
+MEMORY_MIB = {"full": (KEYS["memory_mib"].default, PROXY_MEMORY_MIB), "medium": (512, 64), "small": (384, 48), "tiny": (256, 48)}
 # Directories in platform_root and words of the firewall that are no tiers.
 RESERVED = ("all", "any", "app", "clients", "containers", "exporter", "healer", "host", "journal", "operations", "ops", "platform", "probe", "self", "shipper")
 
@@ -117,6 +119,17 @@ def source_of(app: App, path: str, groups: Groups, providers: services.Providers
     )
 
 
+def at_size(app: App, size: str) -> App:
+    """An application with the memory limits of a size."""
+    own, proxy = MEMORY_MIB[size]
+    return {**app, "memory_mib": own if app["follows_host"] else app["memory_mib"], "proxy_memory_mib": proxy}
+
+
+def member_memory_mib(app: App, size: str, proxied: bool) -> int:
+    sized = at_size(app, size)
+    return int(app["replicas"] * sized["memory_mib"] + (sized["proxy_memory_mib"] if proxied else 0))
+
+
 def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
     proxied = app["kind"] == "web" or bool(services.proxied(app, providers))
     descriptor: dict[str, t.Any] = {
@@ -124,7 +137,8 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
         "order": 50 + app["order"],
         "group": app["hosts"],
         "images": ["haproxy"] if proxied else [],
-        "memory_mib": app["replicas"] * app["memory_mib"] + (PROXY_MEMORY_MIB if proxied else 0),
+        "memory_mib": member_memory_mib(app, "full", proxied),
+        "sizes": {"memory_mib": {size: member_memory_mib(app, size, proxied) for size in MEMORY_MIB}},
         "packages": ["busybox-static"],
         "uses": [providers[name]["name"] for name in app["uses"] if name in providers],
         "update": {"slots": app["slots"], "canary": app["kind"] != "job"},
