@@ -108,6 +108,9 @@ def within_limit(reported: Reported, left_out: t.Container[str]) -> Reported:
 
 def kind_of(told: Values) -> str:
     """The member's state; ``certificate`` where another release differs by nothing else."""
+    if told.get("state") == RELOAD and told.get("release") != told.get("current"):
+        # A run that only renews certificates must not change routes.
+        return CHANGED
     differs = [str(reason) for reason in told.get("reasons") or () if not str(reason).startswith("release ")]
     return CERTIFICATE if told.get("state") == CHANGED and only_renewed(differs) else str(told.get("state"))
 

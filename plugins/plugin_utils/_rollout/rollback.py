@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT, NEW, image_name
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT, NEW, RELOAD, image_name, same_containers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Reported, Values
 
 
@@ -67,6 +67,8 @@ def wanted_release(entry: Values, told: Values, release: str, name: str) -> dict
     proven = told.get("proven") or () if entry["update"]["downgrade"] == "compatible" else ()
     version = next((each.get("version", "") for each in proven if each["release"] == release), "")
     reasons = [f"back to release set {name}", *image_changes(told, release)]
+    if told["state"] == CURRENT and release != told["current"] and same_containers(release, told["current"]):
+        return {**told, "state": RELOAD, "release": release, "version": version, "reasons": [*reasons, "reload, no restart"]}
     # Where nothing runs, there is no gate to ask before the member starts.
     return {**told, "state": NEW if told["state"] == NEW else CHANGED, "release": release, "version": version, "reasons": reasons}
 

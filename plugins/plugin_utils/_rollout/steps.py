@@ -54,6 +54,9 @@ def member_steps(entry: Values, staged: Values, way: str = FORWARD, together: bo
     # Gate and drain come first where the switch takes away something that still works.
     if not (reloads or staged.get("starts_first") or together or reverts):
         steps += [step("silence", entry, state="made"), *hook(entry, "gate", "gate before", phase=BEFORE), *hook(entry, "drain", "drain", **after)]
+    if reloads and way == FORWARD and staged.get("release") != staged.get("current"):
+        # Nothing stops, but the gate notes what has to work with the new configuration too.
+        steps += hook(entry, "gate", "gate before", phase=BEFORE, reloads=True)
     steps.append(release_step("switch", entry, "switch", state="reverted" if reverts else "active"))
     if reverts:
         # What was drained before the failure serves from here on.
