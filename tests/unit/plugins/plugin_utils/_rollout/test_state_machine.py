@@ -83,6 +83,7 @@ STOPS_FIRST = "lock, silence made, gate before, drain, switch active, gate after
         ("redis", RELOAD, "", "lock, switch active"),
         ("api", {**RELOAD, "starts_first": True}, "", "lock, switch active"),
         ("edge", RELOAD, "", "lock, switch active, gate after"),
+        ("edge", {**RELOAD, "release": "new"}, "", "lock, gate before, switch active, gate after"),
         ("redis", NEW, "", "lock, switch active"),
     ],
 )
