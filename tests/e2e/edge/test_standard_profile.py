@@ -6,6 +6,7 @@ The tests build on each other, in the order of this file.
 
 from __future__ import annotations
 
+import concurrent.futures
 import contextlib
 import http.client
 import os
@@ -28,6 +29,7 @@ from waf_samples import CLEAR_ATTACKS, HTML, ORDINARY, Request
 pytestmark = pytest.mark.long
 
 HOSTS = {"waf1": 70}
+HOST = f"{support.LAB}-waf1"
 GIT = f"git.{DOMAIN}"
 PASSWORD = "only-for-this-test-1"
 CODE = "<script>alert(1)</script>\nSELECT name FROM users WHERE id = 1 OR 1=1; -- slow\ncat ../../etc/passwd"
@@ -53,7 +55,7 @@ def project():
 
 
 def on_host(command):
-    return app_images.run("docker", "exec", f"{support.LAB}-{next(iter(HOSTS))}", "sh", "-c", command)
+    return app_images.run("docker", "exec", HOST, "sh", "-c", command)
 
 
 def in_application(name, command):
@@ -204,3 +206,40 @@ def test_blocking_is_switched_on_with_the_proposed_exclusions_and_rolled_back(pr
     assert "out of service" not in run.text
     assert not send(project, attack)[1]
     assert edge_starts() == before
+
+
+def roll_edge(project, *words):
+    return project.machine.run("ansible-playbook", "novacorrente.platform.tier", "-i", "inventories/prod", "-e", "tier=edge", *words, timeout=900)
+
+
+def test_a_configuration_that_is_refused_or_fails_its_gate_does_not_stay(project):
+    before = edge_starts(), on_host("readlink /srv/platform/edge/loaded/config")
+    # nginx does not know the first curve. It accepts the second, which the gate's client does not offer.
+    for curve, said in (("unknown", "nothing was changed"), ("secp256k1", "was rolled back to release")):
+        code, shown = roll_edge(project, "-e", f'{{"edge_tls_curves": ["{curve}"], "rollout_gate_deadline": 5, "rollout_probe": false}}')
+        assert code != 0 and said in shown, shown[-3000:]
+        assert (edge_starts(), on_host("readlink /srv/platform/edge/loaded/config")) == before
+        assert send(project, Request("")) == (200, False)
+
+
+def test_after_a_killed_reload_and_a_power_cut_the_site_serves_and_the_next_run_reloads(project):
+    change = ("-e", '{"edge_max_body_mib": 2, "rollout_probe": false}')
+    # The script and the module that has started it.
+    kill = """for try in $(seq 3000); do [ -e /srv/platform/edge/run/api/closing ] && break; sleep 0.1; done
+        script=$(grep -las 'config/scripts/reload[.]py' /proc/[0-9]*/cmdline | cut -d/ -f3)
+        kill -9 $(awk '/^PPid/ {print $2}' /proc/$script/status) $script"""
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        killed = pool.submit(on_host, kill)
+        # The run itself lives on, and rolls back.
+        code, shown = roll_edge(project, *change)
+        killed.result()
+    assert code != 0, shown[-3000:]
+    app_images.run("docker", "restart", "--time=0", HOST)
+    support.wait_for("the site after the power cut", lambda: project.ask(project.addresses[0], "/search/")[0] == 200, 300)
+    support.wait_for("healthy containers", lambda: not on_host("docker ps --quiet --filter health=starting"), 300)
+    before = edge_starts()
+    code, shown = roll_edge(project, *change)
+    assert code == 0, shown[-3000:]
+    assert edge_starts() == before
+    assert send(project, Request("", "POST", None, {"Content-Length": "3000000"})) == (413, True)
+    assert "Nothing to change" in roll_edge(project, *change)[1]

@@ -91,6 +91,7 @@ def test_with_the_proposed_exclusions_blocking_can_be_switched_on(make_edge, set
             send(running, "/shop/editor/7", request)
         rules(running, send(running, "/shop/editor/8", form(HTML + "<script></script>")), 949110)
         proposed = yaml.safe_load(as_yaml(proposals(running.log().splitlines())))
+        assert ["ARGS:q"] not in [each.get("targets") for each in proposed["edge_waf_exclusions"]], "searches have no body"
         running.reload(**settings, **proposed, edge_waf_mode="block")
         assert [name for name, request in ORDINARY.items() if send(running, "/shop/editor/9", request).status != 200] == []
         assert send(running, "/shop/cart", form(SAMPLES["sql"].value)).status == 403
