@@ -73,23 +73,33 @@ class Member:
         return run(["docker", "ps", "--quiet", "--filter", f"label=novacorrente.tier={self.name}", "--filter", f"label={label}"]).split()
 
     def reload(self) -> None:
-        """What does not run reads the files when it starts. Both slots are reloaded, since an interrupted rollout may have left either serving."""
+        """A step that fails holds up no other: after a long outage, one server may wait for another whose certificate has expired."""
         current = os.path.realpath(os.path.join(self.base, "current"))
+        failures = []
         for step in read_json(os.path.join(current, ".record")).get("reload", []):
-            containers = self.containers(f"com.docker.compose.service={step['service']}")
-            if containers and step.get("host_command"):
-                run(step["host_command"], cwd=current)
-                continue
-            for container in containers:
-                if step.get("command"):
-                    run(["docker", "exec", container, *step["command"]])
-                    continue
-                # After `docker kill`, the container would not be started when the host boots. 0 stands for one that has just ended.
-                pid = int(run(["docker", "inspect", "--format", "{{.State.Pid}}", container]))
-                if pid:
-                    os.kill(pid, signal.Signals[f"SIG{step['signal']}"])
+            try:
+                self.take(step, current)
+            except RenewalError as error:
+                failures.append(f"{step['service']}: {error}")
         for container in self.containers(LABEL_RESTART):
             run(["docker", "restart", container])
+        if failures:
+            raise RenewalError("; ".join(failures))
+
+    def take(self, step: t.Mapping[str, t.Any], release: str) -> None:
+        """What does not run reads the files when it starts. Both slots are reloaded, since an interrupted rollout may have left either serving."""
+        containers = self.containers(f"com.docker.compose.service={step['service']}")
+        if containers and step.get("host_command"):
+            run(step["host_command"], cwd=release)
+            return
+        for container in containers:
+            if step.get("command"):
+                run(["docker", "exec", container, *step["command"]])
+                continue
+            # After `docker kill`, the container would not be started when the host boots. 0 stands for one that has just ended.
+            pid = int(run(["docker", "inspect", "--format", "{{.State.Pid}}", container]))
+            if pid:
+                os.kill(pid, signal.Signals[f"SIG{step['signal']}"])
 
 
 @dataclasses.dataclass(frozen=True)

@@ -25,7 +25,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._certificate
     state_path,
 )
 from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_series import Series, stored_series
-from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_users import register_service, write_json
+from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_users import Member, RenewalError, register_service, write_json
 from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._manifests import path_state
 from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, decode_payload, encode_payload
@@ -101,6 +101,15 @@ def test_a_reload_that_fails_is_reported_and_repeated(host):
     assert "service registry has not loaded its renewed certificate" in recorded_problems(NOW + 61 * DAY)[0]
     host.broken.unlink()
     assert host.on_day(61).problems == [] and host.reloads.read_text() == "\n"
+
+
+def test_a_reload_step_that_fails_holds_up_no_other(tmp_path, monkeypatch):
+    monkeypatch.setattr(Member, "containers", lambda _self, label: ["running"] if "service=" in label else [])
+    steps = [{"service": "cache", "host_command": ["false"]}, {"service": "sentinel", "host_command": ["touch", "reloaded"]}]
+    write_json(str(tmp_path / "current/.record"), {"reload": steps})
+    with pytest.raises(RenewalError, match="cache: false failed"):
+        Member(str(tmp_path)).reload()
+    assert (tmp_path / "current/reloaded").exists()
 
 
 def test_the_end_of_the_reserve_and_a_dead_timer_are_reported(host):
