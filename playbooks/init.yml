@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Writes a project into the current directory: an inventory, its secrets, `ansible.cfg`, playbooks and workflows.
-# It never replaces a file, and contacts no host.
+# It never replaces a file. It reads each host's size and address, and replaces a root login by a user with sudo.
 #   ansible-playbook novacorrente.platform.init
 #   ansible-playbook novacorrente.platform.init -e @answers.yml
 # It asks for the answers that `-e` does not give. `roles/init/README.md` lists all of them.
@@ -12,22 +12,12 @@
   become: false
   vars_prompt:
     - name: init_hosts  # noqa no-prompting -- each question has a variable, and none is asked without a terminal
-      prompt: Addresses of the hosts (1, 3, or 5 and more), separated by commas
-      default: ""
-      private: false
-      unsafe: true
-    - name: init_user
-      prompt: SSH user with sudo (blank for that of your SSH configuration)
-      default: ""
-      private: false
-      unsafe: true
-    - name: init_operations_networks
-      prompt: Address of this machine, as the hosts see it
+      prompt: SSH login of each host, such as root@203.0.113.5, separated by commas
       default: ""
       private: false
       unsafe: true
     - name: init_vip
-      prompt: Free address in the network of the hosts (blank for one host)
+      prompt: Free address that can move between the hosts (blank if you have none)
       default: ""
       private: false
       unsafe: true

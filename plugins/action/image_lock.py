@@ -14,7 +14,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory, survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
 
 ARGUMENTS = {

@@ -4,24 +4,36 @@
 
 from __future__ import annotations
 
+import dataclasses
 import os
 import shlex
-import subprocess
 import typing as t
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, read_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, read_file, write_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils import _secret_files as secret_files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import build, unplaced
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, build, unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import ROLES, own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.resolver import ipv4
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import controller, files, images, images_fetch
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import Answers, Refused, read
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import (
+    controller,
+    existing,
+    files,
+    first_login,
+    images,
+    images_fetch,
+    machines,
+    notes,
+)
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import NEW_USER, Answers, Refused, read
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets, required_variables
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.roles import options_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import closest
 
 ARGUMENTS = {"directory": {"type": "path", "required": True}, "answers": {"type": "dict", "required": True}, "lock_images": {"type": "bool", "default": True}}
 SHORTEST_PASSWORD = 20
@@ -40,17 +52,18 @@ def password_file(answers: Answers) -> str:
     return os.environ.get("PLATFORM_VAULT_PASSWORD_FILE") or os.path.expanduser(f"~/.config/novacorrente/{answers.name}/vault-password")
 
 
-def known_hosts(answers: Answers) -> bytes:
-    """The keys that the user has accepted for these hosts already. No host is contacted."""
-    try:
-        found = [subprocess.run(["ssh-keygen", "-F", host], capture_output=True, check=False).stdout for host in answers.hosts]
-    except FileNotFoundError:
-        return b""
-    return b"".join(line for line in b"".join(found).splitlines(keepends=True) if not line.startswith(b"#"))
+def unknown_answers(variables: t.Iterable[str]) -> list[str]:
+    known = options_of(os.path.join(ROLES, "init"))
+    problems = []
+    for name in variables:
+        if name.startswith("init_") and name not in known:
+            guess = closest(name, known)
+            problems.append(f"{name} is no answer to init. " + (f"Did you mean {guess}?" if guess else f"Accepted are {', '.join(known)}."))
+    return problems
 
 
 class ActionModule(ActionBase):
-    """Writes a project on the controller."""
+    """Writes a project on the controller, and prepares the login on its hosts."""
 
     TRANSFERS_FILES = False
     _requires_connection = False
@@ -58,43 +71,90 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result = super().run(tmp, task_vars)
         _unused, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
+        self._root = os.path.abspath(args["directory"])
+        self._known_hosts = os.path.join(run_directory(), "known_hosts")
         try:
-            answers = read(plain(args["answers"]), [source.name for source in own_sources() if not source.descriptor.get("example")])
+            answers = self._read(plain(args["answers"]), task_vars or {})
+            inventory = f"inventories/{answers.environment}"
+            # The hosts and the lock file follow the inventory. One that was there before may differ from these answers.
+            is_new = not os.path.lexists(os.path.join(self._root, inventory, "hosts.yml"))
+            catalog = build(own_sources(), files.layout_of(answers).groups, lambda _host, variable: variable in files.switches_of(answers) or None)
+            self._check_controller(answers, catalog)
+            secrets = self._secrets(answers, inventory)
+            with open(self._known_hosts, "wb") as stream:
+                stream.write(first_login.known_keys(answers.hosts))
+            hosts = self._inspect(answers) if answers.inspect_hosts and is_new and not self._task.check_mode else []
+            if not answers.user and any(host.login == "root" for host in hosts):
+                answers = dataclasses.replace(answers, user=NEW_USER, from_root=True)
+            answers = dataclasses.replace(answers, architecture=machines.architecture_of(answers, hosts))
+            entries = machines.variables_of(answers, hosts)
+            if hosts and answers.from_root:
+                self._replace_root(answers, hosts)
         except Refused as refused:
             return {**result, "failed": True, "msg": ["Nothing was written.", *refused.args]}
-        self._root = os.path.abspath(args["directory"])
-        inventory = f"inventories/{answers.environment}"
-        catalog = build(own_sources(), files.layout_of(answers).groups, lambda _host, variable: variable in files.switches_of(answers) or None)
+        try:
+            result.update(self._write(answers, inventory, entries, secrets))
+        except OSError as error:
+            raise AnsibleActionFail(f"{error.filename or self._root} cannot be written: {error.strerror}. Fix that, and run this again.") from None
+        result.update(inventory=inventory, password_file=password_file(answers) if answers.secret_store == "vault" else "")
+        result["notes"] = notes.notes_of(answers, is_new, bool(hosts)) + result["notes"]
+        if args["lock_images"] and is_new and not self._task.check_mode:
+            try:
+                self._lock(answers, inventory, entries, [choice for entry in catalog.values() for choice in entry["images"]])
+            except (ImageError, OSError) as error:
+                again = f"cd {shlex.quote(self._root)} && ansible-playbook playbooks/images.yml -i {inventory}"
+                failure = ["The project is written, but its images are not locked.", str(error), f"Fix that, then run: {again}"]
+                result.update(failed=True, msg=[*result["notes"], *failure])
+        result["locked"] = os.path.exists(os.path.join(self._root, inventory, images.LOCK_FILE))
+        return result
+
+    def _read(self, given: dict[str, t.Any], variables: t.Iterable[str]) -> Answers:
+        unknown = unknown_answers(variables)
+        try:
+            answers = read(given, [source.name for source in own_sources() if not source.descriptor.get("example")])
+        except Refused as refused:
+            raise Refused(*unknown, *refused.args) from None
+        if unknown:
+            raise Refused(*unknown)
+        return answers
+
+    def _check_controller(self, answers: Answers, catalog: Catalog) -> None:
         needs = controller.needs_of([*(os.path.join(ROLES, name) for name in ("platform", "app")), *(entry["path"] for entry in catalog.values())])
         if answers.secret_store == "sops":
             needs = {**needs, "collections": [*needs["collections"], "community.sops"]}
         if missing := controller.commands(needs):
-            return {**result, "failed": True, "msg": ["Nothing was written. The controller lacks packages. Install them, and run this again:", *missing]}
-        # The lock file follows the inventory. One that was there before may differ from these answers.
-        is_new = not os.path.lexists(os.path.join(self._root, inventory, "hosts.yml"))
-        try:
-            packages = controller.needs_of(os.path.join(ROLES, name) for name in os.listdir(ROLES))["python"]
-            wanted = [
-                *self._secrets(answers, inventory),
-                *files.files_of(answers, packages),
-                TreeFile(f"{inventory}/.known_hosts", known_hosts(answers), "0644"),
-            ]
-            new = [item for item in wanted if not os.path.lexists(os.path.join(self._root, item.path))]
-            for item in () if self._task.check_mode else new:
-                files.create(os.path.join(self._root, item.path), item)
-        except OSError as error:
-            raise AnsibleActionFail(f"{error.filename or self._root} cannot be written: {error.strerror}. Fix that, and run this again.") from None
-        kept = [item.path for item in wanted if item not in new and read_file(os.path.join(self._root, item.path)) != item.content]
-        result.update(changed=bool(new), written=[item.path for item in new], kept=[path for path in kept if not path.endswith(".known_hosts")])
-        result.update(inventory=inventory, password_file=password_file(answers) if answers.secret_store == "vault" else "")
-        if args["lock_images"] and is_new and not self._task.check_mode:
-            try:
-                self._lock(answers, inventory, [choice for entry in catalog.values() for choice in entry["images"]])
-            except (ImageError, OSError) as error:
-                again = f"cd {shlex.quote(self._root)} && ansible-playbook playbooks/images.yml -i {inventory}"
-                result.update(failed=True, msg=["The project is written, but its images are not locked.", str(error), f"Fix that, then run: {again}"])
-        result["locked"] = os.path.exists(os.path.join(self._root, inventory, images.LOCK_FILE))
-        return result
+            raise Refused("The controller lacks packages. Install them, and run this again:", *missing)
+
+    def _inspect(self, answers: Answers) -> list[machines.Facts]:
+        return [first_login.inspect(login, answers.user, answers.from_root, self._known_hosts) for login in answers.hosts]
+
+    def _replace_root(self, answers: Answers, hosts: list[machines.Facts]) -> None:
+        """Root's login is closed only when the new user's works on every host."""
+        for login, host in zip(answers.hosts, hosts, strict=True):
+            if host.login == "root":
+                first_login.create_user(login, answers.user, self._known_hosts)
+        for login in answers.hosts:
+            first_login.close_root(login, answers.user, self._known_hosts)
+
+    def _write(self, answers: Answers, inventory: str, entries: list[dict[str, str | int]], secrets: list[TreeFile]) -> dict[str, t.Any]:
+        packages = controller.needs_of(os.path.join(ROLES, name) for name in os.listdir(ROLES))["python"]
+        keys = TreeFile(f"{inventory}/.known_hosts", read_file(self._known_hosts) or b"", "0644")
+        # hosts.yml is last: a run that is interrupted before it starts over.
+        wanted = sorted([*secrets, keys, *files.files_of(answers, packages, entries)], key=lambda item: item.path == f"{inventory}/hosts.yml")
+        new = [item for item in wanted if not os.path.lexists(os.path.join(self._root, item.path))]
+        there = {item.path: read_file(os.path.join(self._root, item.path)) or b"" for item in wanted if item not in new}
+        kept = {item.path: item for item in wanted if item.path in there and there[item.path] != item.content and item is not keys}
+        said, extended = [], False
+        if "ansible.cfg" in kept and (lines := existing.missing_settings(there["ansible.cfg"], kept["ansible.cfg"].content)):
+            said += ["Your ansible.cfg lacks settings that the project needs. Add them before you go on:", *(f"  {line}" for line in lines)]
+        if kept.pop(".dockerignore", None) and (content := existing.with_inventories_ignored(there[".dockerignore"])) != there[".dockerignore"]:
+            said.append("Added inventories to .dockerignore, so that no image gets the vault or the CA.")
+            extended = True
+            if not self._task.check_mode:
+                write_file(os.path.realpath(os.path.join(self._root, ".dockerignore")), TreeFile(".dockerignore", content, "0644"), None)
+        for item in () if self._task.check_mode else new:
+            files.create(os.path.join(self._root, item.path), item)
+        return {"changed": bool(new) or extended, "written": [item.path for item in new], "kept": list(kept), "notes": said}
 
     def _secrets(self, answers: Answers, inventory: str) -> list[TreeFile]:
         """The password comes before the vault, so that no interruption leaves a vault that nothing opens."""
@@ -110,9 +170,10 @@ class ActionModule(ActionBase):
         vault = TreeFile(f"{inventory}/{secret_files.VAULT_FILE}", secret_files.new_vault(new_secrets(), password), "0600")
         return [TreeFile(path, password + b"\n", "0600"), vault] if there is None else [vault]
 
-    def _lock(self, answers: Answers, inventory: str, choices: list[str]) -> None:
+    def _lock(self, answers: Answers, inventory: str, entries: list[dict[str, str | int]], choices: list[str]) -> None:
         layout = files.layout_of(answers)
-        registry = "".join(f"{ipv4(layout.hosts[host])}:5000" for host in layout.groups.get("registry", ()))
+        addresses = {host: str(entry.get("platform_address", entry["ansible_host"])) for host, entry in zip(layout.hosts, entries, strict=True)}
+        registry = "".join(f"{ipv4(addresses[host])}:5000" for host in layout.groups.get("registry", ()))
         destination = images.Destination(registry, answers.push_to, answers.architecture)
         sources = images.wanted(choices, files.sources_of(answers), destination)
         images_fetch.lock(os.path.join(self._root, inventory), self._root, sources, destination, Access())

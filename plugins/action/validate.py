@@ -24,6 +24,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.opti
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import unparsed_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.addresses import check_addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.apps import check_app_clusters, check_apps, check_same_apps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.architecture import Offered, built_for, check_architecture
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_clusters, check_groups, check_unused_groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import ERROR
@@ -190,9 +191,10 @@ class ActionModule(ActionBase):
             self._check_secret_templates(findings, name, raw[name], secrets)
         if online and managed:
             divert(self._app_view({**raw[managed[0]], "hostvars": task_vars["hostvars"]}).value("__platform_tunnel", ""))
+        architectures: Offered = {}
         if inventory.applications() or misfits:
             view = functools.cache(lambda host: self._app_view({**raw[host], "hostvars": task_vars["hostvars"]}))
-            check_apps(findings, inventory.applications(), catalog, misfits, view, managed[0], online)
+            architectures = check_apps(findings, inventory.applications(), catalog, misfits, view, managed[0], online)
         if online and not asked and inventory.value("platform_kubernetes", {}):
             check_app_clusters(findings, inventory, inventory.value("rollout_only", ""))
         catalog = {name: entry for name, entry in catalog.items() if not asked or name in asked}
@@ -215,7 +217,8 @@ class ActionModule(ActionBase):
         check_monitored_names(findings, {} if asked else hosts, catalog)
         check_clusters(findings, hosts, tiers)
         check_ports(findings, hosts, tiers)
-        self._check_images(findings, hosts, tiers, online)
+        locked = plain(inventory.value("registry_locked", {}))
+        self._check_images(findings, hosts, tiers, online, bool(locked))
         self._check_ca(findings, hosts)
         check_edge_certificate(findings, hosts, datetime.datetime.now(datetime.UTC))
         check_risks(findings, hosts, tiers_of({**self._known, **catalog}))
@@ -227,6 +230,10 @@ class ActionModule(ActionBase):
         if online and not asked and "rollout_only" not in task_vars:
             self._inputs = fingerprints.inputs(catalog, groups, {view.name: self._all_values(view) for view in views})
         shown = {view.name: self._summary(view, tiers) for view in views}
+        for each in views:
+            own = [name for name, entry in each.tiers.items() if not entry["remote"]]
+            built = built_for(locked, [*own, *(choice for entry in each.tiers.values() for choice in entry["images"])])
+            shown[each.name]["architectures"] = built | {f"platform_apps.{name}.image": architectures[name] for name in own if name in architectures}
         hidden = {str(text) for view in views for name in view.values if name in secrets or SECRET_NAME.search(name) for text in texts(view.values[name])}
         return findings, shown, hidden
 
@@ -426,8 +433,8 @@ class ActionModule(ActionBase):
                 mend="Encrypt the file (ansible-vault encrypt), or move the secret to group_vars/all/vault.yml, and change the secret.",
             )
 
-    def _check_images(self, findings: Findings, hosts: dict[str, t.Any], tiers: Tiers, online: bool) -> None:
-        images = check_images(findings, hosts, tiers)
+    def _check_images(self, findings: Findings, hosts: dict[str, t.Any], tiers: Tiers, online: bool, locked: bool) -> None:
+        images = check_images(findings, hosts, tiers, locked)
         sources: list[t.Any] = []
         for values in hosts.values():
             listed = values.get("registry_images")
@@ -504,6 +511,7 @@ class ActionModule(ActionBase):
         for host, answer in preflight.items():
             if host in hosts:
                 check_preflight_result(findings, host, hosts[host].get("connection", {}), answer)
+                check_architecture(findings, host, answer.get("preflight", {}).get("architecture", ""), hosts[host].get("architectures", {}))
             else:
                 # Without a tier it is of interest only if one still runs there.
                 left = [finding for finding in answer.get("findings") or () if finding["code"] == "TIER_LEFT"]

@@ -62,6 +62,11 @@ kept:
   returned: success
   type: list
   elements: str
+notes:
+  description: What the user should know or do next, a line each.
+  returned: success
+  type: list
+  elements: str
 inventory:
   description: The inventory's directory, relative to the project.
   returned: success

@@ -119,10 +119,23 @@ def inspect(image: Image, access: Access, folder: str, skopeo: str = "skopeo") -
     return ImageConfig(reference, config.get("Entrypoint") or [], config.get("Cmd") or [], config.get("User") or "", architectures)
 
 
+def answer_file(image: Image, folder: str) -> str:
+    return os.path.join(folder, f"image-{hashlib.sha256(repr(image).encode()).hexdigest()}.json")
+
+
+def resolved(reference: str, folder: str) -> ImageConfig | None:
+    """What `resolve` has found in this run. No registry is asked."""
+    try:
+        with open(answer_file(image_of(reference), folder), encoding="utf-8") as stream:
+            return ImageConfig(**json.load(stream))
+    except (ImageError, FileNotFoundError, ValueError):
+        return None
+
+
 def resolve(reference: str, access: Access, folder: str) -> ImageConfig:
     """The same answer for all hosts, also where the tag moves meanwhile. ``folder`` lasts as long as the run, and its processes share it."""
     image = image_of(reference)
-    with open(os.path.join(folder, f"image-{hashlib.sha256(repr(image).encode()).hexdigest()}.json"), "a+", encoding="utf-8") as stream:
+    with open(answer_file(image, folder), "a+", encoding="utf-8") as stream:
         fcntl.flock(stream, fcntl.LOCK_EX)
         stream.seek(0)
         if known := stream.read():

@@ -9,41 +9,59 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
-import ipaddress
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import RESERVED
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, layout
+from ansible.module_utils.parsing.convert_bool import boolean
 
-LABEL = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
-DOMAIN = rf"({LABEL}\.)+[a-z]([a-z0-9-]{{0,61}}[a-z0-9])?"
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import RESERVED
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, layout, typed
+
 NAME = (r"(?=.{1,32}$)[a-z][a-z0-9]*(-[a-z0-9]+)*", "at most 32 small letters, digits and hyphens, beginning with a letter")
 # Patterns and their descriptions. None of them lets through a character that YAML, Jinja or a shell would interpret.
 TEXTS = {
     "name": NAME,
     "environment": NAME,
     "app": NAME,
-    "domain": (DOMAIN, "a fully qualified host name in small letters, such as shop.example.org"),
-    "user": (r"(?!root$)([a-z_][a-z0-9_.-]{0,31})?", "a user other than root who may use sudo, or nothing for the user in your SSH configuration"),
+    "user": (f"({typed.USER})?", "the name of a user, or nothing for the user in init_hosts or in your SSH configuration"),
     "push_to": (f"({images.PUSH_TO.pattern})?", "a registry and a path, such as ghcr.io/team, or nothing"),
     "age_recipient": (r"(age1[a-z0-9]{58})?", "a public key from age-keygen, or nothing"),
     "collection_url": (r"(https|ssh|git\+file)://[\w@.:/~-]+|git@[\w.:/~-]+", "a Git URL without a password"),
     "collection_version": (r"\w[\w./-]*", "a tag, a branch or a commit"),
     "secret_store": (r"vault|sops", "vault or sops"),
-    "architecture": (r"amd64|arm64", "amd64 or arm64"),
+    "architecture": (r"(amd64|arm64)?", "amd64 or arm64, or nothing for that of the hosts"),
+    "profile": (f"({'|'.join(layout.PROFILES)})?", f"one of {', '.join(layout.PROFILES)}, or nothing to choose by the number of hosts"),
+    "acme_directory": (r"(none|https://[\w.:/~-]+)?", "the https URL of an ACME directory, none, or nothing for Let's Encrypt"),
+    "acme_email": (r"([\w.+-]+@[\w.-]+)?", "an e-mail address, or nothing"),
+    "acme_ca_path": (r"(/[\w@+./ -]+)?", "the absolute path of a file with certificates, or nothing"),
+    "inspect_hosts": (r"(?i)(auto|true|false|yes|no)?", "true, false or auto"),
 }
+READERS: dict[str, t.Callable[[t.Any], t.Any]] = {
+    "hosts": typed.logins,
+    "domain": typed.domain,
+    "image": typed.image,
+    "port": typed.port,
+    "services": typed.services,
+    "operations_networks": typed.networks,
+}
+LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory"
+# No public authority issues for these: RFC 2606, 6761, 6762 and 8375.
+PRIVATE_DOMAIN = re.compile(r"(^|\.)(test|example|invalid|localhost|local|internal|home\.arpa|example\.(com|net|org))$")
+NEW_USER = "deploy"
+SHORTEST_BUCKET = 3
 
 
 @dataclasses.dataclass(frozen=True)
 class Answers:
-    """The options of the role init, without their prefix."""
+    """The options of the role init, without their prefix. ``user`` is who deploys; with ``from_root`` init creates that user."""
 
     name: str
     environment: str
     app: str
     domain: str
     user: str
+    from_root: bool
+    inspect_hosts: bool
     push_to: str
     age_recipient: str
     collection_url: str
@@ -51,7 +69,10 @@ class Answers:
     secret_store: str
     architecture: str
     profile: str
-    hosts: list[str]
+    acme_directory: str
+    acme_email: str
+    acme_ca_path: str
+    hosts: list[typed.Login]
     services: list[str]
     operations_networks: list[str]
     vip: str
@@ -64,63 +85,81 @@ class Refused(Exception):
     """Its arguments are the problems, a sentence each."""
 
 
-def words(value: t.Any) -> list[str]:
-    """A list, or a text with commas or spaces, as a prompt or -e gives it."""
-    return [str(item) for item in value] if isinstance(value, list) else re.findall(r"[^,\s]+", str(value or ""))
+class Reading:
+    """The answers that could be read, and the problems of the others."""
+
+    def __init__(self, given: t.Mapping[str, t.Any]) -> None:
+        self.given = given
+        self.values: dict[str, t.Any] = {}
+        self.problems: list[str] = []
+        for key, (pattern, accepted) in TEXTS.items():
+            self.values[key] = self.text(key)
+            self.demand(re.fullmatch(pattern, self.values[key], re.ASCII), key, accepted)
+        for key, reader in READERS.items():
+            try:
+                self.values[key] = reader(given[key])
+            except ValueError as error:
+                self.demand(False, key, str(error))
+
+    def text(self, key: str) -> str:
+        return "" if self.given.get(key) is None else str(self.given[key]).strip()
+
+    def demand(self, holds: object, key: str, accepted: str) -> None:
+        if not holds:
+            value = self.given.get(key, "")
+            hidden = key == "collection_url" or str(value).upper().startswith("AGE-SECRET")
+            self.problems.append(f"init_{key} is {'not accepted' if hidden else repr(value)}. Accepted is {accepted}.")
 
 
-def is_address(text: str) -> bool:
-    try:
-        address = ipaddress.IPv4Address(text)
-    except ValueError:
-        return False
-    return not (address.is_unspecified or address.is_multicast)
+def read_login(reading: Reading) -> None:
+    values = reading.values
+    written = next((login.user for login in values["hosts"] if login.user), "")
+    named = {written, values["user"]} - {"", "root"}
+    reading.demand(len(named) < 2, "user", f"nothing, or {written} as in init_hosts")
+    values["from_root"] = "root" in (written, values["user"])
+    values["user"] = min(named, default=NEW_USER if values["from_root"] else "")
+    if values["inspect_hosts"].lower() in ("", "auto"):
+        # Answers for earlier releases always name the operators' networks, and contacted no host.
+        values["inspect_hosts"] = values["from_root"] or not typed.words(reading.given["operations_networks"])
+    else:
+        values["inspect_hosts"] = boolean(values["inspect_hosts"], strict=False)
+    reading.demand(values["inspect_hosts"] or not values["from_root"], "inspect_hosts", "true, since init has to create a user in place of root")
+    if not values["inspect_hosts"]:
+        addresses = [login.host for login in values["hosts"]]
+        usable = all(typed.is_usable(host) or not typed.is_address(host) for host in addresses) and len(set(addresses)) == len(addresses)
+        reading.demand(usable, "hosts", f"a different address for each host, outside the loopback and {typed.CONTAINER_POOL}, or init_inspect_hosts: true")
 
 
-def is_network(text: str) -> bool:
-    try:
-        ipaddress.IPv4Network(text)
-    except ValueError:
-        return False
-    return True
+def read_layout(reading: Reading) -> None:
+    values = reading.values
+    hosts, services, vip = values["hosts"], values["services"], values["vip"]
+    profile = values["profile"] = values["profile"] or layout.profile_for(len(hosts), services)
+    if profile in layout.PROFILES:
+        least, most = layout.host_range(profile, services)
+        count = str(least) if least == most else f"{least} or more"
+        reading.demand(least <= len(hosts) <= most, "hosts", f"a list of {count} for the profile {profile} and these services, or another init_profile")
+    reading.demand(len(hosts) >= 3 or "minio" not in services, "services", "a list without minio, which needs three hosts")
+    reading.demand("minio" not in services or len(values["app"]) >= SHORTEST_BUCKET, "app", "a name of three characters or more, since it names a bucket")
+    usable = typed.is_usable(vip) and vip not in [login.host for login in hosts]
+    reading.demand(usable or (not vip and profile != "production"), "vip", "a free IPv4 address in the network of the hosts")
 
 
 def read(given: t.Mapping[str, t.Any], taken: t.Container[str] = ()) -> Answers:
     """``taken`` has the names of the collection's tiers. Raises Refused with all problems at once."""
-    problems: list[str] = []
-
-    def demand(holds: object, key: str, accepted: str) -> None:
-        if not holds:
-            hidden = key == "collection_url" or str(given[key]).upper().startswith("AGE-SECRET")
-            problems.append(f"init_{key} is {'not accepted' if hidden else repr(given[key])}. Accepted is {accepted}.")
-
-    texts = {key: "" if given[key] is None else str(given[key]).strip() for key in (*TEXTS, "profile", "vip", "image", "port")}
-    for key, (pattern, accepted) in TEXTS.items():
-        demand(re.fullmatch(pattern, texts[key], re.ASCII), key, accepted)
-    demand(texts["app"] not in taken and texts["app"] not in (*RESERVED, *images.DEFAULT_SOURCES), "app", "a name that the platform does not use itself")
-    demand(texts["secret_store"] != "sops" or texts["age_recipient"], "age_recipient", "a public key from age-keygen, which SOPS encrypts to")
-    demand(re.fullmatch("[0-9]{1,5}", texts["port"]) and 0 < int(texts["port"]) < 65536, "port", "a number from 1 to 65535")
-    demand(images.is_source(texts["image"]), "image", images.SOURCE_FORMS)
-    sources = given["sources"]
-    demand(not images.source_problems(sources, "init_sources"), "sources", f"a dictionary of image names, each with {images.SOURCE_FORMS}")
-
-    hosts, services, networks = (words(given[key]) for key in ("hosts", "services", "operations_networks"))
-    named = all(is_address(host) or re.fullmatch(rf"(?=.*[a-z]){LABEL}(\.{LABEL})*", host) for host in hosts)
-    demand(hosts and named and len(set(hosts)) == len(hosts), "hosts", "one or more different IPv4 addresses or DNS names, separated by commas")
-    reaching = "one or more IPv4 addresses or networks, such as 192.0.2.0/24, among them that of this controller"
-    demand(networks and all(map(is_network, networks)), "operations_networks", reaching)
-    demand(set(services) <= set(layout.SERVICES), "services", f"any of {', '.join(layout.SERVICES)}")
-    profile = texts["profile"] or layout.profile_for(len(hosts))
-    demand(profile in layout.PROFILES, "profile", f"one of {', '.join(layout.PROFILES)}, or nothing to choose by the number of hosts")
-    if hosts and profile in layout.PROFILES:
-        least, most = layout.host_range(profile, services)
-        demand(least <= len(hosts) <= most, "hosts", f"a list of {least}{'' if least == most else ' or more'} for the profile {profile} and these services")
-        demand(profile != "one_host" or "minio" not in services, "services", "a list without minio, which needs three hosts")
-        usable = is_address(texts["vip"]) and texts["vip"] not in hosts
-        demand(usable or (profile == "one_host" and not texts["vip"]), "vip", "a free IPv4 address in the network of the hosts")
-    if problems:
-        raise Refused(*problems)
-    networks = [str(ipaddress.IPv4Network(network)) for network in networks]
-    port = int(texts.pop("port"))
-    services = [name for name in layout.SERVICES if name in services]
-    return Answers(**{**texts, "profile": profile}, hosts=hosts, services=services, operations_networks=networks, port=port, sources=dict(sources))
+    reading = Reading(given)
+    values, demand = reading.values, reading.demand
+    values.update(vip=reading.text("vip"), sources=given["sources"])
+    demand(values["app"] not in taken and values["app"] not in (*RESERVED, *images.DEFAULT_SOURCES), "app", "a name that the platform does not use itself")
+    demand(values["secret_store"] != "sops" or values["age_recipient"], "age_recipient", "a public key from age-keygen, which SOPS encrypts to")
+    demand(not images.source_problems(values["sources"], "init_sources"), "sources", f"a dictionary of image names, each with {images.SOURCE_FORMS}")
+    if "hosts" in values:
+        read_login(reading)
+        if "services" in values:
+            read_layout(reading)
+    if reading.problems:
+        raise Refused(*reading.problems)
+    if values["acme_directory"] == "none":
+        values["acme_directory"] = ""
+    elif not values["acme_directory"] and not PRIVATE_DOMAIN.search(values["domain"]):
+        values["acme_directory"] = LETS_ENCRYPT
+    return Answers(**values)

@@ -25,14 +25,16 @@ NO_WRAPPER = ("init.yml", "lab.yml")
 # The template of each path. Files that begin with a dot would be left out of the collection's archive.
 PROJECT = {
     "ansible.cfg": "ansible.cfg.j2",
-    ".gitignore": "gitignore",
     ".dockerignore": "dockerignore",
-    "requirements.txt": "requirements.txt.j2",
+    # These two have places of their own, since an application's repository has files of these names.
+    "inventories/.gitignore": "gitignore",
+    "tools/requirements.txt": "requirements.txt.j2",
     "collections/requirements.yml": "collections.j2",
     "tools/vault-password": "vault-password.j2",
     "tools/ci": "ci",
     **{f".github/workflows/{name}.yml": f"workflows/{name}.yml" for name in ("deploy", "rollback", "schedule")},
 }
+BUILD_RUNNER = b"runs-on: ubuntu-24.04 # has the hosts' architecture"
 INVENTORY = {"hosts.yml": "hosts.j2", "group_vars/all/main.yml": "main.j2", "group_vars/all/apps.yml": "apps.j2"}
 
 
@@ -43,7 +45,7 @@ def sources_of(answers: Answers) -> dict[str, str]:
 
 
 def layout_of(answers: Answers) -> layout.Layout:
-    return layout.lay_out(answers.profile, answers.hosts, answers.services, registry=not answers.push_to)
+    return layout.lay_out(answers.profile, [login.host for login in answers.hosts], answers.services, not answers.push_to, bool(answers.vip))
 
 
 def switches_of(answers: Answers) -> list[str]:
@@ -56,8 +58,8 @@ def wrapper(playbook: str) -> bytes:
     return f"---\n- name: Run the platform's playbook {name}\n  import_playbook: novacorrente.platform.{name}\n".encode()
 
 
-def files_of(answers: Answers, packages: t.Sequence[str]) -> list[TreeFile]:
-    """All but the secrets and the lock file. ``packages`` are the controller's Python packages."""
+def files_of(answers: Answers, packages: t.Sequence[str], entries: t.Sequence[t.Mapping[str, str | int]]) -> list[TreeFile]:
+    """All but the secrets and the lock file. ``packages`` are the controller's Python packages, and ``entries`` the variables of each host."""
     # Other delimiters, since what is written has Ansible's.
     environment = jinja2.Environment(
         "<%",
@@ -74,6 +76,7 @@ def files_of(answers: Answers, packages: t.Sequence[str]) -> list[TreeFile]:
     values = {
         **dataclasses.asdict(answers),
         "layout": layout_of(answers),
+        "entries": dict(zip(layout_of(answers).hosts, entries, strict=True)),
         "uses": dict(layout.SERVICES[name] for name in answers.services),
         "sources": sources_of(answers),
         "switches": switches_of(answers),
@@ -85,7 +88,8 @@ def files_of(answers: Answers, packages: t.Sequence[str]) -> list[TreeFile]:
         if name.endswith(".j2"):
             return environment.get_template(name).render(values).encode()
         with open(os.path.join(TEMPLATES, name), "rb") as stream:
-            return stream.read()
+            text = stream.read()
+        return text.replace(BUILD_RUNNER, BUILD_RUNNER.replace(b" #", b"-arm #")) if answers.architecture == "arm64" else text
 
     named = {**PROJECT, **{f"inventories/{answers.environment}/{path}": name for path, name in INVENTORY.items()}}
     found = [TreeFile(path, content(name), "0755" if path.startswith("tools/") else "0644") for path, name in named.items()]

@@ -40,6 +40,10 @@ def build(name: str, source: str, base: str, architecture: str, archive: str) ->
     context = os.path.join(base, given) if given else os.path.join(DOCKERFILES, name)
     if not os.path.isfile(os.path.join(context, "Dockerfile")):
         raise ImageError(f"there is no Dockerfile in {context}")
+    try:
+        run("docker", "version")
+    except ImageError as error:
+        raise ImageError(f"{error}. Start Docker; on Linux also run `sudo usermod --append --groups docker $USER`, and log in again") from None
     tag = f"novacorrente-build/{name}:{secrets.token_hex(4)}"
     run("docker", "build", f"--platform=linux/{architecture}", f"--tag={tag}", context)
     try:

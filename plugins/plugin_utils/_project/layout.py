@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The three profiles: which host is in which group, and which risks that takes. Pure.
+"""The profiles: which host is in which group, and which risks that takes. Pure.
 
 Private to this collection.
 """
@@ -13,7 +13,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import MAX_HOSTS
 
-PROFILES = ("one_host", "three_hosts", "production")
+PROFILES = ("one_host", "three_hosts", "shared_hosts", "production")
 # By tier: the name under which applications use it, and the variables that the first application gets.
 SERVICES = {
     "postgresql": ("postgresql", {"DATABASE_URL": "url"}),
@@ -52,8 +52,13 @@ class Layout:
         return [group for group in RISKS if len(self.groups.get(group, ())) == 1]
 
 
-def profile_for(count: int) -> str:
-    return "one_host" if count <= 1 else "three_hosts" if count <= 3 else "production"
+def profile_for(count: int, services: t.Collection[str]) -> str:
+    """The first profile that takes so many hosts."""
+    for profile in ("one_host", "three_hosts", "production"):
+        least, most = host_range(profile, services)
+        if least <= count <= most:
+            return profile
+    return "shared_hosts"
 
 
 def data_hosts(services: t.Collection[str]) -> int:
@@ -62,23 +67,25 @@ def data_hosts(services: t.Collection[str]) -> int:
 
 
 def host_range(profile: str, services: t.Collection[str]) -> tuple[int, int]:
-    return {"one_host": (1, 1), "three_hosts": (3, 3)}.get(profile, (5 + data_hosts(services), MAX_HOSTS))
+    return {"one_host": (1, 1), "three_hosts": (3, 3), "shared_hosts": (2, MAX_HOSTS)}.get(profile, (5 + data_hosts(services), MAX_HOSTS))
 
 
 def numbered(prefix: str, count: int) -> list[str]:
     return [f"{prefix}{number}" for number in range(1, count + 1)]
 
 
-def lay_out(profile: str, addresses: t.Sequence[str], services: t.Collection[str], registry: bool) -> Layout:
-    """In production the addresses go, in their order, to the edge, the applications, the data and operations."""
+def lay_out(profile: str, addresses: t.Sequence[str], services: t.Collection[str], registry: bool, vip: bool = True) -> Layout:
+    """In production the addresses go, in their order, to the edge, the applications, the data and operations. Without a ``vip`` the edge has one host."""
     if profile == "production":
         edge, data, ops = numbered("edge", 2), numbered("data", data_hosts(services)), ["ops1"]
         apps = numbered("app", len(addresses) - len(edge + data + ops))
         names = edge + apps + data + ops
     else:
         names = apps = data = numbered("node", len(addresses))
-        edge, ops = names[:2], names[-1:]
-    members = {"postgresql": data[:3], "mongodb": data[:3], "redis": data[:3], "neo4j": data[-1:], "minio": data}
+        edge, ops = names[: 2 if vip else 1], names[-1:]
+    # Two members have no majority after the loss of one, and so are no better than one.
+    cluster = data[:3] if len(data) >= 3 else data[:1]
+    members = {"postgresql": cluster, "mongodb": cluster, "redis": cluster, "neo4j": data[-1:], "minio": data[:4]}
     groups = {
         "edge": edge,
         APP_GROUP: apps,

@@ -15,6 +15,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of, resolve
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory, clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import api_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import kubernetes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
@@ -43,8 +44,13 @@ def check_same_apps(findings: Findings, given: t.Mapping[str, t.Any]) -> bool:
     return not differing
 
 
-def check_apps(findings: Findings, names: t.Iterable[str], catalog: Catalog, misfits: t.Iterable[spec.Problem], view: View, first: str, online: bool) -> None:
-    """``misfits`` is what the catalog has found. An application without hosts is read as the host ``first`` sees it."""
+def check_apps(
+    findings: Findings, names: t.Iterable[str], catalog: Catalog, misfits: t.Iterable[spec.Problem], view: View, first: str, online: bool
+) -> dict[str, t.Sequence[str]]:
+    """``misfits`` is what the catalog has found. An application without hosts is read as the host ``first`` sees it.
+
+    Returns the architectures of each application's image, if a registry has told them.
+    """
 
     def hosts_of(name: str) -> list[str]:
         return list(catalog[name]["hosts"]) if name in catalog else [first]
@@ -62,6 +68,11 @@ def check_apps(findings: Findings, names: t.Iterable[str], catalog: Catalog, mis
                 images.setdefault(app["image"], {}).setdefault(name, []).append(host)
     if images:
         check_app_images(findings, images, view, [host for entry in catalog.values() if entry["kind"] == "service" for host in entry["hosts"]], online)
+    architectures = {}
+    for reference, users in images.items():
+        if config := image.resolved(reference, run_directory()):
+            architectures.update(dict.fromkeys(users, config.architectures))
+    return architectures
 
 
 def check_app_clusters(findings: Findings, inventory: Inventory, only: str) -> None:

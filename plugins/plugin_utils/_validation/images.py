@@ -24,6 +24,7 @@ REFERENCE = re.compile(
     r"(?:@(?P<digest>sha256:[0-9a-f]{64}))?$"
 )
 REFERENCE_FORM = "host[:port]/name@sha256:<64 hexadecimal digits>"
+LOCK_IMAGES = "Run playbooks/images.yml, which adds it to group_vars/all/images.lock.yml."
 
 
 @dataclasses.dataclass(frozen=True)
@@ -50,8 +51,8 @@ def parse_image(reference: t.Any) -> Image | None:
     return Image(registry, match.group("name"), match.group("tag"), match.group("digest"))
 
 
-def check_images(findings: Findings, hosts: Hosts, tiers: Tiers) -> dict[str, Image]:
-    """Form and completeness of platform_images. Returns the parsed ones, by the reference's text."""
+def check_images(findings: Findings, hosts: Hosts, tiers: Tiers, locked: bool = False) -> dict[str, Image]:
+    """Form and completeness of platform_images, which a lock file sets if ``locked``. Returns the parsed ones, by the reference's text."""
     good: dict[str, Image] = {}
     for host, values in hosts.items():
         images = values.get("platform_images")
@@ -70,7 +71,7 @@ def check_images(findings: Findings, hosts: Hosts, tiers: Tiers) -> dict[str, Im
                     variable=f"platform_images.{wanted}",
                     value="undefined",
                     accepted=REFERENCE_FORM,
-                    mend=f"Add {wanted} to platform_images (group_vars/all/images.yml).",
+                    mend=f"Add {wanted} to platform_images." if images and not locked else LOCK_IMAGES,
                 )
         for name, reference in sorted(images.items()):
             if not reference:

@@ -18,7 +18,11 @@ init_secret_store: vault
 init_age_recipient: ""
 init_push_to: ""
 init_sources: {}
-init_architecture: amd64
+init_architecture: ""
+init_inspect_hosts: auto
+init_acme_directory: ""
+init_acme_email: ""
+init_acme_ca_path: ""
 init_lock_images: true
 init_collection_url: https://github.com/novacorrente/platform.git
 init_collection_version: main

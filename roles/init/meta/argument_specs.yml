@@ -16,7 +16,7 @@ argument_specs:
       init_hosts:
         type: raw
         default: ""
-        description: IPv4 addresses or DNS names of the hosts, as a list or separated by commas.
+        description: The hosts as C([user@]host[:port]), with IPv4 addresses or DNS names, as a list or separated by commas.
       init_domain:
         type: str
         default: ""
@@ -36,19 +36,19 @@ argument_specs:
       init_vip:
         type: str
         default: ""
-        description: A free address in the network of the edge hosts. One host needs none.
+        description: A free address in the network of the edge hosts. Without one, only the first host runs the edge. The profile C(production) needs one.
       init_operations_networks:
         type: raw
         default: ""
-        description: Addresses or networks of the controller and the operators, as the hosts see them.
+        description: Addresses or networks that may reach databases and consoles without SSH. The controller needs none.
       init_user:
         type: str
         default: ""
-        description: The SSH user, who may use sudo and is not root. Empty leaves it to your SSH configuration.
+        description: The SSH user, who may use sudo. With a root login it is created, by default as C(deploy). Empty leaves it to your SSH configuration.
       init_profile:
         type: str
         default: ""
-        description: C(one_host), C(three_hosts) or C(production). Empty chooses by the number of hosts.
+        description: C(one_host), C(three_hosts), C(shared_hosts) or C(production). Empty chooses by the number of hosts.
       init_name:
         type: str
         default: platform
@@ -68,7 +68,7 @@ argument_specs:
       init_age_recipient:
         type: str
         default: ""
-        description: A public age key, for SOPS.
+        description: A public age key, for SOPS. With Ansible Vault it becomes C(backup_escrow_recipient).
       init_push_to:
         type: str
         default: ""
@@ -79,8 +79,24 @@ argument_specs:
         description: Becomes C(registry_sources).
       init_architecture:
         type: str
-        default: amd64
-        description: Becomes C(registry_architecture).
+        default: ""
+        description: Becomes C(registry_architecture). Empty takes that of the hosts, or C(amd64) if they are not contacted.
+      init_inspect_hosts:
+        type: raw
+        default: auto
+        description: Whether init logs in to the hosts. V(auto) does, unless C(init_operations_networks) is given and the login is not root's.
+      init_acme_directory:
+        type: str
+        default: ""
+        description: The ACME server's directory, or C(none). Empty takes Let's Encrypt, except for a reserved domain such as C(.test) or C(example.org).
+      init_acme_email:
+        type: str
+        default: ""
+        description: Becomes C(tls_acme_email).
+      init_acme_ca_path:
+        type: str
+        default: ""
+        description: Becomes C(tls_acme_ca_path).
       init_lock_images:
         type: bool
         default: true

@@ -22,6 +22,10 @@
       push_to: "{{ init_push_to }}"
       sources: "{{ init_sources }}"
       architecture: "{{ init_architecture }}"
+      inspect_hosts: "{{ init_inspect_hosts }}"
+      acme_directory: "{{ init_acme_directory }}"
+      acme_email: "{{ init_acme_email }}"
+      acme_ca_path: "{{ init_acme_ca_path }}"
       collection_url: "{{ init_collection_url }}"
       collection_version: "{{ init_collection_version }}"
   register: __init_project
@@ -38,8 +42,11 @@
       {% if __init_project.password_file %}
       Keep a copy of {{ __init_project.password_file }}. Without it the secrets cannot be read.
       {% endif %}
+      {% for note in __init_project.notes %}
+      {{ note }}
+      {% endfor %}
       Next, in the project's directory:
       {% if not __init_project.locked %}
         ansible-playbook playbooks/images.yml -i {{ __init_project.inventory }}
       {% endif %}
-        ansible-playbook site.yml -i {{ __init_project.inventory }}
+        ansible-playbook {{ 'novacorrente.platform.site' if 'site.yml' in __init_project.kept else 'site.yml' }} -i {{ __init_project.inventory }}

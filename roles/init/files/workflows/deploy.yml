@@ -12,7 +12,7 @@ concurrency: deploy-${{ github.sha }}
 jobs:
   build:
     name: Build and test
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-24.04 # has the hosts' architecture
     permissions:
       contents: read
       packages: write # pushes the image
@@ -59,7 +59,6 @@ jobs:
       packages: write # moves the environment's tag
     env:
       BASTION: ${{ vars.BASTION }}
-      NETWORK: ${{ vars.NETWORK }}
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
@@ -117,7 +116,6 @@ jobs:
       packages: write # moves the environment's tag
     env:
       BASTION: ${{ vars.BASTION }}
-      NETWORK: ${{ vars.NETWORK }}
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:

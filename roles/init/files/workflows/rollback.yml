@@ -18,7 +18,6 @@ jobs:
       contents: read
     env:
       BASTION: ${{ vars.BASTION }}
-      NETWORK: ${{ vars.NETWORK }}
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:

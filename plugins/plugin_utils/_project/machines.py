@@ -1,0 +1,92 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What follows from the facts of a project's hosts: their addresses, their size and their architecture. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import ipaddress
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ARCHITECTURES
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import typed
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import Answers, Refused
+
+# Interfaces of containers, virtual machines and VPNs.
+VIRTUAL = ("lo", "docker", "br-", "veth", "virbr", "cni", "podman", "lxc", "lxd", "tun", "tap", "wg", "tailscale", "zt")
+PRIVATE = [ipaddress.IPv4Network(network) for network in ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")]
+
+
+@dataclasses.dataclass(frozen=True)
+class Facts:
+    """As roles/init/files/host/facts.py prints them. ``ssh_address`` and ``ssh_port`` are where the connection arrived, after any NAT."""
+
+    login: str
+    machine: str
+    cpus: int
+    memory_mib: int
+    ssh_address: str
+    ssh_port: int
+    interfaces: t.Mapping[str, str]
+
+    @property
+    def addresses(self) -> list[str]:
+        """The usable ones, that of the connection first."""
+        found = [self.ssh_address, *(address for name, address in self.interfaces.items() if not name.startswith(VIRTUAL))]
+        return [address for address in dict.fromkeys(found) if typed.is_usable(address)]
+
+
+def same_network(one: str, other: str, prefix: int) -> bool:
+    return ipaddress.IPv4Address(one) in ipaddress.IPv4Network(f"{other}/{prefix}", strict=False)
+
+
+def is_private(address: str) -> bool:
+    return any(ipaddress.IPv4Address(address) in network for network in PRIVATE)
+
+
+def platform_addresses(hosts: t.Sequence[Facts], vip: str) -> list[str]:
+    """Where the hosts reach each other: in the virtual address's network, else in a private one that all have, else where SSH arrived."""
+    networks = [(vip, 22)] if vip else []
+    if len(hosts) > 1:
+        networks += [(address, 16) for address in hosts[0].addresses if is_private(address)]
+    for member, prefix in networks:
+        inside = [[address for address in host.addresses if same_network(address, member, prefix)] for host in hosts]
+        if all(inside) and len({found[0] for found in inside}) == len(hosts):
+            return [found[0] for found in inside]
+    return [host.addresses[0] for host in hosts]
+
+
+def architecture_of(answers: Answers, hosts: t.Sequence[Facts]) -> str:
+    """Raises Refused."""
+    found = sorted({ARCHITECTURES.get(host.machine, host.machine) for host in hosts})
+    if not found:
+        return answers.architecture or "amd64"
+    if len(found) > 1 or found[0] not in ARCHITECTURES.values():
+        raise Refused(f"The hosts of init_hosts have the architecture {' and '.join(found)}. Accepted are hosts that are all amd64, or all arm64.")
+    if answers.architecture not in ("", found[0]):
+        raise Refused(f"init_architecture is {answers.architecture!r}. Accepted is {found[0]}, which the hosts have, or nothing.")
+    return found[0]
+
+
+def variables_of(answers: Answers, hosts: t.Sequence[Facts]) -> list[dict[str, str | int]]:
+    """Each host's entry in hosts.yml. ``hosts`` is empty if they were not contacted. Raises Refused."""
+    entries: list[dict[str, str | int]] = [{"ansible_host": login.host, **({"ansible_port": login.port} if login.port else {})} for login in answers.hosts]
+    if not hosts:
+        return entries
+    for login, host in zip(answers.hosts, hosts, strict=True):
+        if not host.addresses:
+            raise Refused(f"{login.host} has no usable address. Accepted is a host with an IPv4 address outside {typed.CONTAINER_POOL}.")
+    addresses = platform_addresses(hosts, answers.vip)
+    if len({*addresses, answers.vip}) <= len(hosts):
+        raise Refused(f"The hosts have the addresses {', '.join(addresses)}. Accepted are different ones, and an init_vip that none of them has.")
+    for entry, host, address in zip(entries, hosts, addresses, strict=True):
+        if address != entry["ansible_host"]:
+            entry["platform_address"] = address
+        if host.ssh_port != entry.get("ansible_port", 22):
+            entry["host_ssh_port"] = host.ssh_port
+        entry.update(platform_host_cpus=host.cpus, platform_host_memory_mib=host.memory_mib)
+    return entries

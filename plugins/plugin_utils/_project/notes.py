@@ -1,0 +1,29 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What `init` tells its user about the choices that it has made. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import LETS_ENCRYPT, Answers
+
+
+def notes_of(answers: Answers, is_new: bool, inspected: bool) -> list[str]:
+    if not is_new:
+        return [f"inventories/{answers.environment} exists, so the answers were not applied to it. Edit its files, or choose another init_environment."]
+    notes = []
+    if not inspected:
+        notes.append(f"No host was contacted, so the project assumes {answers.architecture} and no NAT, and its limits do not follow the hosts' size.")
+    elif answers.from_root:
+        notes.append(f"The user {answers.user} has root's SSH keys and sudo. Root can no longer log in by SSH.")
+    notes.append(f"Point {answers.domain} at {answers.vip or answers.hosts[0].host}, and open the ports 80 and 443 at your provider.")
+    if len(answers.hosts) > 1 and not answers.vip:
+        notes.append("Without init_vip, only the first host runs the edge.")
+    if answers.acme_directory == LETS_ENCRYPT:
+        notes.append("site.yml orders certificates from Let's Encrypt, and so agrees to its terms. To decline, remove tls_acme_directory from main.yml.")
+    elif not answers.acme_directory:
+        notes.append(f"No public certificate is ordered for {answers.domain}. Browsers need inventories/{answers.environment}/.platform/pki/ca.crt.")
+    return notes

@@ -1,0 +1,44 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Prints what init needs to know of a host, as JSON. It runs there as the user who logs in."""
+
+from __future__ import annotations
+
+import fcntl
+import getpass
+import json
+import os
+import socket
+import struct
+
+SIOCGIFADDR = 0x8915
+
+
+def interfaces() -> dict[str, str]:
+    """The first IPv4 address of each interface. A minimal image may have no program `ip`."""
+    found = {}
+    with socket.socket() as asking:
+        for _index, name in socket.if_nameindex():
+            try:
+                answer = fcntl.ioctl(asking, SIOCGIFADDR, struct.pack("256s", name.encode()))
+            except OSError:
+                continue
+            found[name] = socket.inet_ntoa(answer[20:24])
+    return found
+
+
+def main() -> None:
+    _client, _client_port, address, port = os.environ["SSH_CONNECTION"].split()
+    facts = {
+        "login": getpass.getuser(),
+        "machine": os.uname().machine,
+        "cpus": len(os.sched_getaffinity(0)),
+        "memory_mib": os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") // 2**20,
+        "ssh_address": address,
+        "ssh_port": int(port),
+        "interfaces": interfaces(),
+    }
+    print(json.dumps(facts))
+
+
+if __name__ == "__main__":
+    main()
