@@ -37,20 +37,16 @@ class Project:
     def inventory(self, environment: str = "prod") -> pathlib.Path:
         return self.machine.project / "inventories" / environment
 
-    def init(self, hosts: list[str], image: str, environment: str = "prod", more: t.Iterable[str] = (), **answers: t.Any) -> None:
+    def answers(self, image: str, more: t.Iterable[str] = (), services: t.Iterable[str] = ()) -> dict[str, t.Any]:
         """The lab has no Docker Hub, so all images come from its own layouts. ``more`` names optional ones."""
-        names = ("haproxy", "keepalived", "nginx", *answers.get("services", ()), *more)
+        names = ("haproxy", "keepalived", "nginx", *services, *more)
         sources = {name: self.sources.get(name) or f"oci:{app_images.layout(f'{name}:1')}:image" for name in names}
-        code, shown = self.machine.init(
-            hosts=hosts,
-            environment=environment,
-            domain=DOMAIN,
-            image=f"oci:{app_images.layout(image)}:image",
-            user="operator",
-            operations_networks=self.settings["platform_operations_networks"],
-            sources=sources,
-            **answers,
-        )
+        return {"domain": DOMAIN, "image": f"oci:{app_images.layout(image)}:image", "sources": sources}
+
+    def init(self, hosts: list[str], image: str, environment: str = "prod", more: t.Iterable[str] = (), **answers: t.Any) -> None:
+        """With the lab's settings, and with this machine among the operators, so that a test can ask the databases."""
+        lab = {"user": "operator", "operations_networks": self.settings["platform_operations_networks"]}
+        code, shown = self.machine.init(hosts=hosts, environment=environment, **{**lab, **self.answers(image, more, answers.get("services", ())), **answers})
         assert code == 0, shown
         shutil.copy(self.machine.home / "lab/.known_hosts", self.inventory(environment) / ".known_hosts")
         write_files(self.inventory(environment), {"group_vars/all/lab.yml": {name: self.settings[name] for name in LAB_SETTINGS}})

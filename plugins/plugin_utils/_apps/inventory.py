@@ -15,7 +15,7 @@ import yaml
 from ansible.errors import AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.filter.addresses import addresses
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, cron, image, services, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, cron, image, services, spec, tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import LOADER, Inventory, catalog_of, clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.resolver import ipv4
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
@@ -62,7 +62,7 @@ class Applications:
         problems = problems or list(services.problems(app, self.providers))
         if problems:
             raise AnsibleError("\n".join(map(str, problems)))
-        return app
+        return tier.at_size(app, self.catalog[name]["size"])
 
     def settings_of(self, service: str) -> services.Fields:
         """The provider's addresses, and the variables that its descriptor names, as its first member has them."""

@@ -152,6 +152,7 @@ CODES: dict[str, Code] = {
     "ADDRESS_NOT_ON_HOST": Code(ERROR, True, "A host does not have the address that the inventory gives it."),
     "DISK_FULL": Code(ERROR, True, "A file system has too little free space."),
     "INODES_FULL": Code(ERROR, True, "A file system has too few free inodes."),
+    "HOST_SIZE_CHANGED": Code(WARNING, False, "A host no longer has the processors or the memory that the inventory records."),
     "MEMORY_TOO_SMALL": Code(ERROR, True, "A host has less memory than its members may use."),
     "PORT_TAKEN": Code(ERROR, True, "A port that a tier needs is held by a process that is not the platform's."),
     "TIER_LEFT": Code(ERROR, True, "A tier runs on a host that is no longer in its group."),

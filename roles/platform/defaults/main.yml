@@ -63,6 +63,8 @@ platform_allow_unpinned_images: false
 platform_accept_risks: []
 platform_minimum_disk_gib: 5
 platform_minimum_inodes: 100000
+platform_host_cpus: 0
+platform_host_memory_mib: 0
 platform_memory_reserve_mib: 384
 platform_clock_tolerance: 5
 platform_secure_logging: true

@@ -202,6 +202,14 @@ argument_specs:
         type: int
         default: 100000
         description: Free inodes that must be left on the same file systems.
+      platform_host_cpus:
+        type: int
+        default: 0
+        description: The host's processors, as C(nproc) counts them. PostgreSQL's parallel workers follow it. 0 is unknown.
+      platform_host_memory_mib:
+        type: int
+        default: 0
+        description: The host's total memory, as C(free -m) shows it. The default memory limits follow it. 0 is unknown, which gives the full limits.
       platform_memory_reserve_mib:
         type: int
         default: 384

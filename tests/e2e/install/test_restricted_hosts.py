@@ -43,10 +43,9 @@ def test_gates_backup_and_drill_need_neither_the_distributions_packages_nor_more
         chain = "add table inet e2e; add chain inet e2e closed { type filter hook prerouting priority -300; }"
         on_host("nft", f"{chain}; add rule inet e2e closed ip saddr {controller} tcp dport != 22 tcp flags & (syn | ack) == syn drop")
 
-        # As a workflow does it: the tunnel takes this one address.
+        # As a workflow does it. The host is its own bastion.
         job = {
             "BASTION": f"operator@{address}",
-            "NETWORK": f"{address}/32",
             "SSH_KEY": pathlib.Path(machine.environment["ANSIBLE_PRIVATE_KEY_FILE"]).read_text(),
         }
         project.run("tools/ci", "deploy", "prod", **job)

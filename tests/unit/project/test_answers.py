@@ -12,7 +12,8 @@ import yaml
 from plays import REPOSITORY, write_files
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, controller, files, images, layout
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, controller, files, images, layout, machines
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import Login
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller_setup import check_host_keys, check_packages
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 
@@ -34,11 +35,20 @@ DIGEST = "sha256:" + "a" * 64
         ("image", "build:{{ x }}"),
         ("port", "0"),
         ("port", "８０"),
-        ("user", "root"),
-        ("services", "postgres"),
+        ("user", "de ploy"),
+        ("hosts", "root@192.0.2.5:99999"),
+        ("hosts", "a@192.0.2.5,b@192.0.2.6"),
+        ("hosts", "127.0.0.1"),
+        ("hosts", "198.19.0.5"),
+        ("domain", "192.0.2.5"),
+        ("domain", "shop.example.org/store"),
+        ("image", "ghcr.io/Team/Shop:1"),
+        ("port", "http"),
+        ("services", "mysql"),
+        ("acme_directory", "http://acme.example.org"),
         ("services", "minio"),
         ("vip", "192.0.2.5"),
-        ("operations_networks", "192.0.2.5/24"),
+        ("operations_networks", "0.0.0.0/0"),
         ("profile", "large"),
         ("environment", "../prod"),
         ("app", "redis"),
@@ -51,6 +61,48 @@ def test_a_bad_answer_is_named_with_its_value(key: str, value: t.Any) -> None:
     with pytest.raises(answers.Refused) as refused:
         answers.read({**GIVEN, key: value})
     assert [problem.partition(". Accepted is ")[0] for problem in refused.value.args] == [f"init_{key} is {value!r}"]
+
+
+@pytest.mark.parametrize(
+    ("typed", "read"),
+    [
+        ({"hosts": "root@192.0.2.5"}, {"user": "deploy", "from_root": True, "inspect_hosts": True}),
+        ({"hosts": "root@192.0.2.5", "user": "ops"}, {"user": "ops", "from_root": True}),
+        ({"user": "root"}, {"user": "deploy", "from_root": True}),
+        ({"hosts": "ssh://ubuntu@Web.Example.org.:2222"}, {"user": "ubuntu", "hosts": [Login("web.example.org", "ubuntu", 2222)], "from_root": False}),
+        ({}, {"inspect_hosts": False, "acme_directory": ""}),
+        ({"operations_networks": ""}, {"inspect_hosts": True, "operations_networks": []}),
+        ({"operations_networks": "192.0.2.200/24, 10.0.0.0/8"}, {"operations_networks": ["192.0.2.200/32", "10.0.0.0/8"]}),
+        ({"domain": "HTTPS://Shop.Example.org/"}, {"domain": "shop.example.org"}),
+        ({"domain": "bücher.example"}, {"domain": "xn--bcher-kva.example"}),
+        ({"domain": "my-example.org"}, {"acme_directory": answers.LETS_ENCRYPT}),
+        ({"domain": "my-example.org", "acme_directory": "none"}, {"acme_directory": ""}),
+        ({"services": "Mongo, postgres"}, {"services": ["postgresql", "mongodb"]}),
+        ({"services": "none", "port": "80:8000", "image": "."}, {"services": [], "port": 8000, "image": "build:."}),
+        ({"hosts": ["192.0.2.10, 192.0.2.11, 192.0.2.12"], "services": "s3"}, {"profile": "three_hosts", "services": ["minio"]}),
+        ({"hosts": "192.0.2.10 192.0.2.11"}, {"profile": "shared_hosts"}),
+        ({"hosts": "a b c d e", "vip": "192.0.2.100"}, {"profile": "production"}),
+        ({"hosts": "a b c d e", "services": "redis"}, {"profile": "shared_hosts"}),
+    ],
+)
+def test_answers_are_taken_as_people_type_them(typed, read):
+    found = answers.read({**GIVEN, **typed})
+    assert {key: getattr(found, key) for key in read} == read
+
+
+@pytest.mark.parametrize(
+    ("typed", "cause"),
+    [
+        ({"image": "ghcr.io/Team/Shop:RC1"}, "Accepted is ghcr.io/team/shop:RC1, since"),
+        ({"hosts": "a b c", "services": "minio", "app": "ui"}, "names a bucket"),
+        ({"operations_networks": "0.0.0.0/0"}, "the controller needs only SSH"),
+        ({"hosts": "ubuntu@192.0.2.5", "user": "deploy"}, "ubuntu as in init_hosts"),
+        ({"hosts": "root@192.0.2.5", "inspect_hosts": False}, "in place of root"),
+    ],
+)
+def test_a_refusal_gives_the_cause(typed, cause):
+    with pytest.raises(answers.Refused, match=cause):
+        answers.read({**GIVEN, **typed})
 
 
 @pytest.mark.parametrize(("key", "value"), [("age_recipient", "AGE-SECRET-KEY-1ZQ7"), ("collection_url", "https://me:ZQ7!@example.org/a.git")])
@@ -76,7 +128,8 @@ def test_a_profile_uses_every_host(profile: str, count: int, services: list[str]
 
 
 def test_names_that_yaml_knows_stay_text() -> None:
-    written = {item.path: item.content for item in files.files_of(answers.read({**GIVEN, "app": "no", "hosts": "null", "image": "build:my app"}), [])}
+    given = answers.read({**GIVEN, "app": "no", "hosts": "null", "image": "build:my app"})
+    written = {item.path: item.content for item in files.files_of(given, [], machines.variables_of(given, []))}
     read = {name: yaml.safe_load(written[f"inventories/prod/{name}"]) for name in files.INVENTORY}
     assert read["hosts.yml"]["all"]["hosts"] == {"node1": {"ansible_host": "null"}}
     assert list(read["group_vars/all/apps.yml"]["platform_apps"]) == ["no"] and read["group_vars/all/main.yml"]["registry_sources"] == {"no": "build:my app"}

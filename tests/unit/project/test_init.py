@@ -76,9 +76,11 @@ def test_an_installed_collection_writes_a_project_for_one_host(machine: Machine,
     [
         (1, {"services": "mongodb,redis,neo4j"}, {"EDGE_TOO_FEW_HOSTS", "MONGODB_TOO_FEW_MEMBERS", "REDIS_TOO_FEW_NODES", "NEO4J_SINGLE"}),
         (3, ALL_SERVICES, {"MINIO_TOO_FEW_NODES", "NEO4J_SINGLE"}),
+        (2, {"services": "postgres"}, {"EDGE_TOO_FEW_HOSTS", "POSTGRESQL_TOO_FEW_MEMBERS"}),
+        (4, {"services": "mongo s3", "vip": "192.0.2.100"}, set()),
         (9, {**ALL_SERVICES, "image": "build:../built"}, {"NEO4J_SINGLE"}),
     ],
-    ids=["one_host", "three_hosts", "production"],
+    ids=["one_host", "three_hosts", "two_hosts", "four_hosts", "production"],
 )
 def test_each_profile_validates(machine: Machine, count: int, more: dict[str, str], warnings: set[str]) -> None:
     write_files(machine.home, {"built/Dockerfile": "FROM scratch\n"})
@@ -96,6 +98,41 @@ def test_nothing_is_overwritten(machine: Machine) -> None:
     assert code == 0 and "changed=0" in shown and contents(machine) == before, shown
     password = machine.home / ".config/novacorrente/platform/vault-password"
     assert password.stat().st_mode & 0o777 == 0o600 and not any(password.read_bytes().strip() in content for content in before.values())
+
+
+def test_a_repository_keeps_its_files_and_learns_what_they_lack(machine: Machine) -> None:
+    own = {".gitignore": "node_modules/\n", "requirements.txt": "flask==3.0.0\n", "ansible.cfg": "[defaults]\nhost_key_checking = False\n"}
+    write_files(machine.project, {**own, ".dockerignore": "node_modules\n"})
+    machine.succeed("git", "init")
+    code, shown = machine.init(**ONE)
+    assert code == 0 and {name: (machine.project / name).read_text() for name in own} == own, shown
+    machine.succeed("git", "check-ignore", "inventories/prod/.platform/pki/ca.key")
+    assert {"node_modules", "inventories"} <= set((machine.project / ".dockerignore").read_text().split())
+    assert "ansible-core" in (machine.project / "tools/requirements.txt").read_text()
+    advised = re.findall(r"  (\w+ = [^\"']+)", shown)
+    assert "remote_user = deploy" in advised, shown
+    write_files(machine.project, {"ansible.cfg": own["ansible.cfg"] + "\n".join(advised)})
+    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS"}
+
+
+def test_validation_of_an_unlocked_project_names_the_playbook_that_helps(machine: Machine) -> None:
+    assert machine.init(**ONE, lock_images=False)[0] == 0
+    code, shown = machine.run(*VALIDATE)
+    assert code != 0 and "Run playbooks/images.yml" in shown and "to platform_images" not in shown, shown
+    machine.succeed(*IMAGES)
+    machine.succeed(*VALIDATE)
+
+
+def test_reports_of_an_audit_and_a_scan_stop_no_playbook(machine: Machine) -> None:
+    assert machine.init(**ONE)[0] == 0
+    # As release 4380a3c6 left it.
+    write_files(machine.project, {"inventories/prod/reports/audit.md": "# Audit\n"})
+    for role, variable in (("image_scan", "image_scan_reports"), ("host", "__host_audit_report")):
+        tasks = [{"ansible.builtin.debug": {"var": variable}}, {"ansible.builtin.meta": "end_play"}]
+        write_files(machine.project, {"show.yml": [{"hosts": "all", "pre_tasks": tasks, "roles": [f"novacorrente.platform.{role}"]}]})
+        shown = machine.succeed("ansible-playbook", "show.yml", "-i", "inventories/prod", ANSIBLE_STDOUT_CALLBACK="default")
+        assert "inventories/prod/.platform/reports/" in shown, shown
+    machine.succeed(*VALIDATE)
 
 
 def test_a_tag_that_moves_changes_nothing_until_it_is_asked_for(machine: Machine, tags: dict[str, str]) -> None:
@@ -116,8 +153,9 @@ def test_a_tag_that_moves_changes_nothing_until_it_is_asked_for(machine: Machine
 
 
 def test_bad_answers_write_nothing(machine: Machine) -> None:
-    code, shown = machine.init(hosts="192.0.2.5,192.0.2.6", user="root")
-    assert code != 0 and {"hosts", "user", "domain", "image", "vip"} <= set(re.findall(r"init_(\w+) is", shown)), shown
+    code, shown = machine.init(hosts="192.0.2.5,192.0.2.6", profile="production", user="a b", service="redis")
+    assert code != 0 and {"hosts", "user", "domain", "image", "vip", "service"} <= set(re.findall(r"init_(\w+) is", shown)), shown
+    assert "Did you mean init_services?" in shown, shown
     assert contents(machine) == {} and not (machine.home / ".config/novacorrente").exists()
 
 

@@ -44,9 +44,11 @@ def awx(tmp_path_factory: pytest.TempPathFactory) -> Awx:
     machine.environment["PLATFORM_VAULT_PASSWORD_FILE"] = str(password)
     write_files(machine.home, {"bin/ssh": SSH})
     code, shown = machine.init(
-        hosts="127.0.0.1", domain="shop.example.org", image=IMAGE, operations_networks="127.0.0.1", services="mongodb,redis,neo4j", lock_images=False
+        hosts="192.0.2.5", domain="shop.example.org", image=IMAGE, operations_networks="127.0.0.1", services="mongodb,redis,neo4j", lock_images=False
     )
     assert code == 0, shown
+    hosts = machine.project / "inventories/prod/hosts.yml"
+    hosts.write_text(hosts.read_text().replace("192.0.2.5", "127.0.0.1"))
     shared = machine.project / "inventories/prod/group_vars/all"
     images = dict.fromkeys(("nginx", "haproxy", "keepalived", "mongodb", "redis", "neo4j"), IMAGE)
     # The CA's hosts would end every job in its first play.
