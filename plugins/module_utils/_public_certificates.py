@@ -129,6 +129,10 @@ class PublicCertificates:
             if not load_order(name).pem:
                 save_order(name, Order(pem, directory, *validity(pem)))
 
+    def issuers(self) -> dict[str, str]:
+        """By name, the ACME server that has issued its certificate. Empty for a name that has none."""
+        return {name: load_order(name).directory for name in self.settings.names}
+
     def order_due(self, now: float, asked: bool) -> tuple[list[str], dict[str, str]]:
         """Returns the names that got a certificate, and why others were not ordered. A failure is stored with its name, and holds up no other."""
         obtained, skipped = [], {}

@@ -134,8 +134,11 @@ def order(module: AnsibleModule, now: float) -> dict[str, t.Any]:
     if module.check_mode or not os.path.exists(state_path("settings.json")):
         return answer(Report(now))
     claim()
-    report = Renewal(now).run(order=True, asked=True)
-    return {**answer(report), "changed": bool(report.renewed)}
+    renewal = Renewal(now)
+    before = renewal.public.issuers() if renewal.public else {}
+    report = renewal.run(order=True, asked=True)
+    # A name's first certificate from a server is a change, and a renewal is none.
+    return {**answer(report), "changed": renewal.public is not None and renewal.public.issuers() != before}
 
 
 def answer(report: Report) -> dict[str, t.Any]:
