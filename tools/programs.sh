@@ -7,10 +7,8 @@ cd "$(dirname "$0")/.."
 prefix=$PWD/.cache/programs
 
 export UV_CACHE_DIR=$PWD/.cache/uv UV_SYSTEM_CERTS=1 UV_TOOL_DIR=$prefix/python UV_TOOL_BIN_DIR=$prefix/python/bin
-for tool in sshuttle==1.3.2 zizmor==1.33.1; do
-  .venv/bin/uv tool install --quiet "$tool"
-  ln -sf "$UV_TOOL_BIN_DIR/${tool%==*}" .venv/bin/
-done
+.venv/bin/uv tool install --quiet zizmor==1.33.1
+ln -sf "$UV_TOOL_BIN_DIR/zizmor" .venv/bin/
 
 command -v micromamba >/dev/null || exit 0
 packages=(actionlint=1.7.12 cosign=3.0.4 go-sops=3.13.1 osv-scanner=2.2.2 shellcheck=0.11.0 syft=1.44.0)

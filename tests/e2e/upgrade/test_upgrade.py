@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A platform that the last release has converged is converged by this checkout, with the release's inventory and images.
+"""A platform that a release has converged is converged by this checkout, with the release's inventory and images.
 
 This replaces the lab's hosts and their data. With E2E_ADOPT=1 it takes the lab as it is, which that release must have converged with the lab's images.
 """
@@ -20,59 +20,69 @@ import known_state
 import lab_hosts
 import load
 import pytest
+import released
 import replica_set
 import rollouts
 import stores
 import support
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secret_files import new_vault
+
 pytestmark = pytest.mark.long
 
-RELEASED = "b96ef1f"
-CHECKOUT = support.REPO / ".cache" / f"released-{RELEASED}"
-INVENTORY = CHECKOUT / "inventories" / "lab"
+RELEASES = ("b96ef1f", "4380a3c6")
 IMAGES = "group_vars/all/images.yml"
+VAULT = "group_vars/all/vault.yml"
 ADOPT = os.environ.get("E2E_ADOPT") == "1"
 ROWS = 500
 
 
-def check_out() -> None:
-    """The released files from git, with the lab's hosts, secrets and CA."""
-    shutil.rmtree(CHECKOUT, ignore_errors=True)
-    CHECKOUT.mkdir(parents=True)
-    subprocess.run(["tar", "x", "-C", CHECKOUT], input=subprocess.check_output(["git", "archive", RELEASED], cwd=support.REPO), check=True)
-    (CHECKOUT / ".lab").symlink_to(support.REPO / ".lab")
-    for folder in ("pki", "reports"):
-        (support.INVENTORY / folder).mkdir(exist_ok=True)
-    for name in ("generated.yml", "pki", "reports", "group_vars/all/vault.yml"):
-        (INVENTORY / name).symlink_to(support.INVENTORY / name)
+class Release:
+    """A released commit, with the lab's hosts, secrets and CA."""
+
+    def __init__(self, commit: str) -> None:
+        self.commit = commit
+        self.checkout = released.check_out(commit)
+        self.inventory = self.checkout / "inventories" / "lab"
+        (self.checkout / ".lab").symlink_to(support.REPO / ".lab")
+        for folder in ("pki", "reports"):
+            (support.INVENTORY / folder).mkdir(exist_ok=True)
+        for name in ("generated.yml", "pki", "reports"):
+            (self.inventory / name).symlink_to(support.INVENTORY / name)
+        self.write_vault()
+
+    def write_vault(self) -> None:
+        """A release refuses the secrets that were added after it."""
+        known = (support.REPO / "tests/unit/released" / f"{self.commit}.txt").read_text().splitlines()
+        secrets = {name: value for name, value in support.secrets().items() if f"variable {name}" in known}
+        (self.inventory / VAULT).write_bytes(new_vault(secrets, (support.REPO / ".lab/vault-password").read_bytes().strip()))
+
+    def play(self, log: str, *args: str, playbook: str = "site.yml") -> support.Run:
+        return support.succeed(log, *args, playbook=playbook, inventory=self.inventory, checkout=self.checkout, timeout=rollouts.ALL_TIERS)
+
+    def install(self) -> None:
+        # In a folder of their own: the lab's inventory refers to the layouts of its images.
+        state = pathlib.Path(os.environ.get("LAB_STATE", "/var/lib/novacorrente-lab")) / "images" / f"released-{self.commit}"
+        subprocess.run([support.BIN / "python", "tools/images.py"], cwd=self.checkout, env=support.environment(LAB_STATE=str(state)), check=True, timeout=3600)
+        lab_hosts.recreate()
+        self.play("upgrade-released")
+        self.play("upgrade-released-pipeline", playbook="playbooks/run_pipeline.yml")
+
+    def adopt(self) -> None:
+        shutil.copy(support.INVENTORY / IMAGES, self.inventory / IMAGES)
+        plan = self.checkout / "plan.json"
+        self.play("upgrade-released-plan", "-e", f"plan_file={plan}", playbook="playbooks/plan.yml")
+        assert json.loads(plan.read_text())["changes"] == 0, f"{self.commit} has not converged this lab: leave out E2E_ADOPT"
 
 
-def released(log: str, *args: str, playbook: str = "site.yml") -> support.Run:
-    return support.succeed(log, *args, playbook=playbook, inventory=INVENTORY, checkout=CHECKOUT, timeout=rollouts.ALL_TIERS)
-
-
-def install() -> None:
-    # In a folder of their own: the lab's inventory refers to the layouts of its images.
-    state = pathlib.Path(os.environ.get("LAB_STATE", "/var/lib/novacorrente-lab")) / "images" / f"released-{RELEASED}"
-    subprocess.run([support.BIN / "python", "tools/images.py"], cwd=CHECKOUT, env=support.environment(LAB_STATE=str(state)), check=True, timeout=3600)
-    lab_hosts.recreate()
-    released("upgrade-released")
-    released("upgrade-released-pipeline", playbook="playbooks/run_pipeline.yml")
-
-
-def adopt() -> None:
-    shutil.copy(support.INVENTORY / IMAGES, INVENTORY / IMAGES)
-    plan = CHECKOUT / "plan.json"
-    released("upgrade-released-plan", "-e", f"plan_file={plan}", playbook="playbooks/plan.yml")
-    assert json.loads(plan.read_text())["changes"] == 0, f"{RELEASED} has not converged this lab: leave out E2E_ADOPT"
-
-
-@pytest.fixture(scope="module", autouse=True)
-def converged_lab() -> t.Iterator[None]:
+@pytest.fixture(scope="module", autouse=True, params=RELEASES)
+def converged_lab(request: pytest.FixtureRequest) -> t.Iterator[None]:
     """Converged by the release. Where the lab's own inventory differs from that one, the next file converges it."""
-    check_out()
-    adopt() if ADOPT else install()
-    with support.using(INVENTORY):
+    release = Release(request.param)
+    release.adopt() if ADOPT else release.install()
+    # This checkout may need the newer secrets.
+    shutil.copy(support.INVENTORY / VAULT, release.inventory / VAULT)
+    with support.using(release.inventory):
         yield
     if not known_state.RECORD.exists():
         known_state.RECORD.write_text("{}")
@@ -130,6 +140,9 @@ def test_an_upgrade_fails_no_request_loses_no_data_and_the_old_backup_restores()
     with load.Load(load.token()) as earlier:
         pass
     data, rows = Data(), table(load.token())
+    # Otherwise a timer adds snapshots after the list is taken. The upgrade starts the timers again.
+    for host in support.group("backup"):
+        support.ssh(host, "systemctl stop 'platform-backup*.timer'")
     moment = stores.back_up()
     old_snapshots, before = snapshots(), rollouts.running()
     everywhere = dict.fromkeys(("mongodb", "minio", "redis"), True)
@@ -149,7 +162,7 @@ def test_an_upgrade_fails_no_request_loses_no_data_and_the_old_backup_restores()
     assert data.found() == dict.fromkeys(everywhere, False)
     run = stores.restore("upgrade-restore", moment, *everywhere)
     used = set(re.findall(r'snapshot\\?": \\?"([0-9a-f]{8})', run.text))
-    assert len(used) == len(everywhere) and used <= old_snapshots, f"the restore has used {used}, which {RELEASED} has not all made"
+    assert len(used) == len(everywhere) and used <= old_snapshots, f"the restore has used {used}, which the release has not all made"
     assert (data.found(), table(load.token())) == (everywhere, rows)
     assert_there(earlier)
     data.remove()

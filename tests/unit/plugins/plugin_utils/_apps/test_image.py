@@ -55,3 +55,12 @@ def test_skopeo_gets_the_helpers_of_registries_without_a_login(tmp_path):
     access = image.Access(logins={"a.example.org": ("a", "b")}, helpers={"a.example.org": "ecr-login", "b.example.org": "ecr-login"})
     image.inspect(image.image_of("b.example.org/web:1"), access, str(tmp_path), str(skopeo))
     assert json.loads((tmp_path / "seen").read_text()) == {"auths": {"a.example.org": {"auth": "YTpi"}}, "credHelpers": {"b.example.org": "ecr-login"}}
+
+
+def test_an_index_is_read_for_an_architecture_that_it_has(tmp_path):
+    platforms = [("linux", "arm"), ("unknown", "unknown"), ("windows", "amd64"), ("linux", "arm64")]
+    index = json.dumps({"manifests": [{"platform": {"os": system, "architecture": name}} for system, name in platforms]})
+    skopeo = tmp_path / "skopeo"
+    skopeo.write_text(f"#!/bin/sh\ncase \"$*\" in *--raw*) echo '{index}';; *--override-arch=arm64*) echo '{{}}';; *) exit 1;; esac\n")
+    skopeo.chmod(0o755)
+    assert image.inspect(image.image_of("web:1"), image.Access(), str(tmp_path), str(skopeo)).architectures == ["arm64", "arm"]
