@@ -6,26 +6,20 @@ Each test needs those before it. With E2E_KEEP=1 the machine and the project sta
 
 from __future__ import annotations
 
-import contextlib
 import functools
-import http.client
-import http.cookies
 import json
 import os
 import pathlib
 import re
 import shlex
 import shutil
-import socket
-import ssl
 import time
-import urllib.parse
 
-import app_images
 import pytest
 import support
 import user_project
 import yaml
+from gitea_stores import NEW, OLD, Gitea
 from plays import write_files
 from projects import Machine
 from virtual_machine import ADDRESS, BOOT_SECONDS, VirtualMachine
@@ -33,13 +27,9 @@ from virtual_machine import ADDRESS, BOOT_SECONDS, VirtualMachine
 pytestmark = pytest.mark.long
 
 HOME = pathlib.Path(os.environ.get("LAB_STATE", "/var/lib/novacorrente-lab")) / "vm"
-USER = "operator"
-OLD, NEW = "1.25.4", "1.25.5"
-IMAGES = {
-    f"gitea-stores:{OLD}": {"PACKAGE": f"{OLD}-hc050d84_0", "SHA256": "dadb3e1ce18e642862ec26506ea008a87588ded05932cd6aa085d442c6994d57"},
-    f"gitea-stores:{NEW}": {"PACKAGE": f"{NEW}-h6950dcc_0", "SHA256": "cc3c56f4561c7ca362adb860708c3b686ff3ecaa31d70242cd59a77dd6c820ec"},
-}
-# An emulated processor is some twenty times slower. Nothing but time limits and the probe's rate differs from what init writes.
+# The user that init makes.
+USER = "deploy"
+# An emulated processor is some twenty times slower. Nothing but time limits differs from what init writes.
 EMULATION = {
     "ansible_timeout": 120,
     "rollout_gate_deadline": 1200,
@@ -55,7 +45,7 @@ RUN_SECONDS = 4 * 3600
 
 class Server:
     def __init__(self, vm, project):
-        self.vm, self.project = vm, project
+        self.vm, self.project, self.gitea = vm, project, Gitea(project)
 
     def shell(self, command):
         done = self.vm.ssh(USER, command)
@@ -73,45 +63,6 @@ class Server:
         print(f"{name}: {run.seconds:.0f} s")
         assert code == 0, f"{log}: {run.text[-4000:]}"
         return run
-
-    def ask(self, path, form=None, cookie=""):
-        """Status, body and the cookies that were set. Status 0 stands for no answer."""
-        trust = ssl.create_default_context(cafile=self.project.ca_file())
-        headers = {"Cookie": cookie} if cookie else {}
-        if form:
-            headers["Content-Type"] = "application/x-www-form-urlencoded"
-        with contextlib.closing(http.client.HTTPConnection(user_project.DOMAIN)) as connection:
-            try:
-                connection.sock = trust.wrap_socket(socket.create_connection((ADDRESS, 443), 120), server_hostname=user_project.DOMAIN)
-                connection.request("POST" if form else "GET", path, urllib.parse.urlencode(form) if form else None, headers)
-                answer = connection.getresponse()
-                body = answer.read().decode(errors="replace")
-            except (OSError, http.client.HTTPException) as error:
-                return 0, repr(error), ""
-        jar = http.cookies.SimpleCookie()
-        for line in answer.headers.get_all("Set-Cookie", ()):
-            jar.load(line)
-        return answer.status, body, "; ".join(f"{name}={each.value}" for name, each in jar.items())
-
-    def sign_up(self, name):
-        """The account is a row in PostgreSQL, and its session a key in Redis."""
-        form = {"user_name": name, "email": f"{name}@example.org", "password": "a-long-Password-1", "retype": "a-long-Password-1"}
-        status, body, cookie = self.ask("/user/sign_up", form)
-        assert status == 303, body[-2000:]
-        write_files(HOME / "sessions", {name: cookie})
-
-    def check(self, version):
-        """It serves that version, and everybody who has signed up is still logged in."""
-        began = time.monotonic()
-        while (health := self.ask("/api/healthz"))[0] != 200:
-            assert time.monotonic() - began < 2 * BOOT_SECONDS, health
-            time.sleep(10)
-        print(f"served after {time.monotonic() - began:.0f} s")
-        assert {"database:ping", "cache:ping"} <= json.loads(health[1])["checks"].keys()
-        assert version in self.ask("/api/v1/version")[1]
-        for session in (HOME / "sessions").glob("*"):
-            status, body, _cookie = self.ask("/user/settings", cookie=session.read_text())
-            assert status == 200 and f"{session.name}@example.org" in self.ask("/user/settings/account", cookie=session.read_text())[1], body[-2000:]
 
     def boot_id(self):
         return self.vm.ssh(USER, "cat /proc/sys/kernel/random/boot_id").stdout
@@ -134,9 +85,7 @@ def server():
         vm.start()
         shutil.rmtree(machine.home / "collections", ignore_errors=True)
         machine.install("archive")
-        with pytest.MonkeyPatch.context() as patch:
-            patch.setattr(app_images, "IMAGES", IMAGES)
-            yield Server(vm, user_project.Project(machine, [ADDRESS], "vm"))
+        yield Server(vm, user_project.Project(machine, [ADDRESS], "vm"))
     finally:
         if not support.KEEP:
             vm.remove()
@@ -158,29 +107,13 @@ def stage(test):
 
 @stage
 def test_init_writes_a_project(server):
-    vm, project = server.vm, server.project
-    made = vm.ssh(
-        "root",
-        f"id {USER} || useradd -m -g {USER} -s /bin/bash {USER}; cp -r .ssh ~{USER}/ && chown -R {USER}: ~{USER}/.ssh && "
-        f"echo '{USER} ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/{USER} && chmod 440 /etc/sudoers.d/{USER}",
-    )
-    assert made.returncode == 0, made.stderr
-    write_files(project.machine.home, {"lab/.known_hosts": (vm.folder / "known").read_text()})
+    project = server.project
     shutil.rmtree(project.machine.project)
-    project.init([ADDRESS], f"gitea-stores:{OLD}", services=["postgresql", "redis"])
-    cpus, memory = map(int, server.shell("nproc; free -m | awk '/^Mem:/ { print $2 }'").split())
-    assert cpus == 1 and 1900 < memory <= 2048
-
-    def record_size(inventory):
-        host = inventory["all"]["hosts"]["node1"]
-        assert (host.setdefault("platform_host_cpus", cpus), host.setdefault("platform_host_memory_mib", memory)) == (cpus, memory)
-
-    def without_lab_settings(settings):
-        for name in user_project.LAB_SETTINGS:
-            settings.pop(name, None)
-
-    project.edit("hosts.yml", record_size)
-    project.edit("group_vars/all/lab.yml", without_lab_settings)
+    answers = project.answers(f"gitea-stores:{OLD}", services=["postgresql", "redis"])
+    code, shown = project.machine.init(hosts=f"root@{ADDRESS}", services="postgresql,redis", **answers)
+    assert code == 0, shown
+    host = yaml.safe_load((project.inventory() / "hosts.yml").read_text())["all"]["hosts"]["node1"]
+    assert host["platform_host_cpus"] == 1 and 1900 < host["platform_host_memory_mib"] <= 2048
 
 
 @stage
@@ -188,9 +121,9 @@ def test_the_application_is_deployed(server):
     if server.vm.emulated():
         write_files(server.project.inventory(), {"group_vars/all/emulation.yml": EMULATION})
     server.play("first")
-    server.check(OLD)
-    server.sign_up("first")
-    server.check(OLD)
+    server.gitea.check(OLD)
+    server.gitea.sign_up("first")
+    server.gitea.check(OLD)
 
 
 @stage
@@ -200,20 +133,17 @@ def test_a_second_run_changes_nothing(server):
 
 @stage
 def test_the_application_is_upgraded(server):
-    main = server.project.inventory() / "group_vars/all/main.yml"
-    old, new = (str(app_images.layout(f"gitea-stores:{version}")) for version in (OLD, NEW))
-    main.write_text(main.read_text().replace(old, new))
-    assert new in yaml.safe_load(main.read_text())["registry_sources"]["web"]
+    server.gitea.choose(NEW)
     server.play("images", "playbooks/images.yml")
     server.play("upgrade")
-    server.check(NEW)
+    server.gitea.check(NEW)
 
 
 @stage
 def test_the_backups_pass_a_drill(server):
     server.play("backup", "playbooks/backup.yml")
     server.play("drill", "playbooks/restore_drill.yml")
-    server.check(NEW)
+    server.gitea.check(NEW)
 
 
 @stage
@@ -231,17 +161,17 @@ def test_it_serves_after_a_reboot(server):
     while server.boot_id() in ("", before):
         assert time.monotonic() - began < BOOT_SECONDS
         time.sleep(15)
-    server.check(NEW)
+    server.gitea.check(NEW)
 
 
 @stage
 def test_it_serves_after_a_power_cut(server):
-    server.sign_up(f"last{int(time.time())}")
+    server.gitea.sign_up(f"last{int(time.time())}")
     # Redis flushes its log once a second.
     time.sleep(5)
     server.vm.cut_power()
     server.vm.start()
-    server.check(NEW)
+    server.gitea.check(NEW)
 
 
 @stage
