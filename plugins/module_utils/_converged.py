@@ -25,6 +25,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._engine impo
 from ansible_collections.novacorrente.platform.plugins.module_utils._live_files import LiveFiles
 from ansible_collections.novacorrente.platform.plugins.module_utils._manifests import STATE, Manifests, digest_of, path_state
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import CURRENT, Seen, Wanted, judge
+from ansible_collections.novacorrente.platform.plugins.module_utils._release_configuration import LoadedConfiguration, release_name
 from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import Releases
 from ansible_collections.novacorrente.platform.plugins.module_utils._tree import (
     TreeError,
@@ -73,7 +74,10 @@ class Converged:
         if not record or releases.staged() != here.release or not proven or proven[0]["release"] != here.release or releases.switch.way_back():
             return None
         owner, files = resolve_owner(record["owner"]), releases.files(here.release)
-        if tree_id(files, [record["owner"]]) != here.release or not releases.holds(here.release, releases.files_of(here.release, files, record), owner):
+        name = release_name(files, record["owner"], record.get("reloadable", []))
+        if name != here.release or LoadedConfiguration(releases).differs(name):
+            return None
+        if not releases.holds(here.release, releases.files_of(here.release, files, record), owner):
             return None
         live, data, engine = LiveFiles(releases.base), DataDirectories(releases.base), Engine(self.module, releases)
         staged = read_tree(live.staged)
