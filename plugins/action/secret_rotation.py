@@ -18,7 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils import _secr
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import catalog_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._certificates import CertificateError, encrypted_again
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
 
 ARGUMENTS = {

@@ -47,7 +47,7 @@ from ansible.plugins.lookup import LookupBase
 from ansible_collections.novacorrente.platform.plugins.plugin_utils import _teardown
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory, catalog_of, sources_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
 
 

@@ -69,7 +69,7 @@ def test_the_tag_of_an_environment_moves_only_after_a_deployment_that_passed(mac
         (["deploy", "prod"], {"IMAGE": f"ghcr.io/team/other@{DIGEST}"}, "default('ghcr.io/team/other:prod', true)"),
         (["deploy", "staging"], {}, "There is no inventories/staging/hosts.yml"),
         (["rollback", "prod"], {"TIER": "web rollout_policy=forced"}, "Accepted is the name of a tier"),
-        (["undo", "prod"], {"BASTION": "127.0.0.1"}, "NETWORK is empty"),
+        (["undo", "prod"], {"BASTION": "me@127.0.0.1; id"}, "Accepted is user@host"),
         ([], {}, "Accepted is one of"),
     ],
 )
