@@ -8,6 +8,7 @@ minor_changes:
   - init - works in an existing repository. The controller's packages are now listed in ``tools/requirements.txt``.
   - init - writes the security profile ``standard``, and turns on certificates from Let's Encrypt.
   - Validation reports an image for another architecture than its host's (``IMAGE_ARCHITECTURE``). Hosts that emulate it can accept that risk.
+  - Validation warns if the SSH agent has more keys than a host accepts tries (``SSH_TOO_MANY_KEYS``).
 bugfixes:
   - The audit and the image scan no longer write into the inventory, which stopped every later playbook.
   - An image that lacks the controller's architecture no longer stops ``site.yml``.

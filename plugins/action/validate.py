@@ -17,6 +17,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._tunnel import divert
 from ansible_collections.novacorrente.platform.plugins.plugin_utils import _fingerprints as fingerprints
+from ansible_collections.novacorrente.platform.plugins.plugin_utils import _ssh as ssh
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry, managed_hosts, on_host, rolled, unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import CatalogError, Inventory, extra_sources, own_sources, survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import with_agents
@@ -35,7 +36,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
     is_vaulted,
     read_optional,
 )
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller_setup import check_host_keys, check_packages
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller_setup import check_agent_keys, check_host_keys, check_packages
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.edge import check_edge_certificate
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.extra_tiers import check_extra_tiers, check_same_tiers, invalid_tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
@@ -226,6 +227,8 @@ class ActionModule(ActionBase):
         if online and not asked:
             check_packages(findings, [self._roles[role].path for view in views for role in view.roles])
             check_host_keys(findings, {view.name: view.raw for view in views}, os.environ)
+            tries = {host: values.get("host_ssh_max_auth_tries") for host, values in hosts.items()}
+            check_agent_keys(findings, tries, ssh.agent_keys(), lambda host: ssh.offers_all_keys(shared[host]))
         # A run of one tier has no fast path.
         if online and not asked and "rollout_only" not in task_vars:
             self._inputs = fingerprints.inputs(catalog, groups, {view.name: self._all_values(view) for view in views})

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The ssh command for a host, with the settings that Ansible's own connection has.
+"""The ssh command for a host, with the settings that Ansible's own connection has, and the keys that it offers.
 
 Private to this collection.
 """
@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import os
 import shlex
+import subprocess
 import typing as t
 
 from ansible import constants as C
@@ -38,3 +39,21 @@ def command(variables: t.Mapping[str, t.Any]) -> list[str]:
     for name in ("ssh_args", "ssh_common_args", "ssh_extra_args"):
         words += shlex.split(str(setting(name, variables) or ""))
     return [*words, "-o", f"ConnectTimeout={setting('timeout', variables)}", "--", str(setting("host", variables))]
+
+
+def lines_of(words: list[str]) -> list[str]:
+    try:
+        done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=30, check=False)
+    except (OSError, subprocess.TimeoutExpired):
+        return []
+    return done.stdout.splitlines() if done.returncode == 0 else []
+
+
+def agent_keys() -> int:
+    return len(lines_of(["ssh-add", "-L"]))
+
+
+def offers_all_keys(variables: t.Mapping[str, t.Any]) -> bool:
+    """Whether ssh tries each key of the agent. No host is contacted."""
+    program, *rest = command(variables)
+    return "identitiesonly no" in lines_of([program, "-G", *rest])

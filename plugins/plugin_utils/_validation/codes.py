@@ -135,6 +135,7 @@ CODES: dict[str, Code] = {
     "CA_PASSPHRASE": Code(ERROR, False, "platform_ca_passphrase does not open the private CA's key."),
     "EDGE_CERTIFICATE": Code(ERROR, False, "Clients would not accept the certificate that the operator gives the edge, or its key is another one's."),
     "CONTROLLER_PACKAGES": Code(ERROR, True, "The controller lacks a Python package, a program or a collection that the inventory's tiers need."),
+    "SSH_TOO_MANY_KEYS": Code(WARNING, False, "The SSH agent offers more keys than a host accepts tries."),
     "HOST_KEYS_UNCHECKED": Code(WARNING, False, "The check of SSH host keys is off, so secrets go to whoever answers."),
     "HOST_UNREACHABLE": Code(ERROR, False, "A host cannot be reached over SSH."),
     "BECOME_FAILED": Code(ERROR, False, "The user on a host may not become root."),

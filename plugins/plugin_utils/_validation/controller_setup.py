@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The controller's own setup: its packages, and whether it checks the keys of hosts.
+"""The controller's own setup: its packages, the keys that it offers, and whether it checks those of hosts.
 
 Private to this collection.
 """
@@ -39,3 +39,18 @@ def check_host_keys(findings: Findings, hosts: t.Mapping[str, t.Mapping[str, t.A
             accepted="true",
             mend="Set ansible_host_key_checking: true in the inventory, and give jobs a file with the hosts' keys (docs/awx.md).",
         )
+
+
+def check_agent_keys(findings: Findings, tries: t.Mapping[str, t.Any], keys: int, offers_all: t.Callable[[str], bool]) -> None:
+    """``tries`` has host_ssh_max_auth_tries by host, and ``keys`` counts the keys in the SSH agent. Each key that is offered is one try."""
+    for host, allowed in tries.items():
+        if isinstance(allowed, int) and keys > allowed and offers_all(host):
+            findings.add(
+                "SSH_TOO_MANY_KEYS",
+                f"The SSH agent offers {keys} keys, and the host will accept {allowed} tries. If the right key comes later, the login fails.",
+                host,
+                variable="host_ssh_max_auth_tries",
+                value=str(allowed),
+                accepted=f"{keys} or more, or an SSH configuration that names the key",
+                mend="Set IdentityFile and IdentitiesOnly yes for the host in ~/.ssh/config.",
+            )

@@ -11,10 +11,11 @@ import pytest
 import yaml
 from plays import REPOSITORY, write_files
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils import _ssh as ssh
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, controller, files, images, layout, machines
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import Login
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller_setup import check_host_keys, check_packages
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller_setup import check_agent_keys, check_host_keys, check_packages
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 
 DEFAULTS = {name.removeprefix("init_"): value for name, value in yaml.safe_load((REPOSITORY / "roles/init/defaults/main.yml").read_text()).items()}
@@ -205,3 +206,11 @@ def test_unchecked_host_keys_are_reported(environment: dict[str, str], host: dic
     findings = Findings()
     check_host_keys(findings, {"a": host}, environment)
     assert findings.codes() == ["HOST_KEYS_UNCHECKED"] * warns
+
+
+@pytest.mark.parametrize(("keys", "options", "warns"), [(4, "", True), (3, "", False), (4, "-o IdentitiesOnly=yes", False)])
+def test_an_agent_with_more_keys_than_tries_is_reported(keys, options, warns):
+    findings = Findings()
+    variables = {"ansible_host": "127.0.0.1", "ansible_ssh_common_args": f"-F /dev/null {options}"}
+    check_agent_keys(findings, {"a": 3}, keys, lambda _host: ssh.offers_all_keys(variables))
+    assert findings.codes() == ["SSH_TOO_MANY_KEYS"] * warns
