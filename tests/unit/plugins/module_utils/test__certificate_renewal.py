@@ -14,6 +14,7 @@ import time
 import pytest
 from cryptography import x509
 
+from ansible_collections.novacorrente.platform.plugins.action.certificate_renewal import earlier_certificate
 from ansible_collections.novacorrente.platform.plugins.module_utils import _certificate_series, _manifests
 from ansible_collections.novacorrente.platform.plugins.module_utils import _public_certificates as public
 from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_renewal import (
@@ -167,6 +168,24 @@ def test_when_a_public_certificate_is_due(directory, lifetime, left, due):
 )
 def test_failed_orders_stay_within_the_rate_limit(minutes_ago, asked, allowed):
     assert public.may_try([-60 * minutes for minutes in minutes_ago], 0, asked) is allowed
+
+
+def test_an_edge_takes_over_the_certificate_that_the_controller_has_ordered(host, tmp_path):
+    stored = certificates.issue("data1", WANTED, CA, CA_KEY, 90, PASSPHRASE, datetime.datetime.now(datetime.UTC))
+    (tmp_path / "platform.pem").write_bytes(stored)
+    (tmp_path / "directory.url").write_text("a\n")
+    (tmp_path / "edge/live/tls/private").mkdir(parents=True)
+    (tmp_path / "edge/live/tls/private/tls.key").touch()
+    edge = public.PublicCertificates(str(tmp_path), settings(names=["data1"], servers=["data1", "other"]))
+    edge.adopt(**earlier_certificate(str(tmp_path / "platform.pem"), PASSPHRASE))
+    edge.install(lambda: None)
+    assert os.listdir(tmp_path / "edge/live/public") == ["data1"]
+    shown = (tmp_path / "edge/live/public/data1/tls.pem").read_bytes()
+    assert certificates.load_first(shown, "shown") == certificates.load_first(stored, "stored")
+    assert certificates.serialization.load_pem_private_key(shown, None).public_key() == certificates.load_first(stored, "stored").public_key()
+    assert not public.is_due(public.load_order("data1"), edge.settings, NOW)
+    public.PublicCertificates(str(tmp_path), settings()).install(lambda: None)
+    assert os.listdir(tmp_path / "edge/live/public") == []
 
 
 def test_a_wildcard_covers_one_label():
