@@ -8,6 +8,7 @@ import os
 
 import pytest
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._converged import Converged
 from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeError, TreeFile, encode_payload
 
 from .test_release_slots import Host, Killed
@@ -95,6 +96,15 @@ def test_an_edit_on_the_host_is_undone(host):
     (host.root / "api/loaded/config/server/routes.conf").unlink()
     assert host.roll("first") == "reload"
     assert_runs(host, "first")
+
+
+def test_an_idle_run_may_skip_a_reloaded_member_unless_its_files_were_edited(host, tmp_path):
+    host.roll("second")
+    host.call("prove", set="1")
+    converged = Converged(host, str(host.root), str(tmp_path / "state"))
+    assert converged.member("api")
+    (host.root / "api/loaded/config/server/routes.conf").unlink()
+    assert converged.member("api") is None
 
 
 @pytest.mark.parametrize("goes_back", [False, True])
