@@ -80,6 +80,9 @@ class Site:
     def report(self):
         return json.loads(max(self.project.inventory().glob(".platform/reports/*/report.json")).read_text())
 
+    def kinds(self):
+        return {kind["kind"]: kind for kind in self.report()["kinds"]}
+
     def status(self, path):
         return self.project.ask(self.project.addresses[0], path)[0]
 
@@ -96,7 +99,7 @@ def reach_canary(process, path):
 @pytest.fixture(scope="module")
 def site():
     with user_project.project("one-host", 1, names={HOST: 80}) as project:
-        project.init(project.addresses, GOOD, port=8080, app=Site.name)
+        project.init(project.addresses, GOOD, port=8080, app=Site.name, services=["redis"])
         (project.inventory() / "group_vars/all/lab.yml").unlink(missing_ok=True)
         made = Site(project)
         made.describe(GOOD)
@@ -155,7 +158,7 @@ def test_a_site_without_visitors_deploys_and_what_was_broken_before_fails_no_lat
 
     site.describe(GOOD, probe=["/health", "/"])
     code, shown = site.run("fix")
-    (kind,) = site.report()["kinds"]
+    kind = site.kinds()[site.name]
     assert (code, kind["failed"], site.status("/")) == (0, 0, 200), shown
     assert kind["earlier"] > 0 and "failed before the first change" in shown
 
@@ -174,12 +177,14 @@ def test_a_run_in_which_requests_fail_unannounced_does_not_report_success(site):
     assert (report["ok"], report["outcome"]["good"], [each["event"] for each in events]) == (False, False, ["started", "failed"])
 
 
-def test_an_outage_that_the_plan_announces_is_allowed_for(site):
-    code, shown = site.run("announced", "playbooks/rolling_update.yml", "-e", "tier=edge", "-e", "platform_restart=edge")
-    (kind,) = site.report()["kinds"]
-    print(kind["noticed"])
-    assert code == 0 and "edge: out of service during each restart" in shown, shown
-    assert kind["announced"] == kind["failed"] > 0
+@pytest.mark.parametrize(("tier", "affected"), [("edge", Site.name), ("redis", "redis")])
+def test_an_outage_that_the_plan_announces_is_allowed_for(site, tier, affected):
+    code, shown = site.run(f"announced-{tier}", "playbooks/rolling_update.yml", "-e", f"tier={tier}", "-e", f"platform_restart={tier}")
+    kinds = site.kinds()
+    print(kinds[affected]["noticed"])
+    assert code == 0 and "out of service during each restart" in shown, shown
+    assert [name for name, kind in kinds.items() if kind["failed"]] == [affected]
+    assert kinds[affected]["announced"] == kinds[affected]["failed"]
 
 
 def test_a_new_application_that_crashes_takes_no_requests_and_the_run_says_what_is_left(site):
@@ -193,7 +198,7 @@ def test_a_new_application_that_crashes_takes_no_requests_and_the_run_says_what_
         code, shown = site.run("new-crashes", "site.yml")
     traffic.assert_none_failed("a new application that crashes")
     assert code != 0 and "Not applied: edge on" in shown and "has the routes of blog, which did not start" in shown, shown
-    assert [kind["kind"] for kind in site.report()["kinds"]] == [site.name] and "blog: not probed" in shown
+    assert "blog" not in site.kinds() and "blog: not probed" in shown
 
     add({**Site.entry(GOOD), "routes": ["/simple/"]})
     code, shown = site.run("new-fixed", "site.yml")
