@@ -94,3 +94,11 @@
           [ -z "$units" ] || { systemctl disable --now $units && echo $units; }
       register: removal_disabled  # noqa risky-shell-pipe -- systemctl fails where no unit matches
       changed_when: removal_disabled.stdout != ''
+
+    - name: Stop the renewal of certificates  # noqa command-instead-of-module -- a host of an earlier release has no such units
+      ansible.builtin.shell:
+        cmd: systemctl disable --now platform-certificates.timer && systemctl stop platform-certificates.service
+        removes: /etc/systemd/system/timers.target.wants/platform-certificates.timer
+
+    - name: Delete the keys of the host's future certificates
+      ansible.builtin.file: {path: /var/lib/platform-certificates, state: absent}
