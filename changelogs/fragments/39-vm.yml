@@ -7,4 +7,4 @@ minor_changes:
 bugfixes:
   - A host with one processor runs every tier. Processor limits are capped at the host's number.
   - Containers get ``docker_open_files`` also with Docker 29. Nothing is restarted for it, so on a host with running containers it applies from the next reboot.
-  - The log shipper and the log store start on Ubuntu, whose AppArmor profile for rsyslogd kept them from reading their configuration.
+  - The log shipper and the log store no longer run under Ubuntu's AppArmor profile for rsyslogd, which kept them from reading their configuration.

@@ -16,8 +16,8 @@ memory:
 sizes:
   postgresql_memory_limit: {full: 1g, medium: 768m, small: 320m, tiny: 256m}
   postgresql_etcd_memory_limit: {full: 256m, medium: 128m, small: 64m}
-  postgresql_transaction_pooler_memory_limit: {full: 96m, medium: 32m, small: 16m}
-  postgresql_session_pooler_memory_limit: {full: 96m, medium: 32m, small: 16m}
+  postgresql_transaction_pooler_memory_limit: {full: 96m, medium: 32m, small: 24m}
+  postgresql_session_pooler_memory_limit: {full: 96m, medium: 32m, small: 24m}
   postgresql_router_memory_limit: {full: 192m, medium: 64m, small: 40m}
   postgresql_exporter_memory_limit: {full: 64m, medium: 48m, small: 32m}
 packages: [python3-psycopg2]
