@@ -88,11 +88,13 @@ def proposals(lines: t.Iterable[str]) -> list[Proposal]:
     for request in requests:
         matched = matches[request["request_id"]]
         scored = any(rule == VERDICT for rule, _target in matched)
+        # A rule that matches several fields is logged with only one of them. So each field gets the rules of the others too.
+        shared = {rule for rule, target in matched if target and rule in SCORING}
         for rule, target in matched:
             if rule in UNPARSED or (scored and rule in SCORING):
                 key = (request["application"], stable_path(str(request.get("path"))), target)
                 proposal = found.setdefault(key, Proposal(*key))
-                proposal.rules.add(rule)
+                proposal.rules.update(shared if target else (), [rule])
                 proposal.requests.add(request["request_id"])
                 proposal.clients.add(str(request.get("client")))
     return [found[key] for key in sorted(found)]

@@ -191,8 +191,16 @@ def test_gitea_takes_a_push_and_gives_a_clone(project, tmp_path):
 
 
 def test_blocking_is_switched_on_with_the_proposed_exclusions_and_rolled_back(project, tmp_path):
-    project.play("novacorrente.platform.waf_exclusions", "-e", f"waf_exclusions_file={tmp_path}/proposed.yml")
-    proposed = yaml.safe_load((tmp_path / "proposed.yml").read_text())
+    def propose():
+        project.play("novacorrente.platform.waf_exclusions", "-e", f"waf_exclusions_file={tmp_path}/proposed.yml")
+        return yaml.safe_load((tmp_path / "proposed.yml").read_text())
+
+    # Two rounds, as the guide says: an exclusion can uncover another field.
+    project.edit("group_vars/all/edge.yml", lambda settings: settings.update(propose()))
+    project.play()
+    with editor(project) as page:
+        publish(page, "again")
+    proposed = propose()
     assert ["ARGS:code"] in [each.get("targets") for each in proposed["edge_waf_exclusions"]]
     project.edit("group_vars/all/edge.yml", lambda settings: settings.update(proposed, edge_waf_mode="block"))
     attack = Request("", "POST", b"q=1%27+OR+%271%27%3D%271", {"Content-Type": "application/x-www-form-urlencoded"})

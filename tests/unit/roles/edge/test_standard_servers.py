@@ -6,11 +6,12 @@ from __future__ import annotations
 import hashlib
 import os
 import pathlib
+import urllib.parse
 
 import pytest
 import yaml
 from edge_servers import wait_for
-from waf_samples import CLEAR_ATTACKS, HTML, ORDINARY, SAMPLES, form
+from waf_samples import CLEAR_ATTACKS, HTML, ORDINARY, SAMPLES, form, post
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.exclusions import as_yaml, proposals
 
@@ -43,6 +44,10 @@ def rules(edge, answer, last):
 
     wait_for(f"rule {last} is logged", lambda: last in logged(), 50)
     return logged()
+
+
+def proposed_by(edge):
+    return yaml.safe_load(as_yaml(proposals(edge.log().splitlines())))
 
 
 def test_ordinary_requests_pass(edge):
@@ -90,7 +95,7 @@ def test_with_the_proposed_exclusions_blocking_can_be_switched_on(make_edge, set
         for request in ORDINARY.values():
             send(running, "/shop/editor/7", request)
         rules(running, send(running, "/shop/editor/8", form(HTML + "<script></script>")), 949110)
-        proposed = yaml.safe_load(as_yaml(proposals(running.log().splitlines())))
+        proposed = proposed_by(running)
         assert ["ARGS:q"] not in [each.get("targets") for each in proposed["edge_waf_exclusions"]], "searches have no body"
         running.reload(**settings, **proposed, edge_waf_mode="block")
         assert [name for name, request in ORDINARY.items() if send(running, "/shop/editor/9", request).status != 200] == []
@@ -102,3 +107,15 @@ def test_strict_blocks_each_category_with_either_rule_set(make_edge, settings):
         statuses = {name: running.ask(f"/shop?{sample.query}", sample.method, headers=sample.headers).status for name, sample in SAMPLES.items()}
         assert statuses == dict.fromkeys(SAMPLES, 403)
         assert [send(running, "/shop", ORDINARY[name]).status for name in ("search 1", "git push")] == [200, 403]
+
+
+def test_a_second_round_of_proposals_covers_two_fields_that_match_the_same_rule(make_edge, settings):
+    code = "<script>alert(1)</script>\r\nSELECT name FROM users WHERE id = 1 OR 1=1; -- slow\r\ncat ../../etc/passwd"
+    page = post("application/x-www-form-urlencoded", urllib.parse.urlencode({"title": "a", "html": HTML, "code": code}))
+    with make_edge(**settings) as running:
+        rules(running, send(running, "/shop/editor", page), 949110)
+        # The first exclusions uncover the second field.
+        running.reload(**settings, **proposed_by(running))
+        rules(running, send(running, "/shop/editor", page), 949110)
+        running.reload(**settings, **proposed_by(running), edge_waf_mode="block")
+        assert [send(running, path, page).status for path in ("/shop/editor", "/shop/cart")] == [200, 403]
