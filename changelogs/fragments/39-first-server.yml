@@ -4,7 +4,7 @@ security_fixes:
 minor_changes:
   - With ``platform_ssh_tunnel``, the controller reaches the registry and all services through SSH. New projects have it, and need no sshuttle.
   - init - starts from a root login, and finds each host's architecture, size and own address.
-  - init - takes ``user@host:port``, a domain as a URL, names such as ``postgres``, and any number of hosts. It refuses ``init_`` variables that it does not know.
+  - init - takes ``user@host:port``, a domain as a URL, names such as ``postgres``, and any number of hosts. It refuses unknown ``init_`` variables.
   - init - works in an existing repository. The controller's packages are now listed in ``tools/requirements.txt``.
   - init - writes the security profile ``standard``, and turns on certificates from Let's Encrypt.
   - Validation reports an image for another architecture than its host's (``IMAGE_ARCHITECTURE``). Hosts that emulate it can accept that risk.

@@ -86,6 +86,7 @@ __awx_templates:
   drift: {for: viewer, description: Fail if a member does not run what the inventory asks for.}
   scan_images: {description: Check the running images for known vulnerabilities.}
   audit: {description: Audit the hosts and write a report.}
+  waf_exclusions: {description: Propose exclusions from the log of the web application firewall.}
   status: {for: viewer, description: Report the health of the platform.}
   gate: {for: viewer, description: Ask the gate of one tier., survey: [tier, gate_phase, gate_target, gate_from, gate_wait, gate_healthy_deadline]}
   certificates: {description: Renew the certificates that are due., survey: [rollout_policy, rollout_forced_because]}

@@ -6,7 +6,7 @@ neo4j_accept_license: false
 neo4j_uid: 10040
 neo4j_root: "{{ platform_root }}/neo4j"
 neo4j_members: "{{ groups['neo4j'] | novacorrente.platform.addresses(hostvars) }}"
-neo4j_memory_mib: "{{ __platform_catalog.neo4j.limits.neo4j_memory_mib | default(1024) }}"
+neo4j_memory_mib: "{{ __platform_catalog.neo4j.limits.neo4j_memory_mib | default(1024) | int }}"
 # A quarter and 192 MiB are the JVM's own: code, threads, buffers of connections. The rest is shared by the heap and the pages of the store.
 neo4j_heap_mib: "{{ ((neo4j_memory_mib | int * 3 // 4 - 192) // 2, 128) | max }}"
 neo4j_page_cache_mib: "{{ (neo4j_memory_mib | int * 3 // 4 - 192 - neo4j_heap_mib | int, 16) | max }}"

@@ -31,6 +31,7 @@ JOBS: list[tuple[str, dict[str, object]]] = [
     ("backup", {}),
     ("status", {}),
     ("audit", {}),
+    ("waf_exclusions", {}),
     # It finds no host.
     ("run_pipeline", {}),
     ("restore_drill", {}),
