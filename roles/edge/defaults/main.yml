@@ -6,11 +6,11 @@ edge_haproxy_image: "{{ platform_images.haproxy }}"
 edge_keepalived_image: "{{ platform_images.keepalived }}"
 edge_uid: 10101
 
-edge_nginx_memory_mib: "{{ __platform_catalog.edge.limits.edge_nginx_memory_mib | default(256) }}"
+edge_nginx_memory_mib: "{{ __platform_catalog.edge.limits.edge_nginx_memory_mib | default(256) | int }}"
 edge_nginx_cpus: 2.0
-edge_haproxy_memory_mib: "{{ __platform_catalog.edge.limits.edge_haproxy_memory_mib | default(256) }}"
+edge_haproxy_memory_mib: "{{ __platform_catalog.edge.limits.edge_haproxy_memory_mib | default(256) | int }}"
 edge_haproxy_cpus: 2.0
-edge_keepalived_memory_mib: "{{ __platform_catalog.edge.limits.edge_keepalived_memory_mib | default(64) }}"
+edge_keepalived_memory_mib: "{{ __platform_catalog.edge.limits.edge_keepalived_memory_mib | default(64) | int }}"
 edge_keepalived_cpus: 0.5
 edge_threads: 2
 edge_max_connections: 2048
