@@ -38,9 +38,14 @@ class Host(t.NamedTuple):
     ssh: t.Sequence[str]
     control: str
 
-    def command(self, *options: str) -> list[str]:
+    def login_command(self) -> list[str]:
         """OpenSSH takes the first value of an option, so these override the inventory's."""
-        return [self.ssh[0], "-S", self.control, "-o", "BatchMode=yes", *options, *self.ssh[1:]]
+        options = ["BatchMode=yes", "ControlMaster=auto", f"ControlPersist={LINGER}", "ServerAliveInterval=5"]
+        return [self.ssh[0], "-S", self.control, *(f"-o{option}" for option in options), *self.ssh[1:], "true"]
+
+    def forward_command(self, address: str, port: int) -> list[str]:
+        """It fails without the shared connection, rather than open one of its own for each client."""
+        return [self.ssh[0], "-F", os.devnull, "-S", self.control, "-oProxyCommand=false", "-W", f"{address}:{port}", "shared"]
 
     def is_connected(self) -> bool:
         with socket.socket(socket.AF_UNIX) as asking:
@@ -67,8 +72,7 @@ class Tunnel:
             failed_at, cause = self.failures.get(host.name, (0.0, ""))
             if cause and time.monotonic() < failed_at + RETRY:
                 return cause
-            options = ["-o", "ControlMaster=auto", "-o", f"ControlPersist={LINGER}", "-o", "ServerAliveInterval=5"]
-            done = subprocess.run([*host.command(*options), "true"], cwd=self.directory, stdin=subprocess.DEVNULL, capture_output=True, check=False)
+            done = subprocess.run(host.login_command(), cwd=self.directory, stdin=subprocess.DEVNULL, capture_output=True, check=False)
             if done.returncode == 0:
                 return ""
             cause = done.stderr.decode(errors="replace").strip().rpartition("\n")[2] or f"status {done.returncode}"
@@ -93,9 +97,7 @@ class Tunnel:
                 host = self.host_for(address)
             except OSError:
                 return
-            # Without the shared connection, ssh would open one of its own for each client.
-            command = host.command("-o", "ControlMaster=no", "-o", "ProxyCommand=false", "-W", f"{address}:{port}")
-            process = subprocess.Popen(command, cwd=self.directory, stdin=connection.fileno(), stdout=connection.fileno(), stderr=subprocess.DEVNULL)
+            process = subprocess.Popen(host.forward_command(address, port), stdin=connection.fileno(), stdout=connection.fileno(), stderr=subprocess.DEVNULL)
         process.wait()
 
     def serve(self, listener: socket.socket, address: str, port: int) -> None:
