@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import os
 import pathlib
 import subprocess
 import typing as t
@@ -37,6 +38,19 @@ def coming_back(*names: str) -> t.Iterator[None]:
         yield
     finally:
         docker("update", "--restart=no", *containers)
+
+
+@contextlib.contextmanager
+def outgoing_rules(*chains: str) -> t.Iterator[None]:
+    """Chains of nftables for this machine's own connections to the lab. They replace those that a killed test has left."""
+    nft = [*(["sudo"] if os.geteuid() else []), "nft", "-f", "-"]
+    removal = "table ip novacorrente_lab {}\ndelete table ip novacorrente_lab\n"
+    rules = "".join(f"chain c{number} {{ {chain} }}\n" for number, chain in enumerate(chains))
+    subprocess.run(nft, input=f"{removal}table ip novacorrente_lab {{\n{rules}}}\n", text=True, check=True)
+    try:
+        yield
+    finally:
+        subprocess.run(nft, input=removal, text=True, check=True)
 
 
 def recreate() -> None:

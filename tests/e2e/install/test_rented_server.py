@@ -3,10 +3,8 @@
 
 import contextlib
 import http.client
-import os
 import socket
 import ssl
-import subprocess
 import time
 
 import acme_server
@@ -19,7 +17,6 @@ import yaml
 pytestmark = pytest.mark.long
 
 HOST = next(iter(user_project.HOSTS))
-TABLE = "novacorrente_lab_nat"
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -31,22 +28,14 @@ def on_host(script):
     return lab_hosts.docker("exec", f"{support.LAB}-{HOST}", "sh", "-ec", script)
 
 
-def nft(script):
-    subprocess.run([*(["sudo"] if os.geteuid() else []), "nft", "-f", "-"], input=script, text=True, check=True)
-
-
 @contextlib.contextmanager
 def behind_nat(private):
     """Yields an address that the host does not have. This machine reaches the host only there, and only on three ports."""
     public = f"{private.rpartition('.')[0]}.155"
-    nft(f"""table ip {TABLE} {{
-        chain translate {{ type nat hook output priority -100; ip daddr {public} tcp dport {{ 22, 80, 443 }} dnat to {private}; }}
-        chain closed {{ type filter hook output priority -150; ip daddr {private} ct state new drop; }}
-    }}""")
-    try:
+    translate = f"type nat hook output priority -100; ip daddr {public} tcp dport {{ 22, 80, 443 }} dnat to {private};"
+    close = f"type filter hook output priority -150; ip daddr {private} ct state new drop;"
+    with lab_hosts.outgoing_rules(translate, close):
         yield public
-    finally:
-        nft(f"delete table ip {TABLE}")
 
 
 def page(address, trusted):
