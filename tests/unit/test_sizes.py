@@ -81,7 +81,8 @@ def test_each_default_reads_its_size_and_is_full_otherwise(name):
     assert set(KNOWN[name]["memory"]) <= KNOWN[name]["sizes"].keys()
     for variable, values in KNOWN[name]["sizes"].items():
         assert set(values) <= set(sizes.SIZES)
-        assert defaults[variable] == f"{{{{ __platform_catalog.{name}.limits.{variable} | default({values['full']!r}) }}}}"
+        conversion = " | int" if isinstance(values["full"], int) else ""
+        assert defaults[variable] == f"{{{{ __platform_catalog.{name}.limits.{variable} | default({values['full']!r}){conversion} }}}}"
 
 
 @pytest.mark.parametrize(
