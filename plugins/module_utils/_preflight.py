@@ -19,6 +19,8 @@ import sys
 import time
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._processors import processors
+
 ERROR = "error"
 WARNING = "warning"
 
@@ -745,7 +747,7 @@ def look(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
     findings += judge_address(wanted.address, addresses)
     findings += judge_disk(spaces, wanted.minimum_disk_gib, wanted.minimum_inodes, space_of_images())
     findings += judge_memory(total_mib, wanted.memory_mib, wanted.memory_limits, wanted.recorded_memory_mib)
-    findings += judge_size(len(os.sched_getaffinity(0)), total_mib, wanted.recorded_cpus, wanted.recorded_memory_mib)
+    findings += judge_size(processors(), total_mib, wanted.recorded_cpus, wanted.recorded_memory_mib)
     if os.geteuid() == 0:
         containers = ask_engine()
         findings += judge_ports(wanted.ports, taken, holders, containers) + judge_left(wanted.tiers, containers, wanted.stoppable)

@@ -13,6 +13,7 @@ import ipaddress
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import shared_defaults
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, layout
 
 LABEL = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
@@ -20,8 +21,7 @@ DOMAIN = rf"({LABEL}\.)+[a-z]([a-z0-9-]{{0,61}}[a-z0-9])?"
 USER = r"[A-Za-z_][A-Za-z0-9_.-]{0,31}"
 LOGIN = re.compile(rf"(?:ssh://)?(?:(?P<user>{USER})@)?(?P<host>[A-Za-z0-9.-]+?)\.?(?::(?P<port>[0-9]{{1,5}}))?/?")
 SERVICE_NAMES = {"postgres": "postgresql", "pg": "postgresql", "pgsql": "postgresql", "psql": "postgresql", "mongo": "mongodb", "s3": "minio"}
-# The default of platform_container_networks.
-CONTAINER_POOL = ipaddress.IPv4Network("198.19.0.0/17")
+CONTAINER_POOL = ipaddress.IPv4Network(shared_defaults()["platform_container_networks"])
 
 
 @dataclasses.dataclass(frozen=True)
