@@ -4,6 +4,14 @@
   import_playbook: walk.yml
   vars: {rollout_walks: forward}
 
+- name: Stage the edge again if a new application has failed
+  import_playbook: walk.yml
+  vars: {rollout_walks: restaging}
+
+- name: Update the edge without that application's routes
+  import_playbook: walk.yml
+  vars: {rollout_walks: restaged}
+
 - name: Roll back after a failure
   import_playbook: walk.yml
   vars: {rollout_walks: backward}

@@ -12,7 +12,7 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - For the templates of the role C(edge). Reads C(backend) and C(routes) of each tier in the inventory.
-positional: hostvars, domain, overrides
+positional: hostvars, domain, overrides, unrouted
 options:
   _input:
     description: The result of the lookup P(novacorrente.platform.catalog#lookup).
@@ -30,6 +30,11 @@ options:
     description: By the name of a backend, values for C(members), C(slots), C(health) and C(timeout_seconds) that replace what the catalog says.
     type: dict
     required: true
+  unrouted:
+    description: Tiers to leave out.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -40,7 +45,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _value:
-  description: Has C(backends), each with its C(servers), and C(sites), the routes by host name and by location of nginx.
+  description: Has C(backends), each with its C(servers), and C(sites), the routes by host name and by location of nginx. C(routes) names them by tier.
   type: dict
 """
 
@@ -50,8 +55,9 @@ from ansible_collections.novacorrente.platform.plugins.filter.addresses import a
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.routing import routing
 
 
-def edge_routing(catalog: t.Any, hostvars: t.Any, domain: str, overrides: t.Any) -> dict[str, t.Any]:
-    return routing(catalog, domain, lambda host: addresses([host], hostvars)[0], overrides)
+def edge_routing(catalog: t.Any, hostvars: t.Any, domain: str, overrides: t.Any, unrouted: t.Container[str] = ()) -> dict[str, t.Any]:
+    routed = {name: entry for name, entry in catalog.items() if name not in unrouted}
+    return routing(routed, domain, lambda host: addresses([host], hostvars)[0], overrides)
 
 
 class FilterModule:

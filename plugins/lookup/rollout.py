@@ -185,7 +185,8 @@ class Questions(Inputs):
         if of == "forward":
             # New certificates are no reason to bring users and indexes to what the inventory asks for.
             return turns.forward(self.run, configures=not self.flag("rollout_renews"), in_parallel=self.flag("rollout_parallel", True))
-        return {"backward": turns.backward, "rehearsals": turns.rehearsals, "hosts": maintenance.host_turns}[of](self.run) if self.run.facts else []
+        walks = {"restaging": turns.restaging, "restaged": turns.restaged, "backward": turns.backward, "rehearsals": turns.rehearsals}
+        return {**walks, "hosts": maintenance.host_turns}[of](self.run) if self.run.facts else []
 
     def ask_hosts(self, of: str) -> str:
         return ",".join(turns.hosts_of(self.ask_turns(of), self.managed)) or "nobody"

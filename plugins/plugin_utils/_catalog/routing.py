@@ -44,6 +44,11 @@ def matches_of(route: t.Mapping[str, t.Any]) -> list[str]:
     return [path] if path.endswith("/") else [f"= {path}", f"{path}/"]
 
 
+def name_of(route: t.Mapping[str, t.Any], domain: str) -> str:
+    """The same text for routes that take the same requests."""
+    return f"{route['host'] or domain}{route['path'].rstrip('/')}"
+
+
 def routing(catalog: t.Mapping[str, Entry], domain: str, address: t.Callable[[str], str], overrides: Overrides) -> dict[str, t.Any]:
     """``sites`` has the locations by host name. The first site, without a name, is that of the platform's own names."""
     backends = {name: backend_of(entry, address, overrides) for name, entry in catalog.items() if entry["backend"]}
@@ -54,4 +59,8 @@ def routing(catalog: t.Mapping[str, Entry], domain: str, address: t.Callable[[st
         locations = sites.setdefault("" if route["host"] == domain else route["host"], {})
         for match in matches_of(route):
             locations.setdefault(match, route)
-    return {"backends": list(backends.values()), "sites": {host: dict(sorted(sites[host].items())) for host in sorted(sites)}}
+    return {
+        "backends": list(backends.values()),
+        "sites": {host: dict(sorted(sites[host].items())) for host in sorted(sites)},
+        "routes": {name: [name_of(route, domain) for route in catalog[name]["routes"] if not route["hidden"]] for name in backends},
+    }

@@ -79,7 +79,33 @@ class Run:
 
     def ends(self, tier: str = "") -> set[str]:
         """The outcomes that count for a tier, or all of them."""
-        return {outcome for (subject, _host), outcome in self.outcomes.items() if not (tier and self.apart) or subject in (tier, tier + WHOLE, PROBE)}
+        alone = tier and (self.apart or tier in self.restaged)
+        return {outcome for (subject, _host), outcome in self.outcomes.items() if not alone or subject in (tier, tier + WHOLE, PROBE)}
+
+    @property
+    def new_applications(self) -> list[str]:
+        return [tier for tier, planned in self.plan["tiers"].items() if self.catalog[tier]["kind"] == "application" and is_new(planned)]
+
+    def held_up(self) -> list[str]:
+        """The edge, if only new applications have failed and its other changes do not depend on the run's other tiers."""
+        failed = {subject.removesuffix(WHOLE) for (subject, _host), outcome in self.outcomes.items() if outcome != DONE}
+        if self.apart or self.dry or not failed or not failed <= set(self.new_applications):
+            return []
+        found = []
+        for tier, planned in self.plan["tiers"].items():
+            entry = self.catalog[tier]
+            if entry["backend"] and (planned["new"] or planned["roll"]) and tier not in self.new_applications:
+                # It keeps its old release, which may need its old routes.
+                return []
+            if "without_routes" in entry["hooks"] and planned["roll"] and not planned["new"]:
+                found.append(tier)
+        return found
+
+    @functools.cached_property
+    def restaged(self) -> list[str]:
+        """The tiers whose members have all been staged again by the hook without_routes. Only their own failures stop them."""
+        tiers = [tier for tier, planned in self.plan["tiers"].items() if planned["roll"] and "without_routes" in self.catalog[tier]["hooks"]]
+        return [tier for tier in tiers if all(self.facts[host].get("rollout_restaged") for host in self.plan["tiers"][tier]["roll"])]
 
     def stopped(self, tier: str = "") -> bool:
         """Whether nothing more may be begun."""
@@ -101,20 +127,18 @@ class Run:
         found, begun = [], {subject.removesuffix(WHOLE) for subject, _host in self.outcomes}
         for tier, planned in self.plan["tiers"].items():
             hosts = [*planned["new"], *planned["roll"]]
-            if hosts and tier not in begun and HOST not in begun:
+            if tier in self.restaged:
+                unrouted = ", ".join(name for name in self.new_applications if self.catalog[name]["routes"])
+                found += [f"Not applied: the routes of {unrouted}. A new application gets its routes in a run that succeeds."] if unrouted else []
+            elif hosts and tier not in begun and HOST not in begun:
                 changes = "; ".join(dict.fromkeys(planned["members"][host]["why"] or planned["members"][host]["state"] for host in hosts))
                 found.append(f"Not applied: {tier} on {', '.join(hosts)}. {self.why_left(tier)}\n{changes}")
         return found
 
     def why_left(self, tier: str) -> str:
-        failed = {subject.removesuffix(WHOLE) for (subject, _host), outcome in self.outcomes.items() if outcome == FAILED}
-        new = [name for name, planned in self.plan["tiers"].items() if name in failed and is_new(planned) and self.catalog[name]["routes"]]
-        names = ", ".join(new)
-        if new and self.catalog[tier]["kind"] == "edge":
-            return (
-                f"Its configuration changes as a whole, and has the routes of {names}, which did not start. They could take requests from an application "
-                f"that works. Fix {names}, or remove it from platform_apps, and run site.yml again."
-            )
+        if tier in self.held_up():
+            names = ", ".join(self.new_applications)
+            return f"Without the routes of {names} it could drop a route that works now. Fix the new application or remove its entry, and run site.yml again."
         return "The run stopped before its turn."
 
     def notes(self) -> list[str]:
@@ -130,11 +154,10 @@ class Run:
 
     def passed(self, host: str) -> list[str]:
         """The tiers whose release on a host becomes the last known good one. A lost host says nothing against what passed before."""
-        if self.rolls_back():
-            return []
         good = {subject.removesuffix(WHOLE) for (subject, _host), outcome in self.outcomes.items() if subject.endswith(WHOLE) and outcome == DONE}
         younger = self.facts[host].get("rollout_younger") or ()
-        return [tier for tier in self.plan["tiers"] if tier in good and host in self.answering(tier) and tier not in younger]
+        kept = [tier for tier in self.plan["tiers"] if not self.rolls_back(tier if tier in self.restaged else "")]
+        return [tier for tier in kept if tier in good and host in self.answering(tier) and tier not in younger]
 
     @property
     def probed(self) -> bool:

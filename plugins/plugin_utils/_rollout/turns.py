@@ -150,6 +150,26 @@ def forward(run: Run, configures: bool = True, in_parallel: bool = True) -> list
     return [each for group in groups for each in parallel.interleaved(own[tier] for tier in group)]
 
 
+def restaging(run: Run) -> list[Turn]:
+    """A new application that fails does not hold up the edge's other changes. The edge is staged again without the new routes."""
+    found = []
+    for tier in run.held_up():
+        steps = [LOCK, *hook(run.catalog[tier], "without_routes", unrouted=run.new_applications)]
+        found.append(turn(CHORE, tier, run.plan["tiers"][tier]["roll"], steps, way=BACK))
+    return found
+
+
+def restaged(run: Run) -> list[Turn]:
+    """The turns of the members that still differ after `restaging`."""
+    found = []
+    for tier in run.restaged:
+        planned = run.plan["tiers"][tier]
+        roll = {host: run.staged(tier, host) for host in planned["roll"] if run.staged(tier, host)["state"] != CURRENT}
+        if roll:
+            found += member_turns(run, tier, roll, FORWARD, planned["together"]) + cluster_turns(run, tier, configures=False)
+    return found
+
+
 def to_roll_back(run: Run, tier: str) -> dict[str, Values]:
     """The members that this run, or a killed one before it, has brought to the new release, the newest first. Each has the release to return to."""
     found: dict[str, Values] = {}

@@ -1,6 +1,6 @@
 ---
 __edge_root: "{{ platform_root }}/edge"
-__edge_routing: "{{ __platform_catalog | novacorrente.platform.edge_routing(hostvars, platform_domain, __edge_overrides) }}"
+__edge_routing: "{{ __platform_catalog | novacorrente.platform.edge_routing(hostvars, platform_domain, __edge_overrides, __edge_unrouted | default([])) }}"
 # Two backends have variables of this role beside their descriptors.
 __edge_overrides:
   api: {members: "{{ edge_api_members }}", slots: "{{ edge_api_slots }}", timeout_seconds: "{{ edge_api_timeout_seconds }}"}

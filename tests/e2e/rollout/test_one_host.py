@@ -197,7 +197,8 @@ def test_a_new_application_that_crashes_takes_no_requests_and_the_run_says_what_
     with site.visitors("/simple/") as traffic:
         code, shown = site.run("new-crashes", "site.yml")
     traffic.assert_none_failed("a new application that crashes")
-    assert code != 0 and "Not applied: edge on" in shown and "has the routes of blog, which did not start" in shown, shown
+    assert code != 0 and "Not applied: the routes of blog" in shown and "Not applied: edge" not in shown, shown
+    assert "rate=60r/s" in on_host("cat /srv/platform/edge/current/config/nginx/nginx.conf")
     assert "blog" not in site.kinds() and "blog: not probed" in shown
 
     add({**Site.entry(GOOD), "routes": ["/simple/"]})

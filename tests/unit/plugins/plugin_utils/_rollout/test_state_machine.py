@@ -525,11 +525,44 @@ def test_the_maintenance_of_the_only_host_is_an_announced_outage():
     assert turns.timed(maintenance.host_turns(run)[0], 1, 2)[0]["unavailable"] == ["web", "edge"]
 
 
-@pytest.mark.parametrize(("staged", "end", "why"), [(NEW, "failed", "has the routes of web, which did not start"), (FIRST, "back", "stopped before its turn")])
+@pytest.mark.parametrize(("staged", "end", "why"), [(NEW, "failed", "Without the routes of web it could"), (FIRST, "back", "stopped before its turn")])
 def test_a_failed_run_says_what_it_has_not_applied_and_why(staged, end, why):
     run = run_of({"web": {"a": staged}, "edge": {"a": {**RELOAD, "reasons": ["live files differ"]}}}, {"a": ended(web=end)})
     (left,) = run.problems()
     assert left.startswith("Not applied: edge on a. ") and why in left and left.endswith("\nlive files differ")
+
+
+def test_a_new_application_that_fails_does_not_hold_up_the_other_changes_of_the_edge():
+    edge = {**RELOAD, "release": "new"}
+    tiers = {"web": {"a": NEW}, "edge": {"a": edge, "b": edge}}
+
+    def after(a, b):
+        return run_of(tiers, {"a": {"rollout_restaged": True, **ended(web="failed", **a)}, "b": {"rollout_restaged": True, **ended(**b)}})
+
+    stopped = run_of(tiers, {"a": ended(web="failed")})
+    assert told(turns.restaging(stopped)) == ["edge a b: lock, without_routes"] and turns.restaged(stopped) == []
+    assert turns.restaged(run_of(tiers, {"a": {"rollout_restaged": True, **ended(web="failed")}})) == [], "one member would differ from the other"
+    planned = turns.restaged(after({}, {}))
+    assert told(planned)[:3] == [*(f"edge {host}: lock, gate before, switch active, gate after" for host in "ab"), "edge a: lock, gate final"]
+    assert turns.is_due(after({}, {}), planned[0]) and not turns.is_due(after({"edge": "back"}, {}), planned[1])
+
+    done = after({"edge": "done", "edge_whole": "done"}, {"edge": "done"})
+    assert turns.backward(done) == [] and done.passed("b") == ["edge"] and not done.succeeded()
+    assert [problem.partition(". ")[0] for problem in done.problems()] == ["Not applied: the routes of web"]
+    assert [each["hosts"] for each in turns.backward(after({"edge": "done"}, {"edge": "back"}))] == [["a"]]
+
+
+@pytest.mark.parametrize(
+    ("tiers", "outcomes"),
+    [
+        ({"web": {"a": NEW}}, {"web": "done"}),
+        ({"web": {"a": FIRST}}, {"web": "back"}),
+        ({"web": {"a": NEW}, "api": {"a": FIRST}}, {"web": "failed"}),
+        ({"web": {"a": NEW}, "redis": {"a": CHANGED}}, {"redis": "back"}),
+    ],
+)
+def test_the_edge_is_not_staged_again_in_other_runs(tiers, outcomes):
+    assert turns.restaging(run_of({**tiers, "edge": {"a": RELOAD}}, {"a": ended(**outcomes)})) == []
 
 
 def test_the_evidence_of_a_canary_is_in_the_report_and_the_notification():
