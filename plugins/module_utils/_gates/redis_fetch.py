@@ -143,11 +143,16 @@ def plain(exc: Exception) -> str:
     return (str(exc) or type(exc).__name__)[:200].rstrip(".")
 
 
+def is_server(replica: t.Mapping[str, t.Any]) -> bool:
+    """A backup takes its dump as a replica without a port. A Sentinel that sees this remembers it for good, and can never elect it."""
+    return int(replica["port"]) != 0
+
+
 def read_server(name: str, info: t.Mapping[str, t.Any], save: t.Any, minimum: t.Any, names: t.Mapping[str, str], now: float) -> Server:
     """What INFO says. ``save`` and ``minimum`` are the answers of CONFIG GET, or errors where it is not allowed."""
     followers, strangers = {}, 0
     for key, each in info.items():
-        if key.startswith("slave") and key[5:].isdigit():
+        if key.startswith("slave") and key[5:].isdigit() and is_server(each):
             follower = names.get(join(each["ip"], each["port"]))
             if follower is None:
                 strangers += 1
@@ -191,7 +196,7 @@ def read_sentinel(name: str, master: t.Any, named: t.Any, replicas: t.Any, other
         return Sentinel(name, answered=False, error=plain(denied[0] if denied else quorum))
     about = pairs(master)
     known = {}
-    for each in map(pairs, replicas):
+    for each in filter(is_server, map(pairs, replicas)):
         address = join(each["ip"], each["port"])
         known[names.get(address, address)] = Known(
             flags=tuple(each["flags"].split(",")), link_ok=each["master-link-status"] == "ok", priority=int(each["slave-priority"])

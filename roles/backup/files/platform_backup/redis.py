@@ -28,7 +28,8 @@ def members(config: Json, ca_file: str) -> tuple[tuple[str, int], list[tuple[str
     sentinels = [tuple(member.rsplit(":", 1)) for member in config["sentinels"]]
     sentinel: t.Any = Sentinel(sentinels, sentinel_kwargs=login)  # type: ignore[no-untyped-call]
     try:
-        return sentinel.discover_master(config["master"]), sentinel.discover_slaves(config["master"])
+        # A Sentinel takes an earlier backup for a replica with port 0.
+        return sentinel.discover_master(config["master"]), [replica for replica in sentinel.discover_slaves(config["master"]) if replica[1]]
     except RedisError as exc:
         raise Failure("NO_MASTER", f"No Sentinel of {', '.join(config['sentinels'])} names the master of {config['master']}: {exc}") from exc
 

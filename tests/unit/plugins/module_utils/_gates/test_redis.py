@@ -340,6 +340,12 @@ def test_what_a_master_says_is_understood():
     assert read_server({**MASTER_INFO, "valkey_version": "8.1.1"}).version == "8.1.1"
 
 
+def test_a_backup_is_not_taken_for_a_replica():
+    assert read_server({**MASTER_INFO, "slave1": {"ip": "192.0.2.31", "port": 0, "state": "wait_bgsave", "offset": 0, "lag": 0}}).strangers == 0
+    backup = ["name", "192.0.2.31:0", "ip", "192.0.2.31", "port", "0", "flags", "s_down,slave", "master-link-status", "err", "slave-priority", "100"]
+    assert list(redis_fetch.read_sentinel("data1", MASTER_SAID, ["192.0.2.31", "6380"], [REPLICA_SAID, backup], [], "OK", ADDRESSES).replicas) == ["data2"]
+
+
 def test_what_a_replica_says_is_understood():
     seen = read_server(REPLICA_INFO)
     assert (seen.role, seen.master, seen.link_up, seen.syncing, seen.silence, seen.offset) == ("slave", "data1", True, False, 2, 690)
