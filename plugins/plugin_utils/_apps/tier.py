@@ -15,6 +15,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import KEYS, SHAPING, App, Problem, parse, route_of, suggestion
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import OWN_PATH
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Flags, Groups, Source, build, unset
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.routing import name_of
 
 ROLE = "novacorrente.platform.app"
 KUBERNETES_ROLE = "app_kubernetes"
@@ -251,11 +252,11 @@ def cluster_misfits(apps: t.Sequence[App], catalog: Catalog, clusters: Clusters)
 
 
 def route_collisions(catalog: Catalog, apps: t.Container[str], domain: str) -> t.Iterator[Problem]:
-    owners: dict[tuple[str, str], str] = {}
+    owners: dict[str, str] = {}
     # Applications last, so that the problem names one of them.
     for name, entry in sorted(catalog.items(), key=lambda item: item[0] in apps):
         for route in (each for each in entry["routes"] if not each["hidden"]):
-            key = ("" if route["host"] == domain else route["host"], route["path"].rstrip("/"))
+            key = name_of(route, domain)
             if key in owners and name in apps:
                 shown = route["host"] + route["path"]
                 yield Problem(name, "routes", shown, f"is also a route of {owners[key]}", "a route that no other has; a longer one wins", "APP_ROUTE")

@@ -543,7 +543,8 @@ def test_a_new_application_that_fails_does_not_hold_up_the_other_changes_of_the_
     assert told(turns.restaging(stopped)) == ["edge a b: lock, without_routes"] and turns.restaged(stopped) == []
     assert turns.restaged(run_of(tiers, {"a": {"rollout_restaged": True, **ended(web="failed")}})) == [], "one member would differ from the other"
     planned = turns.restaged(after({}, {}))
-    assert told(planned)[:3] == [*(f"edge {host}: lock, gate before, switch active, gate after" for host in "ab"), "edge a: lock, gate final"]
+    reloads = [f"edge {host}: lock, gate before, switch active, gate after" for host in "ab"]
+    assert told(planned) == [*reloads, "edge a: lock, gate final", "edge a: migrate migrate"]
     assert turns.is_due(after({}, {}), planned[0]) and not turns.is_due(after({"edge": "back"}, {}), planned[1])
 
     done = after({"edge": "done", "edge_whole": "done"}, {"edge": "done"})
