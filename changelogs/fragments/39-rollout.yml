@@ -5,6 +5,7 @@ minor_changes:
     release in the next run.
   - The report of a rollout shows apart the failures that were there before the run, and those in an outage that the plan announced.
   - A run that stops lists the changes that it has not applied, and why.
+  - A new application that fails no longer holds up the edge's other changes.
 bugfixes:
   - A run in which requests fail unannounced no longer reports success. With a single edge host, any number of failures was allowed, even if the edge did not
     restart. The kinds of the data tiers may fail only while one of their tiers is being updated; ``unrelated`` in ``probe_budget`` allows more.
