@@ -1,5 +1,6 @@
 ---
 minor_changes:
+  - platform - ``platform_health_check_factor`` slows down the containers' health checks for a host with a very slow processor.
   - Default memory limits follow ``platform_host_memory_mib`` and the members that share the host. An application with PostgreSQL and Redis fits in 2 GiB.
     Hosts without the variable keep their limits. Validation warns if a host no longer has its recorded size.
   - The memory limits of PostgreSQL's etcd, poolers, router and exporter are variables, and ``postgresql_memory_limit`` may be as low as 256m.

@@ -34,7 +34,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._tree import
 
 PULL_TRIES = 3
 LOG_LINES = 30
-POLL_SECONDS = 0.4
+POLL_SECONDS, LONGEST_POLL_SECONDS = 0.4, 20
 
 # Exit code, output and errors of a command.
 Answer = t.Tuple[int, str, str]
@@ -96,6 +96,7 @@ class Engine:
         code, out, err = self.compose(place, ["up", "--detach", "--remove-orphans"])
         names = [c.name for c in self.containers() if c.slot == place.slot]
         first = now = self.starting(names)
+        pause = POLL_SECONDS
         while True:
             failed = _starts.failure(now, first, timeout if time.monotonic() >= deadline else None)
             if failed:
@@ -105,8 +106,11 @@ class Engine:
                 raise self.refusal(place, said[-1][:1000] if said else "a container is missing")
             if all(each.healthy for each in now):
                 return
-            time.sleep(POLL_SECONDS)
+            time.sleep(pause)
+            asked = time.monotonic()
             now = self.starting(names)
+            # On a slow host the polls must leave the processor to the containers that are starting.
+            pause = min(max(POLL_SECONDS, 3 * (time.monotonic() - asked)), LONGEST_POLL_SECONDS)
 
     def starting(self, names: list[str]) -> list[_starts.Starting]:
         return _starts.parse(self.docker(["inspect", "--type", "container", "--format", _starts.TEMPLATE, *names])[1]) if names else []

@@ -29,7 +29,7 @@ LAUNCHER = [BUSYBOX, "sh", "/.platform/launch.sh"]
 # What programs that start as root use to set up their files and become another user.
 ROOT_CAPABILITIES = ["CHOWN", "DAC_OVERRIDE", "FOWNER", "KILL", "NET_BIND_SERVICE", "SETGID", "SETUID"]
 PROXY_PORT = 8443
-HEALTHCHECK = {"interval": "30s", "start_period": "60s", "start_interval": "1s", "timeout": "5s", "retries": 3}
+CHECK_SECONDS = {"interval": 30, "start_period": 60, "start_interval": 1, "timeout": 5}
 CONFINED = {"init": True, "cap_drop": ["ALL"], "security_opt": ["no-new-privileges:true"]}
 SHARED_MOUNTS = [
     # Not in the short form, with which the engine makes a directory where the package is missing.
@@ -53,6 +53,7 @@ class Member:
     providers: services.Providers
     uses: t.Mapping[str, services.Fields]
     proxy_image: str
+    check_factor: int = 1
 
     @property
     def proxied(self) -> list[str]:
@@ -93,6 +94,11 @@ def command_of(member: Member, command: list[str] | None) -> list[str]:
     return [*member.image.entrypoint, *(member.image.command if command is None else command)]
 
 
+def health_check(member: Member, words: list[str]) -> dict[str, t.Any]:
+    times = {name: f"{seconds * member.check_factor}s" for name, seconds in CHECK_SECONDS.items()}
+    return {"test": ["CMD", BUSYBOX, *words], **times, "retries": 3}
+
+
 def app_service(member: Member, words: list[str]) -> Service:
     app = member.app
     plain, secret = environment_of(member)
@@ -119,7 +125,7 @@ def app_service(member: Member, words: list[str]) -> Service:
         "pids_limit": 1024,
         "stop_grace_period": f"{app['stop_seconds']}s",
         # Instead of the image's, which may need curl or ask a port that a worker does not have. Compose stops waiting as soon as such a container exits.
-        "healthcheck": {"test": ["CMD", BUSYBOX, "true"], **HEALTHCHECK},
+        "healthcheck": health_check(member, ["true"]),
         # Compose stops them in the other order, so the application has its services to the end.
         **({"depends_on": {"proxy": {"condition": "service_healthy"}}} if member.proxy_image else {}),
     }
@@ -143,7 +149,7 @@ def proxy_service(member: Member, inbound: bool) -> Service:
         "pids_limit": 32,
         # The application has stopped by then.
         "stop_signal": "SIGTERM",
-        "healthcheck": {"test": ["CMD", BUSYBOX, "wget", "-q", "-Y", "off", "-O", "/dev/null", "http://127.0.0.1:8405/live"], **HEALTHCHECK},
+        "healthcheck": health_check(member, ["wget", "-q", "-Y", "off", "-O", "/dev/null", "http://127.0.0.1:8405/live"]),
     }
 
 

@@ -111,6 +111,7 @@ class Applications:
             self.providers,
             {service: self.fields(name, service, given) for service, given in app["uses"].items()},
             value("__app_kubernetes_proxy_image" if app["kubernetes"] else "app_proxy_image", "") if needs_proxy else "",
+            int(value("platform_health_check_factor", 1)),
         )
         if not compose.command_of(member, app["command"]):
             raise AnsibleError(f"platform_apps.{name}.command is missing, and the image has none. Accepted is a text or a list of words.")

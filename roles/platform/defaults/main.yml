@@ -133,6 +133,7 @@ __platform_otel_all:
   OTEL_EXPORTER_OTLP_ENDPOINT: "{{ platform_traces_endpoint }}"
 platform_restart: ""
 platform_scrape_seconds: 5
+platform_health_check_factor: 1
 platform_canary_seconds: 60
 platform_canary_patience: 300
 platform_canary_metrics: "{{ __platform_canary_metrics }}"

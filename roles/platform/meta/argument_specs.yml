@@ -357,6 +357,12 @@ argument_specs:
         type: int
         default: 5
         description: Seconds between two scrapes of Prometheus, and between two checks of a canary.
+      platform_health_check_factor:
+        type: int
+        default: 1
+        description: >-
+          Multiplies the intervals and timeouts of the containers' health checks, from 1 to 60. Each check starts a process, so raise it on a host with a
+          very slow processor. A change restarts the members.
       platform_canary_seconds:
         type: int
         default: 60

@@ -15,3 +15,4 @@ platform_people.keys: text
 platform_job_timeout: [1, 604800]
 platform_traces_endpoint: url
 platform_traces_ratio: [0, 1]
+platform_health_check_factor: [1, 60]

@@ -32,6 +32,8 @@ USER = "deploy"
 # An emulated processor is some twenty times slower. Nothing but time limits differs from what init writes.
 EMULATION = {
     "ansible_timeout": 120,
+    "platform_health_check_factor": 20,
+    "edge_check_interval_ms": 10000,
     "rollout_gate_deadline": 1200,
     "rollout_start_deadline": 1800,
     "rollout_gate_interval": 10,
