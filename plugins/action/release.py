@@ -13,6 +13,7 @@ import yaml
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import MOUNTED
 from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._render import pack, read_extra, read_variable, render_tree, role_path
 
@@ -23,6 +24,8 @@ def mode_of(path: str) -> str:
     """Secrets and private keys can be read by their owner only, scripts can be run, the rest can be read."""
     if path.startswith("release/secrets/shared/"):
         return "0440"
+    if path.startswith(f"release/{MOUNTED}/"):
+        return "0555" if path.endswith(".sh") else "0444"
     if path.startswith("release/secrets/") or "/private/" in path or path.endswith(".key"):
         return "0400"
     return "0555" if path.endswith(".sh") else "0444"

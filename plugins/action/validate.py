@@ -19,18 +19,26 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._tunnel impo
 from ansible_collections.novacorrente.platform.plugins.plugin_utils import _fingerprints as fingerprints
 from ansible_collections.novacorrente.platform.plugins.plugin_utils import _ssh as ssh
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry, managed_hosts, on_host, rolled, unplaced
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import CatalogError, Inventory, extra_sources, own_sources, survey
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import (
+    ApplicationError,
+    CatalogError,
+    Inventory,
+    extra_sources,
+    own_sources,
+    survey,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import with_agents
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.options import role_options
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import unparsed_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.written import origin_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import inventory_files, unparsed_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.addresses import check_addresses
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.app_files import check_app_files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.apps import check_app_clusters, check_apps, check_same_apps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.architecture import Offered, built_for, check_architecture
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_clusters, check_groups, check_unused_groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import ERROR
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller import (
-    inventory_files,
     is_sops,
     is_time_zone,
     is_vaulted,
@@ -71,6 +79,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
     check_problems,
     check_role_variables,
     check_unknown,
+    follows_from,
     has_nested_secret,
     problem_from_error,
 )
@@ -123,6 +132,7 @@ class ActionModule(ActionBase):
             stoppable = args["checked"].get("stoppable", [])
         else:
             findings, hosts, secrets = self._check(args["tiers"], args["online"], task_vars)
+            self._locate(findings, task_vars)
             stoppable = [name for name, entry in rolled(self._known).items() if entry["validation"]["stoppable"]]
         views = {name: host["risks"] for name, host in hosts.items()}
         risks = {name: {"platform_accept_risks": names} for name, names in views.items()}
@@ -193,6 +203,8 @@ class ActionModule(ActionBase):
         if online and managed:
             divert(self._app_view({**raw[managed[0]], "hostvars": task_vars["hostvars"]}).value("__platform_tunnel", ""))
         architectures: Offered = {}
+        directories = sorted({str(values["inventory_dir"]) for values in raw.values() if values.get("inventory_dir")})
+        check_app_files(findings, self._loader, inventory_files(directories), inventory.applications())
         if inventory.applications() or misfits:
             view = functools.cache(lambda host: self._app_view({**raw[host], "hostvars": task_vars["hostvars"]}))
             architectures = check_apps(findings, inventory.applications(), catalog, misfits, view, managed[0], online)
@@ -239,6 +251,15 @@ class ActionModule(ActionBase):
             shown[each.name]["architectures"] = built | {f"platform_apps.{name}.image": architectures[name] for name in own if name in architectures}
         hidden = {str(text) for view in views for name in view.values if name in secrets or SECRET_NAME.search(name) for text in texts(view.values[name])}
         return findings, shown, hidden
+
+    def _locate(self, findings: Findings, task_vars: dict[str, t.Any]) -> None:
+        """Gives each finding the file and line of its variable."""
+        variables_of = functools.cache(task_vars["hostvars"].raw_get)
+        everybody = task_vars["groups"]["all"]
+        for finding in findings.sorted():
+            if finding.variable and not finding.origin:
+                host = next((name for name in finding.hosts if name in everybody), everybody[0])
+                finding.origin = origin_of(variables_of(host), finding.variable)
 
     def _all_values(self, view: HostView) -> dict[str, t.Any]:
         """Also what the inventory sets for roles that the host does not run, since a role may read that too."""
@@ -330,6 +351,8 @@ class ActionModule(ActionBase):
             except Exception as error:  # filters and lookups raise anything; each becomes a finding
                 later = [*LATER, *([str(view.values["platform_pki_dir"])] if view.values.get("platform_pki_dir") else [])]
                 view.problems[name] = problem_from_error(str(error), later, str(variables[name]))
+                if follows_from(error, ApplicationError):
+                    view.problems[name] = Problem("", later=True)
         if role == "platform":
             for name in CONNECTION:
                 if name in variables:

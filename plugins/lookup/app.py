@@ -20,9 +20,10 @@ options:
   part:
     description:
       - V(settings) gives its keys with their defaults, without C(env) and the secrets.
-      - V(release) gives C(images) and C(files), the Compose files and secrets by path. The image's tag is resolved to a digest once per run.
+      - V(release) gives C(images), C(from_image) and C(files), the Compose files and secrets by path. The image's tag is resolved to a digest once per run.
+      - V(logins) gives the text of the edge's password file for it.
     type: str
-    choices: [settings, release]
+    choices: [settings, release, logins]
     default: settings
 """
 
@@ -34,9 +35,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _list:
-  description: One dictionary for each name.
+  description: One dictionary or text for each name.
   type: list
-  elements: dict
+  elements: raw
 """
 
 import typing as t
@@ -52,5 +53,5 @@ class LookupModule(LookupBase):
     def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[t.Any]:
         self.set_options(direct=kwargs)
         applications = Applications(variables or {}, self._templar)
-        read = applications.release if self.get_option("part") == "release" else applications.settings_for_role
-        return [read(str(name)) for name in terms]
+        readers = {"settings": applications.settings_for_role, "release": applications.release, "logins": applications.logins}
+        return [readers[self.get_option("part")](str(name)) for name in terms]

@@ -30,6 +30,7 @@ SECRET_WORD = re.compile(r"pass|pwd|secret|token|credential|private|auth|key|sal
 # A password in a URL, or as an access list of Redis has it.
 SECRET_VALUE = re.compile(r"://[^/\s@]*:[^/\s@]*@|(^|\s)[>#]\S")
 DIGEST = re.compile(r"^(?:.*/)?([\w.-]+?)(?::([\w.-]+))?@sha256:([0-9a-f]{64})$")
+VOLUME = re.compile(r"""^\s*- ["']?(?:\.\./)+((?:[\w-]+/)?data/[\w.-]+):""", re.MULTILINE)
 
 Keys = t.Dict[str, t.List[str]]
 
@@ -71,6 +72,15 @@ def describe_tree(before: t.Iterable[TreeFile], after: t.Sequence[TreeFile]) -> 
         elif old != item.content:
             reasons.extend([f"{item.path}: changed"] if item.secret else describe(item.path, old, item.content))
     return reasons + [f"{path}: removed" for path in sorted(left)]
+
+
+def volumes_left(before: t.Iterable[TreeFile], after: t.Iterable[TreeFile]) -> list[str]:
+    """Reasons that name the directories of data that a release no longer mounts."""
+
+    def mounted(files: t.Iterable[TreeFile]) -> set[str]:
+        return {name for item in files if item.path == "compose.yml" for name in VOLUME.findall(item.content.decode("utf-8", "replace"))}
+
+    return [f"loses the volume {name}, whose files stay on the host" for name in sorted(mounted(before) - mounted(after))]
 
 
 def describe(path: str, old: bytes, new: bytes) -> list[str]:

@@ -34,14 +34,18 @@ class DataDirectories:
         # Holds by data directory the mount point of the file system that it lies on.
         self.mount_list = os.path.join(base, "mounts.json")
 
-    def make(self, directories: list[dict[str, t.Any]], owner: Owner, check_mode: bool) -> bool:
-        """Make what is missing of the member's directory and of these, each with path, mode and owner. Returns whether anything differs."""
-        self.check_mounts([item["path"] for item in directories])
+    def make(self, directories: list[dict[str, t.Any]], owner: Owner, check_mode: bool, volumes: t.Iterable[str] = ()) -> bool:
+        """Make what is missing of the member's directory and of these, each with path, mode and owner. Returns whether anything differs.
+
+        ``volumes`` are made elsewhere, and their mode and owner are the application's to change.
+        """
+        paths = [*(item["path"] for item in directories), *volumes]
+        self.check_mounts(paths)
         changed = ensure_directory(self.base, 0o755, ROOT, check_mode)
         for item in directories:
             holder = resolve_owner(item["owner"]) if item["owner"] else owner
             changed |= ensure_directory(item["path"], int(item["mode"], 8), holder, check_mode)
-        mounts = json_bytes({item["path"]: mount_of(item["path"]) for item in directories})
+        mounts = json_bytes({path: mount_of(path) for path in paths})
         if not check_mode and read_file(self.mount_list) != mounts:
             write_file(self.mount_list, TreeFile("mounts.json", mounts, "0644"), ROOT)
         return changed

@@ -90,7 +90,7 @@ def may_try(failures: t.Sequence[float], now: float, asked: bool) -> bool:
 
 
 def resolve(name: str) -> set[str]:
-    """IPv4 addresses only, as the edge listens on no others."""
+    """IPv4 addresses only. A name needs one, since the edge takes IPv6 only if it is asked to."""
     try:
         return {str(entry[4][0]) for entry in socket.getaddrinfo(name, 80, socket.AF_INET, socket.SOCK_STREAM)}
     except (OSError, UnicodeError):

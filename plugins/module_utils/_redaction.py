@@ -50,7 +50,7 @@ def secrets_below(root: str) -> list[str]:
         for folder in ("releases", "live", "staged-live"):
             base = os.path.join(root, tier, folder)
             for path in (os.path.join(base, name) for name in list_files(base)):
-                if not os.path.islink(path) and not os.stat(path).st_mode & stat.S_IROTH:
+                if not os.path.islink(path) and ("/secrets/mounted/" in path or not os.stat(path).st_mode & stat.S_IROTH):
                     found |= values_of((read_file(path) or b"").decode("utf-8", "replace"))
     # A value that is part of the path is public.
     plain = {value for value in found if value not in root}

@@ -30,6 +30,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._tree import
     TreeError,
     TreeFile,
     differences,
+    ensure_directory,
     holder_of,
     json_bytes,
     read_file,
@@ -47,7 +48,10 @@ PARTIAL_AGE = 3600
 ENVIRONMENT = ".env"
 RECORD = ".record"
 VALIDATED = ".validated"
-OWN = (ENVIRONMENT, RECORD, VALIDATED)
+FROM_IMAGE = ".image"
+OWN = (ENVIRONMENT, RECORD, VALIDATED, FROM_IMAGE)
+# Files that any user of a container may read. Each is mounted by itself, so their directory can be closed to the users of the host.
+MOUNTED = "secrets/mounted"
 
 
 class Record(t.TypedDict, total=False):
@@ -124,7 +128,7 @@ class Releases:
 
     def files(self, release: str) -> list[TreeFile]:
         """The rendered files of a release; none where it is not there."""
-        return [item for item in read_tree(self.path(release)) if item.path not in OWN] if release else []
+        return [item for item in read_tree(self.path(release)) if item.path.partition("/")[0] not in OWN] if release else []
 
     def recorded(self, release: str) -> Record:
         """What was given with a release when it was staged. Empty where it is not there as a whole."""
@@ -166,10 +170,12 @@ class Releases:
         target = self.path(release)
         if os.path.isdir(target):
             # Mends what somebody has changed.
+            _close_mounted(target, files)
             write_tree(target, files, owner)
             return
         # A name of its own for each run: another one may be writing the same release.
         partial = os.path.join(self.folder, f"{PARTIAL}{release}-{os.getpid()}")
+        _close_mounted(partial, files)
         for item in files:
             write_file(os.path.join(partial, item.path), item, holder_of(item, owner))
         try:
@@ -271,6 +277,11 @@ class Releases:
         for record in glob.glob(os.path.join(self.root, "*", "releases", "[!.]*", RECORD)) if unused else ():
             unused -= set(json.loads(read_file(record) or b"{}").get("images", []))
         return sorted(unused)
+
+
+def _close_mounted(release: str, files: list[TreeFile]) -> None:
+    if any(item.path.startswith(f"{MOUNTED}/") for item in files):
+        ensure_directory(os.path.join(release, MOUNTED), 0o700, ROOT, check_mode=False)
 
 
 def _place_in(marker: str) -> Place | None:

@@ -103,6 +103,41 @@ options:
       - It is the name and not the value, so that secrets among them are in no task's arguments.
     type: str
     version_added: 0.3.0
+  from_image:
+    description: What is taken from the files of an image while the release is staged.
+    type: dict
+    version_added: 0.3.0
+    suboptions:
+      image:
+        description: One of O(images).
+        type: str
+        required: true
+      volumes:
+        description: Directories that are made with the image's files if they do not exist. One that exists is never changed.
+        type: list
+        elements: dict
+        default: []
+        suboptions:
+          directory:
+            description: Path below O(root).
+            type: str
+            required: true
+          path:
+            description: Path in the image.
+            type: str
+            required: true
+      as_root:
+        description: Whether the files of the image's root stay root's. Otherwise O(owner) gets them.
+        type: bool
+        default: false
+      user:
+        description: C(uid:gid) of a user. The release gets C(.image/passwd) and C(.image/group), the image's files with a name for that user.
+        type: str
+        default: ""
+      assets:
+        description: Whether the image's files with a content hash in their name are kept in C(assets/), as long as a release has that image.
+        type: bool
+        default: false
   hints:
     description: Regular expressions and sentences. Where the release does not start, the error has the sentences whose expression is found in its log.
     type: dict
@@ -368,9 +403,10 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._changes import describe_tree
+from ansible_collections.novacorrente.platform.plugins.module_utils._changes import describe_tree, volumes_left
 from ansible_collections.novacorrente.platform.plugins.module_utils._data_directories import DataDirectories
 from ansible_collections.novacorrente.platform.plugins.module_utils._engine import Engine
+from ansible_collections.novacorrente.platform.plugins.module_utils._from_image import FromImage
 from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._live_files import LiveFiles
 from ansible_collections.novacorrente.platform.plugins.module_utils._processors import capped, processors
@@ -439,11 +475,14 @@ class Release:
         current = (seen.current or "") if seen.switched_from is None else seen.switched_from
         diff = []
         if current != release:
-            reasons += describe_tree(self.releases.files(current), content)
+            before = self.releases.files(current)
+            # Of a first release every file is new.
+            reasons += [*volumes_left(before, content), *describe_tree(before, content)] if current else []
             diff += tree_diff(self.releases.path(current), content, shown=os.path.join(self.releases.base, "current"))
         diff += tree_diff(self.live.now, live)
 
-        changed = self.data.make(self.params["directories"], owner, self.module.check_mode)
+        from_image = FromImage(self.params["from_image"], self.releases, self.engine, owner) if self.params.get("from_image") else None
+        changed = self.data.make(self.params["directories"], owner, self.module.check_mode, from_image.directories() if from_image else ())
         images = list(dict.fromkeys(self.params["images"]))
         there = self.engine.images_there(images)
         missing = [image for image in images if image not in there]
@@ -455,6 +494,7 @@ class Release:
                 self.engine.pull(missing)
                 there = self.engine.images_there(images)
             self.releases.write(release, whole, owner)
+            changed |= bool(from_image and from_image.provide(release))
             write_tree(self.live.staged, live, owner)
             if state == NEW:
                 # Nothing runs that could be disturbed, and validation needs the files where the containers will look for them.
@@ -793,6 +833,21 @@ def main() -> t.NoReturn:
                 },
             },
             "images": {"type": "list", "elements": "str", "default": []},
+            "from_image": {
+                "type": "dict",
+                "options": {
+                    "image": {"type": "str", "required": True},
+                    "volumes": {
+                        "type": "list",
+                        "elements": "dict",
+                        "default": [],
+                        "options": {"directory": {"type": "str", "required": True}, "path": {"type": "str", "required": True}},
+                    },
+                    "as_root": {"type": "bool", "default": False},
+                    "user": {"type": "str", "default": ""},
+                    "assets": {"type": "bool", "default": False},
+                },
+            },
             "validate": {
                 "type": "list",
                 "elements": "dict",

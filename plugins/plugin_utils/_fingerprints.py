@@ -84,6 +84,9 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, t.Mapping[str
     found = {}
     for part, roles in {SYSTEM: list(SYSTEM_ROLES), **own}.items():
         names = ports.union(*map(names_used, roles))
+        if part in catalog and catalog[part]["kind"] == "edge" and any(route["guarded"] for entry in catalog.values() for route in entry["routes"]):
+            # It has the logins of applications.
+            names.update(ACCOUNTS)
         used = {host: {name: with_files(values[name]) for name in sorted(names & values.keys())} for host, values in hosts.items()}
         if not any(value is UNKNOWN for values in used.values() for value in values.values()):
             found[part] = hmac.new(key, json.dumps([shared, used], default=str).encode(), "sha256").hexdigest()

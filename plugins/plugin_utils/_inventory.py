@@ -17,6 +17,7 @@ from ansible.inventory.manager import InventoryManager
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.written import syntax_error
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.places import HIDDEN, parsed_by_mistake
 
 # Far above real use. Each host takes a process on the controller for each task.
@@ -40,6 +41,23 @@ def check_size(variables: t.Mapping[str, t.Any]) -> None:
         raise AnsibleError(f"Ansible reads the files in {folder} as hosts. Move them into {hidden}, or hide the directory by ignore_patterns in ansible.cfg.")
     if count > MAX_HOSTS:
         raise AnsibleError(f"The inventory has {count} hosts. Accepted are at most {MAX_HOSTS}: give each platform an inventory of its own.")
+
+
+def inventory_files(directories: t.Iterable[str]) -> list[str]:
+    """Variable files beside an inventory, in group_vars and host_vars."""
+    files = []
+    for directory in directories:
+        for kind in ("group_vars", "host_vars"):
+            for base, _folders, names in os.walk(os.path.join(directory, kind)):
+                files += [os.path.join(base, name) for name in sorted(names) if os.path.splitext(name)[1] in ("", ".yml", ".yaml", ".json")]
+    return files
+
+
+def name_faulty_file(variables: t.Mapping[str, t.Any], loader: t.Any) -> None:
+    """Raises AnsibleError with the file and line of a syntax error. Ansible's own error names the playbook."""
+    sources = variables.get("ansible_inventory_sources") or ()
+    if error := syntax_error(loader, inventory_files(source if os.path.isdir(source) else os.path.dirname(source) for source in sources)):
+        raise AnsibleError(error) from None
 
 
 def with_hostvars(variables: t.Mapping[str, t.Any], loader: t.Any) -> t.Mapping[str, t.Any]:

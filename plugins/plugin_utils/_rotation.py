@@ -14,6 +14,7 @@ import typing as t
 STEPS = 4
 SECOND = "redis_second_passwords"
 SEED = "platform_app_secret"
+SECOND_SEED = "platform_second_app_secret"
 PASSPHRASE = "platform_ca_passphrase"
 # Redis accepts two passwords for a user.
 REDIS_USERS = {f"redis_{user}_password": user for user in ("admin", "sentinel", "replication", "api", "pipeline")}
@@ -103,6 +104,8 @@ def steps(old: t.Mapping[str, t.Any], new: t.Mapping[str, str], derived: t.Calla
             series[name] = [before, before, before, after]
         else:
             series[name] = [after] * STEPS
+        if name == SEED:
+            series[SECOND_SEED] = [after, before, None, None]
         if name == "neo4j_password":
             series["neo4j_previous_password"] = [before, None, None, None]
     if coming := redis_passwords(new, new, derived):

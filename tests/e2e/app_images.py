@@ -32,6 +32,8 @@ IMAGES: dict[str, dict[str, str]] = {
     "tasks:1": {},
     "wagtail:7": {"VERSION": "7.4.5"},
     "gitea:1.25": {},
+    "mirror:1": {},
+    **{f"{name}:{version}": {"VERSION": version} for name in ("visits", "spa", "django", "node-websockets", "jdbc", "php", "go-volume") for version in "12"},
 }
 # Programs that Debian lacks. The package from conda-forge is unpacked to conda/ in the build context.
 CONDA = {"gitea:1.25": "gitea=1.25.5"}
@@ -51,7 +53,7 @@ def build(image: str) -> str:
     tag = f"{support.LAB}/e2e-{image}"
     with tempfile.TemporaryDirectory() as folder:
         # A tier that the lab's inventory lacks has its image among the platform's.
-        source = next(path for parent in (FOLDER, support.REPO / "images") if (path := parent / image.partition(":")[0]).is_dir())
+        source = next(path for parent in (FOLDER, support.REPO / "examples", support.REPO / "images") if (path := parent / image.partition(":")[0]).is_dir())
         dockerfile = pathlib.Path(shutil.copytree(source, f"{folder}/context")) / "Dockerfile"
         if image in CONDA:
             run("micromamba", "create", "--yes", "--no-deps", "--channel=conda-forge", f"--prefix={dockerfile.parent}/conda", CONDA[image])
@@ -70,7 +72,7 @@ def layout(image: str) -> pathlib.Path:
     tag = build(image)
     found = support.REPO / ".lab" / "e2e-images" / run("docker", "inspect", "--format", "{{.Id}}", tag).strip().removeprefix("sha256:")[:16]
     if not found.exists():
-        found.parent.mkdir(exist_ok=True)
+        found.parent.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=found.parent) as folder:
             # By way of a file, as in tools/images.py.
             run("docker", "save", f"--output={folder}/image.tar", tag)

@@ -87,20 +87,28 @@ class Project:
 
 
 @contextlib.contextmanager
-def project(log: str, count: int, way: str = "archive", names: t.Mapping[str, int] = HOSTS) -> t.Iterator[Project]:
-    """``names`` has the last number of each host's address. Tests that run at the same time need different ones."""
+def project(log: str, count: int, way: str = "archive", names: t.Mapping[str, int] = HOSTS, resumable: bool = False) -> t.Iterator[Project]:
+    """``names`` has the last number of each host's address. Tests that run at the same time need different ones.
+
+    With E2E_KEEP=1 a ``resumable`` project and its hosts stay, and the next session goes on with them.
+    """
     hosts = dict(list(names.items())[:count])
     # A short path, which the sockets of SSH need.
-    with tempfile.TemporaryDirectory(prefix="e2e-") as folder:
+    kept = pathlib.Path(tempfile.gettempdir(), f"e2e-{log}") if resumable and support.KEEP else None
+    with contextlib.nullcontext(str(kept)) if kept else tempfile.TemporaryDirectory(prefix="e2e-") as folder:
         home = pathlib.Path(folder)
-        write_files(home, {"lab/group_vars/all/vault.yml": (support.INVENTORY / "group_vars/all/vault.yml").read_text()})
-        lab_hosts.remove(names)
         try:
-            lab_hosts.add(hosts, home / "lab")
+            if not (kept and (home / "lab/generated.yml").exists() and hosts.keys() <= lab_hosts.present().keys()):
+                lab_hosts.remove(names)
+                shutil.rmtree(home, ignore_errors=True)
+                write_files(home, {"lab/group_vars/all/vault.yml": (support.INVENTORY / "group_vars/all/vault.yml").read_text()})
+                lab_hosts.add(hosts, home / "lab")
             made = yaml.safe_load((home / "lab/generated.yml").read_text())["all"]
             login = {"ANSIBLE_PRIVATE_KEY_FILE": made["vars"]["ansible_ssh_private_key_file"], "ANSIBLE_SSH_CONTROL_PATH_DIR": f"{home}/cp"}
             machine = Machine(home, environment=login)
+            shutil.rmtree(home / "collections", ignore_errors=True)
             machine.install(way)
             yield Project(machine, [made["hosts"][name]["ansible_host"] for name in hosts], log)
         finally:
-            lab_hosts.remove(names)
+            if not kept:
+                lab_hosts.remove(names)

@@ -127,7 +127,7 @@ def release_files(apps: t.Mapping[str, t.Any] = APPS, **variables: t.Any) -> dic
     paths = [path for path in sorted(RELEASE.rglob("*")) if path.is_file() and not re.search("keepalived|secrets|reload", str(path.relative_to(RELEASE)))]
     texts = {str(path.relative_to(RELEASE)): path.read_text(encoding="utf-8") for path in paths}
     files = {name.removesuffix(".j2"): (evaluate("edge", text, **given) or "") if name.endswith(".j2") else text for name, text in texts.items()}
-    extra = {name.removeprefix("release/"): text for name, text in evaluate("edge", "{{ __edge_rule_files }}", **given).items()}
+    extra = {name.removeprefix("release/"): text for name, text in evaluate("edge", "{{ __edge_files }}", **given).items()}
     return {**{name: text for name, text in files.items() if text.strip()}, **extra}
 
 
@@ -183,6 +183,8 @@ class Edge:
 
     def on_loopback(self, text: str, backend: int) -> str:
         text = re.sub(r"127\.0\.0\.1:[0-9]+ ssl verify", f"127.0.0.1:{backend} ssl verify", text)
+        # The public port of an application.
+        text = re.sub(r"bind :(4\d{4})\b", r"bind 127.0.0.1:\1", text)
         return re.sub(rf"(?:(?<=listen )|(?:127\.0\.0\.1)?:)({'|'.join(map(str, PORTS))})\b", lambda match: f"127.0.0.1:{self.ports[int(match[1])]}", text)
 
     def container(self, service: str) -> str:
@@ -236,6 +238,13 @@ class Edge:
             connection.request(method, path, body, {"User-Agent": "test", "Accept": "*/*", **(headers or {})})
             answer = connection.getresponse()
             return Answer(answer.status, answer.headers, answer.read())
+
+    def tell_haproxy(self, commands: str) -> None:
+        with socket.socket(socket.AF_UNIX) as admin:
+            admin.connect(str(self.home / "run/haproxy/admin.sock"))
+            admin.sendall(f"{commands}\n".encode())
+            while admin.recv(4096):
+                pass
 
     def refused(self, backend: str) -> int:
         """How many requests HAProxy's metrics count for a backend `refused.*`."""

@@ -77,7 +77,7 @@ class Machine:
                 self.succeed("git", "-C", source, *words)
             origin = f"git+file://{source}"
         else:
-            self.succeed("ansible-galaxy", "collection", "build", source, "--output-path", self.home)
+            self.succeed("ansible-galaxy", "collection", "build", "--force", source, "--output-path", self.home)
             origin = str(next(self.home.glob("novacorrente-platform-*.tar.gz")))
         self.succeed("ansible-galaxy", "collection", "install", "--no-deps", origin)
         shutil.rmtree(source)

@@ -12,12 +12,17 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
+import hashlib
+import posixpath
+import re
 import typing as t
 
 import yaml
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._assets import image_id
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import LABEL_APP, LABEL_RELEASE, LABEL_TIER
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services
+from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import FROM_IMAGE, MOUNTED
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import references, services, volumes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import PROXY_MEMORY_MIB
@@ -43,7 +48,10 @@ Service = dict[str, t.Any]
 
 @dataclasses.dataclass(frozen=True)
 class Member:
-    """An application on one host. ``uses`` has the fields of each service, ``proxy_image`` is empty where it needs no proxy."""
+    """An application on one host. ``uses`` has the fields of each service, ``proxy_image`` is empty where it needs no proxy.
+
+    ``tokens`` are those that its callers may show, and empty where it takes requests from anyone.
+    """
 
     app: App
     image: ImageConfig
@@ -54,10 +62,39 @@ class Member:
     uses: t.Mapping[str, services.Fields]
     proxy_image: str
     check_factor: int = 1
+    tokens: t.Sequence[str] = ()
 
     @property
     def proxied(self) -> list[str]:
         return services.proxied(self.app, self.providers)
+
+    @property
+    def aliases(self) -> list[str]:
+        """The host names of what the proxy offers."""
+        return [services.alias_of(self.providers[name]["offers"]) for name in self.proxied]
+
+    @property
+    def volumes(self) -> dict[str, volumes.Volume]:
+        return {**volumes.of_image(self.app, self.image.volumes), **self.app["volumes"]}
+
+    @property
+    def user(self) -> str:
+        """Empty where the platform's own user takes the place of the image's root."""
+        return str(self.app["user"] or ("" if is_root(self.image.user) else self.image.user))
+
+    @property
+    def unnamed_user(self) -> str:
+        """uid:gid, if the user is a number that the image may not know."""
+        uid, _colon, gid = (self.user or f"{UID}:{UID}").partition(":")
+        replaced = {"/etc", "/etc/passwd", "/etc/group"} & {*self.app["files"], *self.app["writable"], *(each["path"] for each in self.volumes.values())}
+        return f"{uid}:{gid if gid.isdecimal() else 0}" if uid.isdecimal() and not is_root(uid) and not replaced else ""
+
+    @property
+    def values(self) -> dict[str, str]:
+        """What each reference stands for."""
+        own = {"domain": self.domain, "host": self.host}
+        templates = references.templates_of(self.app["uses"], self.providers)
+        return {name: services.fill(template, self.uses.get(name.partition(".")[0], own)) for name, template in templates.items()}
 
 
 def names_of(app: App) -> list[str]:
@@ -72,14 +109,55 @@ def literal(value: t.Any) -> t.Any:
 
 def environment_of(member: Member) -> tuple[dict[str, str], dict[str, str]]:
     """The plain and the secret variables."""
-    templates = services.templates_of(member.app, member.providers)
-    own = {"domain": member.domain, "host": member.host}
-    values = {name: services.fill(template, member.uses.get(name.partition(".")[0], own)) for name, template in templates.items()}
+    templates, values = references.templates_of(member.app["uses"], member.providers), member.values
     plain: dict[str, str] = {}
-    secret = dict(member.app["secrets"])
+    secret = filled_in(member, member.app["secrets"])
     for name, value in member.app["env"].items():
-        (secret if services.is_secret(value, templates) else plain)[name] = services.expand(value, values)
+        (secret if references.is_secret(value, templates) else plain)[name] = references.expand(value, values)
     return plain, secret
+
+
+def filled_in(member: Member, texts: t.Mapping[str, str]) -> dict[str, str]:
+    values = member.values
+    return {name: references.expand_known(text, values) for name, text in texts.items()}
+
+
+def mounted_files(member: Member) -> dict[str, tuple[str, str]]:
+    """Path in the container and content, by the file's name in the release."""
+    found = {}
+    for path, file in member.app["files"].items():
+        readable = re.sub(r"[^\w.-]", "_", posixpath.basename(path), flags=re.ASCII)[:64]
+        # The module release tells by the ending whether a file can be run.
+        name = f"{readable}-{hashlib.sha256(path.encode()).hexdigest()[:8]}{'.sh' if file['executable'] else ''}"
+        found[name] = (path, references.expand_known(file["content"], member.values))
+    return found
+
+
+def bind(source: str, target: str) -> dict[str, t.Any]:
+    """Not the short form, with which the engine makes a directory where the file is missing."""
+    return {"type": "bind", "source": source, "target": target, "read_only": True}
+
+
+def mounts_of(member: Member, has_secrets: bool) -> list[t.Any]:
+    app = member.app
+    mounts = [*SHARED_MOUNTS, *(volumes.mount_of(app["name"], name, volume) for name, volume in member.volumes.items())]
+    mounts += ["./secrets/shared/env:/.platform/env:ro"] if has_secrets else []
+    mounts += ["./secrets/shared/files:/run/secrets:ro"] if app["secret_files"] else []
+    mounts += [bind(f"./{MOUNTED}/{name}", path) for name, (path, _content) in mounted_files(member).items()]
+    mounts += [bind(f"./{FROM_IMAGE}/{name}", f"/etc/{name}") for name in ("passwd", "group") if member.unnamed_user]
+    return mounts
+
+
+def from_image(member: Member) -> dict[str, t.Any]:
+    """The option of that name of the module release."""
+    name = member.app["name"]
+    return {
+        "image": member.image.reference,
+        "volumes": [{"directory": volumes.directory_of(name, key, volume), "path": volume["path"]} for key, volume in member.volumes.items()],
+        "as_root": bool(member.user) and is_root(member.user),
+        "user": member.unnamed_user,
+        "assets": member.app["assets"],
+    }
 
 
 def is_root(user: str) -> bool:
@@ -102,11 +180,8 @@ def health_check(member: Member, words: list[str]) -> dict[str, t.Any]:
 def app_service(member: Member, words: list[str]) -> Service:
     app = member.app
     plain, secret = environment_of(member)
-    user = app["user"] or ("" if is_root(member.image.user) else member.image.user)
+    user = member.user
     scratch = f"size={max(4, app['memory_mib'] // 2)}m,mode=1777,exec"
-    mounts = [*SHARED_MOUNTS, *(f"../../data/{name}:{path}" for name, path in app["volumes"].items())]
-    mounts += ["./secrets/shared/env:/.platform/env:ro"] if secret else []
-    mounts += ["./secrets/shared/files:/run/secrets:ro"] if app["secret_files"] else []
     return {
         **CONFINED,
         "image": member.image.reference,
@@ -116,8 +191,8 @@ def app_service(member: Member, words: list[str]) -> Service:
         "group_add": [str(UID)],
         "cap_add": sorted({*app["capabilities"], *(ROOT_CAPABILITIES if user and is_root(user) else ())}),
         "read_only": app["read_only"],
-        "tmpfs": [f"{path}:{scratch}" for path in dict.fromkeys(["/tmp", *app["writable"]]) if path not in app["volumes"].values()],
-        "volumes": mounts,
+        "tmpfs": [f"{path}:{scratch}" for path in dict.fromkeys(["/tmp", *app["writable"]]) if path not in volumes.paths_of(app)],
+        "volumes": mounts_of(member, bool(secret)),
         # The image has no home for the platform's user.
         "environment": {name: literal(value) for name, value in {**({} if user else {"HOME": "/tmp"}), **plain}.items()},
         "mem_limit": f"{app['memory_mib']}m",
@@ -134,8 +209,10 @@ def app_service(member: Member, words: list[str]) -> Service:
 def proxy_service(member: Member, inbound: bool) -> Service:
     files = ["-f", "/etc/platform/proxy.cfg", *(["-f", "/etc/platform/inbound.cfg"] if inbound else [])]
     mounts = [*SHARED_MOUNTS, "./config/proxy:/etc/platform:ro"]
-    mounts += ["./secrets/proxy:/.platform/env:ro"] if member.proxied else []
+    mounts += ["./secrets/proxy:/.platform/env:ro"] if member.proxied or member.tokens else []
     mounts += ["../../live/tls:/live/tls:ro"] if inbound else []
+    assets = inbound and member.app["assets"]
+    mounts += ["../../assets:/assets:ro"] if assets else []
     return {
         **CONFINED,
         "image": member.proxy_image,
@@ -144,7 +221,8 @@ def proxy_service(member: Member, inbound: bool) -> Service:
         "user": f"{UID}:{UID}",
         "read_only": True,
         "volumes": mounts,
-        "networks": {"default": {"aliases": member.proxied}},
+        **({"environment": {"PLATFORM_IMAGE": image_id(member.image.reference)}} if assets else {}),
+        "networks": {"default": {"aliases": member.aliases}},
         "mem_limit": f"{member.app.get('proxy_memory_mib', PROXY_MEMORY_MIB)}m",
         "pids_limit": 32,
         # The application has stopped by then.
@@ -204,7 +282,9 @@ def files_of(member: Member) -> dict[str, str]:
     if app["kind"] == "job":
         files["job.yml"] = document(once_services(member, app["command"]))
     files.update({f"secrets/shared/env/{name}": value for name, value in environment_of(member)[1].items()})
-    files.update({f"secrets/shared/files/{name}": value for name, value in app["secret_files"].items()})
+    files.update({f"secrets/shared/files/{name}": value for name, value in filled_in(member, app["secret_files"]).items()})
+    files.update({f"{MOUNTED}/{name}": content for name, (_path, content) in mounted_files(member).items()})
+    files.update({f"secrets/proxy/PLATFORM_TOKEN_{number}": token for number, token in enumerate(member.tokens, 1)})
     # Each password by itself too, so that it is known and taken out of logs.
-    files.update({f"secrets/proxy/{name.upper()}_PASSWORD": fields["password"] for name, fields in member.uses.items()})
+    files.update({f"secrets/proxy/{services.password_variable(name)}": fields["password"] for name, fields in member.uses.items()})
     return {f"release/{path}": content for path, content in files.items()}

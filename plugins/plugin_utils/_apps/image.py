@@ -39,6 +39,7 @@ class ImageConfig:
     command: t.Sequence[str] = ()
     user: str = ""
     architectures: t.Sequence[str] = ()
+    volumes: t.Sequence[str] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -116,7 +117,8 @@ def inspect(image: Image, access: Access, folder: str, skopeo: str = "skopeo") -
     config = described.get("config") or {}
     tag = image.tag or ("" if image.digest else "latest")
     reference = f"{name}{':' if tag else ''}{tag}@{digest}"
-    return ImageConfig(reference, config.get("Entrypoint") or [], config.get("Cmd") or [], config.get("User") or "", architectures)
+    volumes = sorted(config.get("Volumes") or ())
+    return ImageConfig(reference, config.get("Entrypoint") or [], config.get("Cmd") or [], config.get("User") or "", architectures, volumes)
 
 
 def answer_file(image: Image, folder: str) -> str:

@@ -8,15 +8,19 @@ Private to this collection.
 
 from __future__ import annotations
 
+import base64
+import hashlib
+import hmac
 import os
 import typing as t
 
 import yaml
 from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.novacorrente.platform.plugins.filter.addresses import addresses
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, cron, image, services, spec, tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import LOADER, Inventory, catalog_of, clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, cron, image, references, services, spec, tier
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import LOADER, ApplicationError, Inventory, catalog_of, clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.resolver import ipv4
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import registry_logins
@@ -59,9 +63,9 @@ class Applications:
 
     def read(self, name: str, only: t.Container[str] = spec.KEYS) -> spec.App:
         app, problems = spec.parse(name, self.inventory.application(name, only), only)
-        problems = problems or list(services.problems(app, self.providers))
+        problems = problems or [*services.problems(app, self.providers), *references.problems(app, self.providers)]
         if problems:
-            raise AnsibleError("\n".join(map(str, problems)))
+            raise ApplicationError("\n".join(map(str, problems)))
         return tier.at_size(app, self.catalog[name]["size"])
 
     def settings_of(self, service: str) -> services.Fields:
@@ -70,6 +74,8 @@ class Applications:
             entry, hostvars = self.providers[service], self.inventory.variables["hostvars"]
             first, named = hostvars[entry["hosts"][0]], entry["offers"]["variables"]
             found = {field: first[name] if name in first else default_of(entry["path"], name) for field, name in named.items()}
+            if "separate" in found:
+                found["separate"] = boolean(found["separate"], strict=False)
             # By name, since AWX does not keep the order of a group and another order would be another release.
             hosts = sorted(entry["hosts"])
             self.settings[service] = {**found, "addresses": dict(zip(hosts, addresses(hosts, hostvars), strict=True))}
@@ -81,16 +87,36 @@ class Applications:
 
     def settings_for_role(self, name: str) -> dict[str, t.Any]:
         """What the role's tasks and templates need. It has no secret."""
-        app = self.read(name, set(spec.KEYS) - {"env", "secrets", "secret_files"})
+        app = self.read(name, set(spec.KEYS) - spec.HIDDEN)
         proxied = services.proxied(app, self.providers)
         ways = [services.way_through(self.providers[each]["offers"], self.fields(name, each, app["uses"][each])) for each in proxied]
         settings = {**app, "services": compose.names_of(app), "proxied": ways, "owner": str(compose.UID)}
+        settings.update(called=bool(self.catalog[name]["clients"]), private=self.is_private(name))
         if app["kubernetes"]:
             settings.update(cluster=clusters_of(self.inventory)[0][app["kubernetes"]["cluster"]], services=["app"])
         elif app["schedule"]:
             due = cron.parse(app["schedule"])
             settings.update(due=due._asdict(), on_calendar=cron.on_calendar(due, self.inventory.value("platform_time_zone", "Etc/UTC")))
         return settings
+
+    def is_private(self, name: str) -> bool:
+        """Whether only the applications that use it may send it requests."""
+        return bool(self.catalog[name]["clients"]) and not self.catalog[name]["routes"]
+
+    def tokens(self, name: str) -> list[str]:
+        """The token of its callers, and the one that they may have while platform_app_secret changes."""
+        seed = self.inventory.value("platform_app_secret", "")
+        seeds = (seed, self.inventory.value("platform_second_app_secret", "") or seed)
+        return [services.fields_of(name, {}, self.catalog[name]["offers"], {"addresses": {}}, each, "")["password"] for each in seeds]
+
+    def logins(self, name: str) -> str:
+        """The password file of nginx. It is checked for each request, so the hash is a fast one."""
+        lines = []
+        for user, password in sorted(self.read(name, {*spec.SHAPING, "logins"})["logins"].items()):
+            salt = hmac.digest(self.inventory.value("platform_app_secret", "").encode(), f"{name}/{user}".encode(), "sha256")[:16]
+            digest = hashlib.sha1(password.encode() + salt, usedforsecurity=False).digest()
+            lines.append(f"{user}:{{SSHA}}{base64.b64encode(digest + salt).decode()}\n")
+        return "".join(lines)
 
     def member(self, name: str) -> compose.Member:
         """The application on this host, or in its cluster."""
@@ -112,6 +138,7 @@ class Applications:
             {service: self.fields(name, service, given) for service, given in app["uses"].items()},
             value("__app_kubernetes_proxy_image" if app["kubernetes"] else "app_proxy_image", "") if needs_proxy else "",
             int(value("platform_health_check_factor", 1)),
+            self.tokens(name) if self.is_private(name) else (),
         )
         if not compose.command_of(member, app["command"]):
             raise AnsibleError(f"platform_apps.{name}.command is missing, and the image has none. Accepted is a text or a list of words.")
@@ -120,7 +147,8 @@ class Applications:
     def release(self, name: str) -> dict[str, t.Any]:
         """The images and generated files of the member on this host."""
         member = self.member(name)
-        return {"images": list(filter(None, [member.image.reference, member.proxy_image])), "files": compose.files_of(member)}
+        images = list(filter(None, [member.image.reference, member.proxy_image]))
+        return {"images": images, "files": compose.files_of(member), "from_image": compose.from_image(member)}
 
     def accounts(self, service: str) -> list[t.Any]:
         """The accounts that a service must have, and those that it must no longer have."""

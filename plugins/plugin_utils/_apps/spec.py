@@ -10,12 +10,11 @@ from __future__ import annotations
 
 import copy
 import dataclasses
-import difflib
 import re
 import typing as t
 import zlib
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import target
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import routes, target, volumes, words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
 
 App = dict[str, t.Any]
@@ -25,7 +24,8 @@ NAME = re.compile(r"(?=.{1,32}$)[a-z][a-z0-9]*([-_][a-z0-9]+)*")
 # Two host ports for each application, below Sentinel's and the kernel's own range.
 FIRST_PORT, PORT_PAIRS = 15000, 5500
 VARIABLE = v.matching(r"[A-Za-z_][A-Za-z0-9_]*", "a name of letters, digits and underscores")
-FILE_NAME = v.matching(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}", "a file name of letters, digits and ._-")
+USER_NAME = v.matching(r"[A-Za-z0-9_][\w.@-]{0,63}", "a user name of letters, digits and ._@-")
+COMMANDS = ("command", "entrypoint", "before_deploy")
 DAY = 86400
 
 
@@ -39,27 +39,45 @@ class Key(t.NamedTuple):
     secret: bool = False
 
 
+def sticky(value: t.Any) -> str:
+    """By what a visitor is recognised. Empty for not at all."""
+    if value in ("cookie", "address"):
+        return str(value)
+    try:
+        return "cookie" if v.boolean(value) else ""
+    except v.Refused as refused:
+        refused.accepted = "cookie (or true), address, or false"
+        raise
+
+
 KEYS: dict[str, Key] = {
     "image": Key(v.matching(r"\S+", "an image, such as registry.example.org/team/backend:1.4.2")),
     "hosts": Key(v.matching(r"[\w.-]+", "the name of an inventory group"), shapes=True),
     "kubernetes": Key(target.target, shapes=True),
-    "command": Key(v.command),
-    "entrypoint": Key(v.command),
-    "env": Key(v.dict_of(v.matching(r"[A-Za-z_][\w.-]*", "a name of letters, digits and ._-"), v.text), {}),
-    "secrets": Key(v.dict_of(VARIABLE, v.text), {}, secret=True),
-    "secret_files": Key(v.dict_of(FILE_NAME, v.text), {}, secret=True),
+    "command": Key(words.command),
+    "entrypoint": Key(words.command),
+    "env": Key(v.dict_of(v.matching(r"[A-Za-z_][\w.-]*", "a name of letters, digits and ._-"), v.variable), {}),
+    "secrets": Key(v.dict_of(VARIABLE, v.argument), {}, secret=True),
+    "secret_files": Key(v.dict_of(v.file_name, v.text), {}, secret=True),
+    "files": Key(v.dict_of(v.container_path, v.mounted_file), {}, secret=True),
     "uses": Key(v.uses, {}, shapes=True),
-    "before_deploy": Key(v.command),
+    "before_deploy": Key(words.command),
     "before_deploy_seconds": Key(v.number(1, DAY), 1800),
     "schedule": Key(v.schedule, "", shapes=True),
-    "port": Key(v.number(1, 65535), 0, shapes=True),
+    "port": Key(v.port, 0, shapes=True),
+    "protocol": Key(v.one_of("http", "grpc"), "http", shapes=True, web=True),
     "health": Key(v.request_path, "", shapes=True, web=True),
-    "routes": Key(v.list_of(v.route), [], shapes=True, web=True),
+    "routes": Key(v.list_of(routes.route), [], shapes=True, web=True),
+    "logins": Key(v.dict_of(USER_NAME, v.matching(r"(?s).+", "a password")), {}, web=True, secret=True),
+    "tcp_ports": Key(v.tcp_ports, {}, shapes=True, web=True),
+    "sticky": Key(sticky, "", shapes=True, web=True),
+    "retry": Key(v.boolean, True, shapes=True, web=True),
+    "assets": Key(v.boolean, True, shapes=True, web=True),
     "probe": Key(v.list_of(v.request_path), shapes=True, web=True),
     "metrics": Key(v.request_path, "", shapes=True, web=True),
     "max_body_mib": Key(v.number(1, 102400), 0, shapes=True, web=True),
     "drain_seconds": Key(v.number(1, 3600), 30, web=True),
-    "host_port": Key(v.number(1024, 65534), shapes=True, web=True),
+    "host_port": Key(v.number(1024, 65534, int), shapes=True, web=True),
     "timeout_seconds": Key(v.number(1, 7 * DAY), shapes=True),
     "stop_seconds": Key(v.number(1, DAY)),
     "strategy": Key(v.one_of("start_first", "stop_first"), "start_first", shapes=True),
@@ -70,10 +88,12 @@ KEYS: dict[str, Key] = {
     "user": Key(v.matching(r"[\w.-]+(:[\w.-]+)?", "root, a user of the image, or uid[:gid]"), ""),
     "read_only": Key(v.boolean, True),
     "writable": Key(v.list_of(v.container_path), []),
-    "volumes": Key(v.dict_of(FILE_NAME, v.container_path), {}),
+    "volumes": Key(v.dict_of(v.file_name, volumes.volume), {}),
     "capabilities": Key(v.list_of(v.matching(r"(?!ALL$)[A-Z_]+", "one Linux capability, such as NET_RAW")), []),
 }
 SHAPING = frozenset(name for name, key in KEYS.items() if key.shapes)
+# Keys whose values no message, fact or template gets.
+HIDDEN = frozenset({"env", *(name for name, key in KEYS.items() if key.secret)})
 
 
 class Unresolved(t.NamedTuple):
@@ -93,6 +113,7 @@ class Problem:
     accepted: str
     code: str = "APP_VALUE"
     root: str = "platform_apps"
+    fix: str = "Correct the entry. docs/reference/applications.md lists the keys."
 
     @property
     def variable(self) -> str:
@@ -103,79 +124,90 @@ class Problem:
         return f"{self.variable}{shown} {self.problem}. Accepted is {self.accepted}."
 
 
-def suggestion(word: str, known: t.Iterable[str]) -> str:
-    return "".join(f" (did you mean {near}?)" for near in difflib.get_close_matches(word, list(known), n=1))
-
-
 def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, list[Problem]]:
-    """An application with all defaults, and what is wrong with it. Keys outside ``only`` are not read, and keep their defaults."""
-    app: App = {"name": name, **{key: copy.copy(each.default) for key, each in KEYS.items()}}
+    """An application with all defaults, and what is wrong with it. Keys outside ``only`` are not read, and keep their defaults.
+
+    The application's ``unread`` has the keys with a problem.
+    """
+    app: App = {"name": name, "unread": list(KEYS), **{key: copy.copy(each.default) for key, each in KEYS.items()}}
     if not NAME.fullmatch(name) or name.endswith(("-b", "_b", "-job", "-once")):
         accepted = "at most 32 small letters, digits, - and _, beginning with a letter and not ending in -b, _b, -job or -once"
         return app, [Problem(name, "", None, "has a name that cannot be used", accepted)]
     if not isinstance(given, t.Mapping):
         return app, [Problem(name, "", None, "is not a dictionary", "a dictionary with at least image and hosts")]
     stated = [str(key) for key, value in given.items() if value is not None]
-    needed = ("image",) if "kubernetes" in stated else ("image", "hosts")
-    problems = [Problem(name, key, None, "is missing", "an application with image and hosts") for key in needed if key not in stated]
+    # A mistyped key is one fault. What follows from its absence is not reported.
+    intended = [key if key in KEYS else v.meant(key, KEYS) for key in stated]
+    needed = ("image",) if "kubernetes" in intended else ("image", "hosts")
+    problems = [Problem(name, key, None, "is missing", "an application with image and hosts") for key in needed if key not in intended]
     for key in stated:
         if key not in KEYS:
-            problems.append(Problem(name, key, None, f"is not a key of an application{suggestion(key, KEYS)}", f"one of {', '.join(KEYS)}", "APP_KEY_UNKNOWN"))
+            problem = f"is not a key of an application{v.suggestion(key, KEYS)}"
+            problems.append(Problem(name, key, None, problem, f"one of {', '.join(KEYS)}", "APP_KEY_UNKNOWN"))
         elif isinstance(given[key], Unresolved):
             problems.append(Problem(name, key, None, f"cannot be resolved: {given[key].cause}", "a value whose variables are defined", "VARIABLE_TEMPLATE"))
         elif key in only:
             try:
                 app[key] = KEYS[key].read(given[key])
             except v.Refused as refused:
-                hidden = KEYS[key].secret or key == "env"
-                problems.append(Problem(name, key + refused.below, None if hidden else refused.value, refused.problem, refused.accepted))
+                problems += [Problem(name, key + each.below, None if key in HIDDEN else each.value, each.problem, each.accepted) for each in refused.each()]
+    app["unread"] = sorted({key for key in intended if key and key not in stated} | {re.split(r"[.[]", each.key)[0] for each in problems})
     if app["kubernetes"]:
         app.update(target.completed(app, stated))
         # They need all keys.
         problems += [Problem(name, *fault) for fault in target.faults(app, stated)] if only is KEYS else []
-    problems += contradictions(app, stated)
+    problems += contradictions(app, intended)
     app["follows_host"] = "memory_mib" not in stated and not app["kubernetes"]
     return {**app, **derived(app, stated)}, problems
 
 
 def contradictions(app: App, stated: t.Sequence[str]) -> t.Iterator[Problem]:
     name = app["name"]
-    if "port" not in stated:
-        for key in stated:
-            if key in KEYS and KEYS[key].web:
-                yield Problem(name, key, None, "needs a port", f"{key} together with port, on which the application listens")
+    for_web = [key for key in stated if key in KEYS and KEYS[key].web]
+    if for_web and "port" not in stated:
+        yield Problem(name, for_web[0], None, "needs a port", f"{', '.join(for_web)} together with port, on which the application listens")
     if app["schedule"] and (app["port"] or app["replicas"] > 1):
         yield Problem(name, "port" if app["port"] else "replicas", None, "does not fit a scheduled job", "a job without port and replicas")
     for variable in sorted(set(app["env"]) & set(app["secrets"])):
         yield Problem(name, f"secrets.{variable}", None, "is also in env", "a variable in only one of them")
-    for path in sorted(set(app["writable"]) & set(app["volumes"].values())):
-        yield Problem(name, "writable", path, "is also a volume", "a path in only one of them")
-    if len(set(app["volumes"].values())) < len(app["volumes"]):
-        yield Problem(name, "volumes", app["volumes"], "has a path twice", "another path for each volume")
+    kept = volumes.paths_of(app)
+    for key in ("writable", "files"):
+        for path in sorted(set(app[key]) & set(kept)):
+            yield Problem(name, key, path, "is also a volume", "a path in only one of them")
+    for path in sorted({path for path in kept if kept.count(path) > 1}):
+        yield Problem(name, "volumes", path, "has a path twice", "another path for each volume")
+    for path in sorted(set(app["files"]) & {"/tmp", *app["writable"]}):
+        yield Problem(name, "files", path, "is also a writable directory", "the path of a file")
     if app["before_deploy"] == []:
         yield Problem(name, "before_deploy", None, "is empty", "a command")
     for path in app["probe"] or ():
-        if app["routes"] and route_of(app, path) is None:
+        if app["routes"] and routes.route_of(app["routes"], path) is None:
             yield Problem(name, "probe", path, "is below none of its routes", "a path that the edge passes to this application")
-
-
-def route_of(app: App, path: str) -> dict[str, str] | None:
-    """The first of an application's routes that a path is below."""
-    below = path.partition("?")[0] + "/"
-    return next((route for route in app["routes"] if below.startswith(route["path"].rstrip("/") + "/")), None)
+    guarded = any(route["login"] for route in app["routes"])
+    if guarded and "logins" not in stated:
+        yield Problem(name, "logins", None, "is missing, and a route has login", "a dictionary of user names and passwords")
+    if "logins" in stated and not guarded and "routes" not in app["unread"]:
+        yield Problem(name, "logins", None, "protects no route", "logins together with a route that has login: true")
 
 
 def derived(app: App, stated: t.Sequence[str]) -> App:
     """Defaults that follow from other keys."""
     kind = "job" if app["schedule"] else "web" if app["port"] else "worker"
     first = app["host_port"] or FIRST_PORT + 2 * (zlib.crc32(app["name"].encode()) % PORT_PAIRS)
-    # Nobody said that a route's own path is a page, so any answer but a server error will do.
-    paths, below = ([route["path"] for route in app["routes"][:1]], 500) if app["probe"] is None else (app["probe"], 400)
+    # A gRPC server has no pages.
+    paths = app["probe"] if app["protocol"] == "http" else app["probe"] or []
+    requests, smoke = routes.requests_of(app["routes"], paths)
+    served = routes.served(app["routes"])
     return {
         "kind": kind,
         "slots": {"a": first, "b": first + 1} if kind == "web" else {"a": 0, "b": 0},
         "starts_first": kind != "job" and app["strategy"] == "start_first",
-        "requests": [{"host": (route_of(app, path) or {"host": ""})["host"], "path": path, "below": below} for path in paths],
+        "requests": requests,
+        "smoke": smoke,
+        "host_name": routes.asked_host(served[0] if served else None),
+        "assets": bool(app["assets"] and served and app["protocol"] == "http" and not app["kubernetes"]),
+        # Until the catalog knows of another application that uses it.
+        "called": False,
         "migrates": "before_deploy" in stated,
         "timeout_seconds": app["timeout_seconds"] or (6 * 3600 if kind == "job" else 60),
         # A worker finishes its task first.

@@ -8,7 +8,6 @@ Private to this collection.
 
 from __future__ import annotations
 
-import difflib
 import ipaddress
 import re
 import typing as t
@@ -16,6 +15,7 @@ import zlib
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import cron
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import REQUIRED, record
 
 Values = dict[str, t.Any]
 # The key, its value or None, what is wrong, and what is accepted.
@@ -29,24 +29,6 @@ FIRST_NODE_PORT, NODE_PORTS = 30000, 2768
 PROXY_PORT, PROXY_LIVE_PORT = 8443, 8405
 DEFAULTS = {"replicas": 3, "memory_mib": 2048, "cpus": 2.0}
 REQUESTS = {"request_memory_mib": ("memory_mib", 512), "request_cpus": ("cpus", 0.5)}
-REQUIRED = object()
-
-
-def record(**keys: tuple[v.Reader, t.Any]) -> v.Reader:
-    """A dictionary with these keys, each with its reader and its default."""
-
-    def read(value: t.Any) -> Values:
-        accepted = f"a dictionary with {', '.join(keys)}"
-        if not isinstance(value, t.Mapping):
-            raise v.Refused(value, "is not a dictionary", accepted)
-        for key in value.keys() - keys.keys():
-            near = "".join(f" (did you mean {each}?)" for each in difflib.get_close_matches(str(key), list(keys), n=1))
-            raise v.Refused(None, f"is not a key{near}", accepted, f".{key}")
-        for key in (key for key, (_read, default) in keys.items() if default is REQUIRED and value.get(key) is None):
-            raise v.Refused(None, "is missing", accepted, f".{key}")
-        return {key: default if value.get(key) is None else v.part(f".{key}", reader, value[key]) for key, (reader, default) in keys.items()}
-
-    return read
 
 
 def ipv4(kind: t.Callable[[str], t.Any], accepted: str) -> v.Reader:
@@ -127,6 +109,11 @@ def faults(app: Values, stated: t.Container[str]) -> t.Iterator[Fault]:
         yield "hosts", app["hosts"], "is given beside kubernetes", "one target: hosts or kubernetes"
     if app["volumes"]:
         yield "volumes", None, "needs a host's disk", "an application that keeps its data in a service of uses, or runs on hosts"
+    for key in ("tcp_ports", "sticky"):
+        if app[key]:
+            yield key, None, "needs the proxy of a host", f"an application without {key}, or one that runs on hosts"
+    if app["protocol"] != "http":
+        yield "protocol", app["protocol"], "needs the proxy of a host", "http, or an application that runs on hosts"
     if app["user"] and not re.fullmatch(r"[1-9]\d*(:\d+)?", app["user"]):
         yield "user", app["user"], "cannot be checked to be other than root", "uid[:gid] with a uid above 0"
     if set(app["capabilities"]) - {"NET_BIND_SERVICE"}:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tier that an application is, and what does not fit among the tiers of a platform. Pure.
+"""The tier that an application is. Pure.
 
 Private to this collection.
 """
@@ -11,22 +11,18 @@ from __future__ import annotations
 import os
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services, target
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import KEYS, SHAPING, App, Problem, parse, route_of, suggestion
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import calls, exposure, services, target
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.misfits import Clusters, cluster_misfits, misfits
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import KEYS, SHAPING, App, Problem, parse
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import OWN_PATH
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Flags, Groups, Source, build, unset
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.routing import name_of
 
 ROLE = "novacorrente.platform.app"
 KUBERNETES_ROLE = "app_kubernetes"
-Clusters = t.Mapping[str, target.Values]
-READY = f"{OWN_PATH}/ready"
 METRICS = f"{OWN_PATH}/metrics"
 PROXY_MEMORY_MIB = 96
 # By size: the limit of an application that states none, and that of its proxy.
 MEMORY_MIB = {"full": (KEYS["memory_mib"].default, PROXY_MEMORY_MIB), "medium": (512, 64), "small": (384, 48), "tiny": (256, 48)}
-# Directories in platform_root and words of the firewall that are no tiers.
-RESERVED = ("all", "any", "app", "clients", "containers", "exporter", "healer", "host", "journal", "operations", "ops", "platform", "probe", "self", "shipper")
 
 # Findings of kubernetes_gate that do not refuse a plan: a new release may be the cure, and no pod stops before a new one is available.
 FIXED = ("MISSING", "IMAGE_PULL", "CONFIG", "CRASH_LOOP", "OUT_OF_MEMORY", "QUOTA", "POD_REFUSED", "STALLED", "NO_REPLICAS", "JOB_FAILED")
@@ -56,16 +52,24 @@ def with_applications(
     kept = [source for source in sources if source.name not in unwanted]
     taken = {source.name for source in sources} - set(examples)
     others = build(kept, groups, flags)
-    own = [
-        remote_source(app, path, groups, others, clusters[app["kubernetes"]["cluster"]])
-        if app["kubernetes"]
-        else source_of(app, path, groups, services.providers_of(others))
-        for app in apps
-        if app["name"] not in taken and (not app["kubernetes"] or app["kubernetes"]["cluster"] in clusters)
-    ]
+    by_name = {app["name"]: app for app in apps if app["name"] not in taken}
+    orders = calls.orders_of(by_name)
+    placed = [{**app, "order": orders[name], "called": any(name in other["uses"] for other in apps)} for name, app in by_name.items()]
+    # What an application offers does not depend on what it uses.
+    offering = [source_of(app, path, groups, {}) for app in placed if app["called"] and not app["kubernetes"]]
+    providers = services.providers_of(build([*kept, *offering], groups, flags) if offering else others)
+    own = []
+    for app in placed:
+        if not app["kubernetes"]:
+            own.append(source_of(app, path, groups, providers))
+        elif app["kubernetes"]["cluster"] in clusters:
+            own.append(remote_source(app, path, groups, others, providers, clusters[app["kubernetes"]["cluster"]]))
     catalog = build([*kept, *own], groups, flags)
-    wrong = [*misfits(apps, groups, catalog, taken, domain, clusters), *cluster_misfits([app for app in apps if app["kubernetes"]], catalog, clusters)]
-    return catalog, [*(problem for _app, problems in parsed for problem in problems), *wrong]
+    wrong = [problem for _app, problems in parsed for problem in problems]
+    wrong += misfits(apps, groups, catalog, taken, domain, clusters, [problem.app for problem in wrong])
+    wrong += cluster_misfits([app for app in apps if app["kubernetes"]], catalog, clusters)
+    exposure.open_edge(catalog, placed)
+    return catalog, wrong
 
 
 def acting_host(groups: Groups, others: Catalog) -> tuple[str, ...]:
@@ -73,9 +77,9 @@ def acting_host(groups: Groups, others: Catalog) -> tuple[str, ...]:
     return tuple(sorted(groups.get("ops") or [host for entry in others.values() for host in entry["hosts"]])[:1])
 
 
-def remote_source(app: App, path: str, groups: Groups, others: Catalog, cluster: target.Values) -> Source:
+def remote_source(app: App, path: str, groups: Groups, others: Catalog, providers: services.Providers, cluster: target.Values) -> Source:
     """An application on Kubernetes: one member, whose pods the cluster replaces."""
-    hosted, (addresses, port) = descriptor_of(app, services.providers_of(others)), target.entrance(app, cluster)
+    hosted, (addresses, port) = descriptor_of(app, providers), target.entrance(app, cluster)
     routed = {key: hosted[key] for key in ("routes", "backend", "probe", "alerts") if app["routes"] and not cluster["gateway"]}
     descriptor = {
         **{key: hosted[key] for key in ("kind", "order", "images", "backup")},
@@ -97,13 +101,14 @@ def remote_source(app: App, path: str, groups: Groups, others: Catalog, cluster:
 def source_of(app: App, path: str, groups: Groups, providers: services.Providers) -> Source:
     """``providers`` has the tiers that offer services, by the name of the service."""
     hosts = groups.get(app["hosts"], ())
+    has_clients = bool(app["routes"] or app["tcp_ports"] or (app["called"] and app["port"]))
     hooks = {
         "main": True,
         "gate": True,
         "canary": app["kind"] != "job",
         "local_canary": bool(app["routes"]),
-        "drain": bool(app["routes"]),
-        "undrain": bool(app["routes"]),
+        "drain": has_clients,
+        "undrain": has_clients,
         "migrate": app["migrates"],
         "settle": app["kind"] == "job",
         "restored": app["kind"] != "job",
@@ -148,30 +153,20 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
         "alerts": job_alerts(app["name"]) if app["kind"] == "job" else [],
     }
     if app["kind"] == "web":
-        allowed = ["self", "edge", "ops", "prometheus", "containers"]
+        allowed = ["self", "edge", "ops", "prometheus", "containers", *["clients"] * app["called"]]
         descriptor.update(
             # Docker never tries again to start a container whose port was bound before the host had its address.
             sysctl={"net.ipv4.ip_nonlocal_bind": 1},
             ports=[{"port": port, "purpose": f"slot {slot}", "from": allowed, "tls": True, "monitored": True} for slot, port in app["slots"].items()],
             certificate={},
+            offers=calls.offer_of(app),
             metrics={"path": METRICS} if app["metrics"] else None,
         )
+    if app["routes"] or app["tcp_ports"]:
+        descriptor["backend"] = exposure.backend_of(app, prefix_of(app["name"]))
     if app["routes"]:
-        through = app["health"] if (route_of(app, app["health"]) or {"host": "other"})["host"] == "" else ""
-        backend = {"name": prefix_of(app["name"]), "health": READY, "retry_errors": True, "through": through}
-        descriptor.update(
-            routes=[*({**route, "websocket": True} for route in app["routes"]), *hidden_metrics(app)],
-            backend={**backend, "timeout_seconds": app["timeout_seconds"], "max_body_mib": app["max_body_mib"]},
-            probe={"requests": app["requests"]},
-            alerts=[failing_alert(app["name"])],
-        )
+        descriptor.update(routes=exposure.routes_of(app), probe={"requests": app["requests"]}, alerts=[failing_alert(app["name"])])
     return descriptor
-
-
-def hidden_metrics(app: App) -> list[dict[str, t.Any]]:
-    """Metrics are not public, unless their path itself is a route."""
-    path = app["metrics"].partition("?")[0]
-    return [{"host": route["host"], "path": path, "exact": True, "hidden": True} for route in app["routes"] if path and route_of({"routes": [route]}, path)]
 
 
 def failing_alert(name: str) -> dict[str, t.Any]:
@@ -205,71 +200,3 @@ def job_alerts(name: str) -> list[dict[str, t.Any]]:
             "annotations": {"summary": f"The job {name} did not start when it was due. {look}"},
         },
     ]
-
-
-def misfits(apps: t.Sequence[App], groups: Groups, catalog: Catalog, taken: t.Container[str], domain: str, clusters: Clusters) -> t.Iterator[Problem]:
-    """What is wrong with applications that are right by themselves. ``taken`` are the names of the tiers that no application may replace."""
-    prefixes: dict[str, str] = {}
-    for app in apps:
-        name = app["name"]
-        twin = prefixes.setdefault(prefix_of(name), name)
-        if name in taken or name in RESERVED or twin != name:
-            yield Problem(name, "", None, f"has the name of {'the application ' + twin if twin != name else 'a part of the platform'}", "another name")
-        gateway = app["kubernetes"] and clusters.get(app["kubernetes"]["cluster"], {}).get("gateway")
-        if not app["kubernetes"] and not groups.get(app["hosts"]):
-            known = [group for group, hosts in groups.items() if hosts]
-            yield Problem(name, "hosts", app["hosts"], f"is no group with hosts{suggestion(app['hosts'], known)}", f"one of {', '.join(known)}", "APP_HOSTS")
-        if app["routes"] and not gateway and not any(entry["kind"] == "edge" for entry in catalog.values()):
-            yield Problem(name, "routes", None, "needs an edge, and the inventory has none", "routes with hosts in the group edge", "APP_ROUTE")
-        yield from services.problems(app, services.providers_of(catalog))
-    names = {app["name"] for app in apps}
-    yield from route_collisions(catalog, names, domain)
-    yield from port_collisions(catalog, names)
-
-
-def cluster_misfits(apps: t.Sequence[App], catalog: Catalog, clusters: Clusters) -> t.Iterator[Problem]:
-    """What is wrong between applications on Kubernetes and their clusters."""
-    owners: dict[tuple[str, int], str] = {}
-    providers = services.providers_of(catalog)
-    for app in apps:
-        name, own = app["name"], app["kubernetes"]
-        if (cluster := clusters.get(own["cluster"])) is None:
-            accepted = f"a name in platform_kubernetes: {', '.join(clusters) or 'there is none'}"
-            yield Problem(name, "kubernetes", own["cluster"], f"is no cluster{suggestion(own['cluster'], clusters)}", accepted, "APP_CLUSTER")
-            continue
-        if name not in catalog:
-            yield Problem(name, "kubernetes", None, "needs a host that keeps the platform's lock", "an inventory with a host in the group ops", "APP_HOSTS")
-        if app["routes"] and not cluster["gateway"] and not target.entrance(app, cluster)[0]:
-            accepted = "addresses of nodes that the edge can reach, or a gateway"
-            yield Problem(cluster["name"], "addresses", None, f"is missing, and {name} has routes", accepted, "APP_CLUSTER", "platform_kubernetes")
-        if app["uses"] and not cluster["networks"]:
-            accepted = "the networks from which its pods connect to the hosts"
-            yield Problem(cluster["name"], "networks", None, f"is missing, and {name} uses services", accepted, "APP_CLUSTER", "platform_kubernetes")
-        if app["kind"] == "web" and not cluster["gateway"] and (twin := owners.setdefault((cluster["name"], own["node_port"]), name)) != name:
-            yield Problem(name, "kubernetes.node_port", own["node_port"], f"is also that of {twin}", "a node_port that is free", "APP_PORT")
-        for service in (each for each in services.proxied(app, providers) if providers[each]["offers"]["proxy"]["listen"] == app["port"]):
-            yield Problem(name, "port", app["port"], f"is where its pod offers {service}", "another port", "APP_PORT")
-
-
-def route_collisions(catalog: Catalog, apps: t.Container[str], domain: str) -> t.Iterator[Problem]:
-    owners: dict[str, str] = {}
-    # Applications last, so that the problem names one of them.
-    for name, entry in sorted(catalog.items(), key=lambda item: item[0] in apps):
-        for route in (each for each in entry["routes"] if not each["hidden"]):
-            key = name_of(route, domain)
-            if key in owners and name in apps:
-                shown = route["host"] + route["path"]
-                yield Problem(name, "routes", shown, f"is also a route of {owners[key]}", "a route that no other has; a longer one wins", "APP_ROUTE")
-            owners.setdefault(key, name)
-
-
-def port_collisions(catalog: Catalog, apps: t.Container[str]) -> t.Iterator[Problem]:
-    owners: dict[int, list[str]] = {}
-    for name, entry in sorted(catalog.items(), key=lambda item: item[0] in apps):
-        ports = sorted({each["port"] for each in entry["ports"]})
-        others = [(port, other) for port in ports for other in owners.get(port, ()) if set(catalog[other]["hosts"]) & set(entry["hosts"])]
-        if others and name in apps:
-            problem = f"takes this host port and the next, and {others[0][1]} has {others[0][0]} on the same host"
-            yield Problem(name, "host_port", ports[0], problem, "a host_port that is free, as is the one after it", "APP_PORT")
-        for port in ports:
-            owners.setdefault(port, []).append(name)

@@ -8,9 +8,10 @@ Private to this collection.
 
 from __future__ import annotations
 
+import datetime
+import difflib
 import posixpath
 import re
-import shlex
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import cron
@@ -22,15 +23,22 @@ HOST_NAME = r"(?=.{1,253}$)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z0-9]([a-z0
 OWN_PATH = "/.platform"
 # Where a container finds what the platform gives it.
 OWN_MOUNTS = ("/.platform", "/run/secrets")
-SHELL_WORDS = ("&&", "||", "|", ";", ">", ">>", "<", "&", "2>&1")
+# Linux starts no process with a longer variable or argument (MAX_ARG_STRLEN, less room for the name).
+LONGEST_BYTES = 130000
+# In place of the default of a key that has none.
+REQUIRED = object()
 
 
 class Refused(Exception):
-    """A value is not what its key accepts. ``below`` names the part of it that is wrong."""
+    """A value is not what its key accepts. ``below`` names the part of it that is wrong, and ``others`` has further parts."""
 
     def __init__(self, value: t.Any, problem: str, accepted: str, below: str = "") -> None:
         super().__init__(problem)
         self.value, self.problem, self.accepted, self.below = value, problem, accepted, below
+        self.others: list[Refused] = []
+
+    def each(self) -> list[Refused]:
+        return [self, *self.others]
 
 
 def part(name: str, read: Reader, value: t.Any) -> t.Any:
@@ -38,13 +46,30 @@ def part(name: str, read: Reader, value: t.Any) -> t.Any:
     try:
         return read(value)
     except Refused as refused:
-        refused.below = name + refused.below
+        for each in refused.each():
+            each.below = name + each.below
         raise
+
+
+def parts(given: t.Iterable[tuple[str, Reader, t.Any]]) -> list[t.Any]:
+    """Reads all parts, so that one refusal has every fault."""
+    found, wrong = [], []
+    for name, read, value in given:
+        try:
+            found.append(part(name, read, value))
+        except Refused as refused:
+            wrong += refused.each()
+    if wrong:
+        wrong[0].others = wrong[1:]
+        raise wrong[0]
+    return found
 
 
 def matching(pattern: str, accepted: str) -> Reader:
     def read(value: t.Any) -> str:
-        if isinstance(value, bool) or not isinstance(value, (str, int)) or not re.fullmatch(pattern, str(value), re.ASCII):
+        if isinstance(value, bool):
+            raise Refused(value, "is read by YAML as true or false", f"{accepted}, in quotes")
+        if not isinstance(value, (str, int)) or not re.fullmatch(pattern, str(value), re.ASCII):
             raise Refused(value, "does not have the right form", accepted)
         return str(value)
 
@@ -55,9 +80,17 @@ def one_of(*choices: str) -> Reader:
     return matching("|".join(map(re.escape, choices)), " or ".join(choices))
 
 
-def number(low: float, high: float, kind: type = int) -> Reader:
+def whole(written: str) -> int:
+    """A decimal number, also with leading zeros, or one of YAML's other forms: 0x10, or 1:30 for 90."""
+    if re.fullmatch(r"[1-9]\d*(:[0-5]?\d)+", written):
+        larger, _colon, last = written.rpartition(":")
+        return whole(larger) * 60 + int(last)
+    return int(written, 0) if written.startswith(("0x", "0b")) else int(written)
+
+
+def number(low: float, high: float, kind: t.Callable[[str], float] = whole) -> Reader:
     def read(value: t.Any) -> t.Any:
-        accepted = f"a {'whole ' if kind is int else ''}number from {low} to {high}"
+        accepted = f"a {'' if kind is float else 'whole '}number from {low} to {high}"
         try:
             found = kind(str(value))
         except ValueError:
@@ -69,43 +102,87 @@ def number(low: float, high: float, kind: type = int) -> Reader:
     return read
 
 
+# Not `whole`, which would take 22:22 for the port 1342.
+port = number(1, 65535, int)
+
+
 def boolean(value: t.Any) -> bool:
-    return bool(one_of("true", "false", "yes", "no")(str(value).lower()) in ("true", "yes"))
+    return bool(matching("true|false|yes|no|on|off", "true or false")(str(value).lower()) in ("true", "yes", "on"))
 
 
 def text(value: t.Any) -> str:
-    """A value of the environment."""
-    if not isinstance(value, (str, int, float)) or "\0" in str(value):
-        raise Refused(value, "is not a text", "a text without NUL, a number, true or false")
+    if value is None:
+        raise Refused(value, "is empty", 'a text; write "" for the empty one')
+    if not isinstance(value, (str, int, float, datetime.date)) or re.search("[\0\ud800-\udfff]", str(value)):
+        raise Refused(value, "is not a text", "a text in UTF-8 without NUL; put quotes around one that begins with [ or {")
     return str(value).lower() if isinstance(value, bool) else str(value)
+
+
+def argument(value: t.Any) -> str:
+    """A text that a process gets as a variable or an argument."""
+    found = text(value)
+    if len(found.encode()) > LONGEST_BYTES:
+        raise Refused(None, "is too long for a process", f"at most {LONGEST_BYTES} bytes; put a longer text into files")
+    return found
+
+
+def variable(value: t.Any) -> str:
+    return argument("" if value is None else value)
 
 
 def list_of(read: Reader) -> Reader:
     """One value counts as a list of one."""
-    return lambda value: [part(f"[{at}]", read, item) for at, item in enumerate(value if isinstance(value, (list, tuple)) else [value])]
 
-
-def dict_of(name: Reader, read: Reader) -> Reader:
-    def read_all(value: t.Any) -> dict[str, t.Any]:
-        if not isinstance(value, t.Mapping):
-            raise Refused(value, "is not a dictionary", "a dictionary of names and values")
-        return {name(key): part(f".{key}", read, item) for key, item in value.items()}
+    def read_all(value: t.Any) -> list[t.Any]:
+        items = value if isinstance(value, (list, tuple)) else [value]
+        return parts((f"[{at}]", read, item) for at, item in enumerate(items))
 
     return read_all
 
 
-def command(value: t.Any) -> list[str]:
-    """Words of a command. A text is split as a shell would do it, but no shell runs it."""
-    accepted = 'a text or a list of words; for a shell\'s syntax [sh, -c, "..."]'
-    if isinstance(value, (list, tuple)):
-        return [text(word) for word in value]
-    try:
-        words = shlex.split(text(value))
-    except ValueError as error:
-        raise Refused(value, f"cannot be split into words ({error})", accepted) from None
-    if any(word in SHELL_WORDS for word in words):
-        raise Refused(value, "needs a shell, and none runs it", accepted)
-    return words
+def dict_of(name: Reader, read: Reader) -> Reader:
+    def read_pair(pair: tuple[t.Any, t.Any]) -> tuple[t.Any, t.Any]:
+        return name(pair[0]), part(f".{pair[0]}", read, pair[1])
+
+    def read_all(value: t.Any) -> dict[t.Any, t.Any]:
+        if not isinstance(value, t.Mapping):
+            raise Refused(value, "is not a dictionary", "a dictionary of names and values")
+        return dict(parts(("", read_pair, pair) for pair in value.items()))
+
+    return read_all
+
+
+def record(**keys: tuple[Reader, t.Any]) -> Reader:
+    """A dictionary with these keys, each with its reader and its default."""
+    accepted = f"a dictionary with {', '.join(keys)}"
+
+    def read_key(pair: tuple[t.Any, t.Any]) -> t.Any:
+        key, given = pair
+        if key not in keys:
+            raise Refused(None, f"is not a key{suggestion(str(key), keys)}", accepted)
+        reader, default = keys[key]
+        if given is None and default is REQUIRED:
+            raise Refused(None, "is missing", accepted)
+        return default if given is None else reader(given)
+
+    def read(value: t.Any) -> dict[str, t.Any]:
+        if not isinstance(value, t.Mapping):
+            raise Refused(value, "is not a dictionary", accepted)
+        # A mistyped key is one fault, and not a missing one as well.
+        names = list(value) if value.keys() - keys.keys() else list(keys)
+        return dict(zip(names, parts((f".{key}", read_key, (key, value.get(key))) for key in names), strict=True))
+
+    return read
+
+
+def meant(word: str, known: t.Iterable[str]) -> str:
+    """The known word that is nearly this one, if there is any."""
+    return next(iter(difflib.get_close_matches(word, list(known), n=1)), "")
+
+
+def suggestion(word: str, known: t.Iterable[str]) -> str:
+    near = meant(word, known)
+    return f" (did you mean {near}?)" if near else ""
 
 
 def container_path(value: t.Any) -> str:
@@ -116,18 +193,24 @@ def container_path(value: t.Any) -> str:
     return str(path)
 
 
+file_name = matching(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}", "a file name of letters, digits and ._-")
 request_path = matching(r"/[A-Za-z0-9._~%/@:+,=&?-]*", "a path that begins with /, with other characters than letters, digits and ._~/@:+,=&?- percent-encoded")
 
 
-def route(value: t.Any) -> dict[str, str]:
-    given = value if isinstance(value, t.Mapping) else {"path": value}
-    if not given or set(given) - {"host", "path"}:
-        raise Refused(value, "is not a route", "a path, or a dictionary with host, path or both")
-    path = matching(r"/|(/(?!\.\.?(/|$))[A-Za-z0-9._~@:+,=-]+)+/?", "a path such as /api/, of letters, digits and ._~@:+,=-")(given.get("path", "/"))
-    if f"{path}/".startswith(f"{OWN_PATH}/"):
-        raise Refused(path, "is a path that the platform needs", f"a path outside {OWN_PATH}")
-    host = part(".host", matching(HOST_NAME, "a host name without port or wildcard"), str(given["host"]).lower()) if "host" in given else ""
-    return {"host": host, "path": path}
+def mounted_file(value: t.Any) -> dict[str, t.Any]:
+    read = record(content=(text, REQUIRED), executable=(boolean, False))
+    return dict(read(value) if isinstance(value, t.Mapping) else {"content": text(value), "executable": False})
+
+
+def tcp_ports(value: t.Any) -> dict[int, int]:
+    """The application's ports by the edge's."""
+    if isinstance(value, t.Mapping):
+        return dict(dict_of(port, port)(value))
+    try:
+        return {number: number for number in list_of(port)(value)}
+    except Refused as refused:
+        refused.accepted = "a list of ports, or a dictionary such as {2222: 22} with the edge's port first"
+        raise
 
 
 def schedule(value: t.Any) -> str:

@@ -130,11 +130,19 @@ GATE: Spec = {
 
 ROUTE: Spec = {
     "path": required("str", "Path prefix. It matches whole segments."),
-    "host": text("Host name. By default the platform's own names."),
+    "host": text("Host name, which may begin with `*.`. By default the platform's own names."),
     "exact": flag("Only this path matches, and nothing below it."),
     "websocket": flag("Connections may be upgraded."),
     "login": flag("Requests carry passwords: they have the lower rate limit edge_auth_rate, and answers are not compressed."),
     "hidden": flag("The edge answers 404 instead of passing the request on."),
+    "redirect": text("The edge answers 308 with this host name and the request's path, or with this URL or path."),
+    "strip": flag("The edge takes `path` off, and names it in X-Forwarded-Prefix."),
+    "guarded": flag("For an application: the edge asks for one of its `logins`."),
+}
+
+STREAM: Spec = {
+    "port": required("int", "TCP port of the edge, open to everyone."),
+    "alpn": required("str", "The protocol name in TLS by which the member tells these connections from requests."),
 }
 
 BACKEND: Spec = {
@@ -147,6 +155,11 @@ BACKEND: Spec = {
     "max_body_mib": whole("Largest request body. By default edge_max_body_mib."),
     "headers": text("`api` replaces the security headers by strict ones. `own` keeps the tier's.", "own", choices=["own", "api"]),
     "retry_errors": flag("GET, HEAD and OPTIONS requests that get 500, 502 or 503 are repeated on another member."),
+    "retry": flag("A request that a member has received may be repeated on another one.", True),
+    "grpc": flag("Requests are gRPC calls, passed on in HTTP/2."),
+    "sticky": text("A visitor stays on one member, recognised by a `cookie` or by the `address`.", choices=["", "cookie", "address"]),
+    "assets": flag("A member answers 425 for a script or style sheet that it lacks, and the edge asks another one."),
+    "streams": rows("TCP connections that the edge passes to the members, on the port of their requests.", STREAM),
 }
 
 AGENT: Spec = {
@@ -208,10 +221,29 @@ PROBE_KIND: Spec = {
     "budget": table("What a rollout may cost: `failed` requests, and the longest `gap` in seconds."),
 }
 
+CALLS: Spec = {
+    "slots": table("Host ports of the members' slots."),
+    "h2": flag("The members speak HTTP/2."),
+}
+
 PROXY: Spec = {
     "listen": required("int", "Port on which the application finds it, under the service's name and without TLS."),
     "check": names("Lines of HAProxy's configuration that find the members to use. Without them any member that accepts a connection is used."),
     "single": flag("New connections wait until exactly one member passes the check."),
+    "alias": text("Host name under which the application finds it. By default the service's name."),
+    "greeting": names("Lines that the proxy sends first where the application has a numbered database. The answer to each must be +OK."),
+    "http": optional("For an application: single requests are passed on, with the password as a token.", CALLS),
+}
+
+NUMBERED: Spec = {
+    "option": required("str", "The option that names the database. It gives the fields {number} and {apart}, which is false for database 0."),
+    "within": text("An option whose values are separate servers."),
+}
+
+PUBLIC: Spec = {
+    "option": required("str", "The option that has the host name. Without a value the service is not public."),
+    "paths": names("Paths that the edge passes to the tier's backend, unchecked and unbuffered."),
+    "max_body_mib": whole("Largest request body."),
 }
 
 OFFERS: Spec = {
@@ -225,6 +257,9 @@ OFFERS: Spec = {
         **table("An account, as the lookup app_accounts gives it to the tier's role."),
         "default": {"name": "{username}", "password": "{password}", "state": "{state}"},
     },
+    "user": text("One user name for all applications. By default each has its own."),
+    "numbered": optional("Applications get numbered databases. With the field `separate` of `variables`, the default is one for each.", NUMBERED),
+    "public": optional("An application can have a part of the service routed by the edge.", PUBLIC),
     "two_logins": flag("The service knows one password a user, so the user's name follows platform_logins.", True),
     "proxy": optional("The proxy beside each member of the application passes connections on, and adds TLS.", PROXY),
 }

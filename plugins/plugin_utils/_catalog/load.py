@@ -17,9 +17,10 @@ import typing as t
 
 import yaml
 from ansible import constants as C
-from ansible.errors import AnsibleError
+from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.calls import with_named
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, Problem, Unresolved
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.target import cluster_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
@@ -27,7 +28,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sizes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Source, build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import problems
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import MAX_APPLICATIONS
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.written import as_written, loader_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import MAX_APPLICATIONS, name_faulty_file
 
 COLLECTION = "novacorrente.platform"
 ROLES = os.path.normpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "..", "roles"))
@@ -42,6 +44,10 @@ class CatalogError(AnsibleError):
     def __init__(self, variable: str, value: object, problem: str, accepted: str) -> None:
         super().__init__(f"{variable} is {value!r}: {problem}. Accepted is {accepted}.")
         self.variable, self.value, self.problem, self.accepted = variable, value, problem, accepted
+
+
+class ApplicationError(AnsibleError):
+    """An entry of platform_apps is wrong. Validation has a finding for that, and needs none for each template that has met it."""
 
 
 def read_source(name: str, role: str, path: str) -> Source:
@@ -120,7 +126,11 @@ class Inventory:
         self.variables, self.templar = variables, templar
         hosts, hostvars = self.groups.get("all"), variables.get("hostvars")
         if "inventory_hostname" not in variables and hosts and hasattr(hostvars, "raw_get"):
-            self.variables = {**t.cast(t.Any, hostvars).raw_get(hosts[0]), "hostvars": hostvars}
+            try:
+                self.variables = {**t.cast(t.Any, hostvars).raw_get(hosts[0]), "hostvars": hostvars}
+            except AnsibleParserError:
+                name_faulty_file(variables, loader_of(templar))
+                raise
             self.templar = templar.copy_with_new_env(available_variables=self.variables)
 
     def value(self, name: str, default: t.Any) -> t.Any:
@@ -138,8 +148,17 @@ class Inventory:
 
     def application(self, name: str, keys: t.Container[str]) -> t.Any:
         """An entry of platform_apps with these keys resolved. The others may need the variables of a role, or of another host."""
-        entry = self.outer(self.applications()[name])
-        return {key: self.resolved(value) if key in keys else value for key, value in entry.items()} if isinstance(entry, t.Mapping) else entry
+        applications = self.applications()
+        entry = self.outer(applications[name])
+        if not isinstance(entry, t.Mapping):
+            return entry
+        found = dict(entry)
+        for key, value in entry.items():
+            if key in keys and value is not None:
+                found[key] = as_written(loader_of(self.templar), self.resolved(value), key, nulls=key == "env")
+        if "uses" in keys:
+            found["uses"] = with_named(found.get("uses"), entry.get("env"), applications)
+        return found
 
     def resolved(self, value: t.Any) -> t.Any:
         """The error of a template may quote a secret, so only the name of an undefined variable is kept."""
@@ -218,5 +237,5 @@ def catalog_of(variables: t.Mapping[str, t.Any], templar: t.Any) -> Catalog:
         return {}
     catalog, wrong = survey(inventory)
     if wrong:
-        raise AnsibleError("\n".join(map(str, wrong)))
+        raise ApplicationError("\n".join(map(str, wrong)))
     return catalog

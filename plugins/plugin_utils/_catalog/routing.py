@@ -33,7 +33,36 @@ def backend_of(entry: Entry, address: t.Callable[[str], str], overrides: Overrid
         "health": given["health"],
         "timeout_seconds": int(given["timeout_seconds"]),
         "servers": servers,
+        "remote": bool(remote),
     }
+
+
+def as_http(backend: Backend, entry: Entry) -> Backend:
+    """The backend of a tier's routes. A tier in mode tcp gets a second one for them, whose requests are ``raw``: neither checked nor buffered."""
+    if backend["mode"] == "http":
+        return {**backend, "of": backend["name"], "raw": backend["grpc"]}
+    limit = entry["offers"]["public"]["max_body_mib"] if entry["offers"] and entry["offers"]["public"] else backend["max_body_mib"]
+    return {**backend, "mode": "http", "name": f"{backend['name']}_public", "of": backend["name"], "raw": True, "max_body_mib": limit}
+
+
+def lookalikes(route: t.Mapping[str, t.Any], others: t.Iterable[t.Mapping[str, t.Any]]) -> list[str]:
+    """Patterns of the guarded paths that an application may also see in /ADMIN or /admin;x, which nginx passes by this unguarded route."""
+    if route["guarded"] or route["hidden"] or route["redirect"]:
+        return []
+    paths = {each["path"].rstrip("/") for each in others if each["guarded"] and each["backend"] is route["backend"]}
+    return [f"^{literal(path)}(/|;|$)" for path in sorted(paths) if len(path) > len(route["path"].rstrip("/"))]
+
+
+def literal(path: str) -> str:
+    """A route's path in a regular expression."""
+    return path.replace(".", "[.]").replace("+", "[+]")
+
+
+def redirect_of(target: str) -> str:
+    """As nginx's `return` takes it."""
+    if not target:
+        return ""
+    return f"{target}$is_args$args" if "/" in target else f"https://{target}$request_uri"
 
 
 def matches_of(route: t.Mapping[str, t.Any]) -> list[str]:
@@ -52,15 +81,24 @@ def name_of(route: t.Mapping[str, t.Any], domain: str) -> str:
 def routing(catalog: t.Mapping[str, Entry], domain: str, address: t.Callable[[str], str], overrides: Overrides) -> dict[str, t.Any]:
     """``sites`` has the locations by host name. The first site, without a name, is that of the platform's own names."""
     backends = {name: backend_of(entry, address, overrides) for name, entry in catalog.items() if entry["backend"]}
-    routes = [{**route, "backend": backends[name]} for name, entry in catalog.items() if name in backends for route in entry["routes"]]
+    routed = {name: as_http(backend, catalog[name]) for name, backend in backends.items() if catalog[name]["routes"] or backend["mode"] == "http"}
+    routes = []
+    for name, backend in routed.items():
+        own = catalog[name]["routes"]
+        backend["prefixes"] = {route["path"].rstrip("/"): literal(route["path"].rstrip("/")) for route in own if route["strip"]}
+        routes += [{**route, "backend": backend, "tier": name, "redirect": redirect_of(route["redirect"])} for route in own]
     sites: dict[str, dict[str, t.Any]] = {"": {}}
     # A path that one tier hides can be a route of another.
     for route in sorted(routes, key=lambda route: route["hidden"]):
         locations = sites.setdefault("" if route["host"] == domain else route["host"], {})
         for match in matches_of(route):
             locations.setdefault(match, route)
+    for locations in sites.values():
+        for route in locations.values():
+            route["lookalikes"] = lookalikes(route, locations.values())
     return {
-        "backends": list(backends.values()),
+        "backends": [*routed.values(), *(backend for backend in backends.values() if backend["mode"] == "tcp")],
         "sites": {host: dict(sorted(sites[host].items())) for host in sorted(sites)},
         "routes": {name: [name_of(route, domain) for route in catalog[name]["routes"] if not route["hidden"]] for name in backends},
+        "guarded": sorted({route["tier"] for route in routes if route["guarded"]}),
     }

@@ -19,7 +19,8 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import LABEL_APP, LABEL_PART, Object
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, services, target
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import PROXY_MEMORY_MIB, READY
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.exposure import READY
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import PROXY_MEMORY_MIB
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import Cluster, make, owned_by
 
 # Values of the label `component`. CONFIG has a release's secrets and files, and LIVE what no rollback may bring back: certificates and the registry's login.
@@ -91,7 +92,8 @@ class Builder:
         """Named by its content, so that running pods keep theirs."""
         data = {
             **{f"env.{name}": value for name, value in compose.environment_of(self.member)[1].items()},
-            **{f"file.{name}": value for name, value in self.app["secret_files"].items()},
+            **{f"file.{name}": value for name, value in compose.filled_in(self.member, self.app["secret_files"]).items()},
+            **{f"mounted.{name}": content for name, (_path, content) in compose.mounted_files(self.member).items()},
             **{f"password.{name}": fields["password"] for name, fields in self.member.uses.items()},
             **(self.proxy_files if self.member.proxy_image else {}),
         }
@@ -99,7 +101,7 @@ class Builder:
 
     def probes(self) -> Object:
         app = self.app
-        host = next((route["host"] for route in app["routes"]), "") or self.member.domain
+        host = app["host_name"] or self.member.domain
         headers = [{"name": "Host", "value": host}, {"name": "X-Forwarded-Proto", "value": "https"}]
         check = {"httpGet": {"path": app["health"], "port": "http", "httpHeaders": headers}} if app["health"] else {"tcpSocket": {"port": "http"}}
         check = {**check, "timeoutSeconds": min(app["timeout_seconds"], 10)}
@@ -122,6 +124,7 @@ class Builder:
         references = {**{name: {"name": config, "key": f"env.{name}"} for name in secret}, **own["secret_refs"]}
         mounts = [{"name": "authorities", "mountPath": posixpath.dirname(services.CA_FILE)}]
         mounts += [{"name": "files", "mountPath": "/run/secrets"}] if app["secret_files"] else []
+        mounts += [{"name": "mounted", "mountPath": path, "subPath": name} for name, (path, _content) in compose.mounted_files(self.member).items()]
         values = {**({} if known or "HOME" in references else {"HOME": "/tmp"}), **plain}
         return {
             "name": "app",
@@ -142,7 +145,7 @@ class Builder:
         }
 
     def proxy(self, config: str, inbound: bool) -> Object:
-        passwords = {f"{name.upper()}_PASSWORD": {"name": config, "key": f"password.{name}"} for name in self.member.proxied}
+        passwords = {services.password_variable(name): {"name": config, "key": f"password.{name}"} for name in self.member.proxied}
         live = {"httpGet": {"path": "/live", "port": target.PROXY_LIVE_PORT}, "timeoutSeconds": 5}
         mounts = {"authorities": posixpath.dirname(services.CA_FILE), "proxy": "/etc/platform", **({"certificate": "/live/tls/private"} if inbound else {})}
         serving = {
@@ -181,13 +184,16 @@ class Builder:
             for name, (secret, items) in files.items()
             if items
         ]
+        if mounted := compose.mounted_files(self.member):
+            items = [{"key": f"mounted.{name}", "path": name, "mode": 0o555 if name.endswith(".sh") else 0o444} for name in sorted(mounted)]
+            volumes.append({"name": "mounted", "secret": {"secretName": config, "items": items}})
         size = f"{max(4, app['memory_mib'] // 2)}Mi"
         spread = {"maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway", "labelSelector": {"matchLabels": self.selector}, "matchLabelKeys": ["pod-template-hash"]}
         spec = {
             "initContainers": sidecars,
             "containers": [{**self.container(config, command, scratch), **(self.probes() if serves else {})}],
             "volumes": volumes + [{"name": f"scratch-{number}", "emptyDir": {"medium": "Memory", "sizeLimit": size}} for number in range(len(scratch))],
-            "hostAliases": [{"ip": "127.0.0.1", "hostnames": self.member.proxied}] if self.member.proxied else [],
+            "hostAliases": [{"ip": "127.0.0.1", "hostnames": self.member.aliases}] if self.member.proxied else [],
             "imagePullSecrets": [{"name": f"{self.name}-pull"}],
             "securityContext": {"runAsNonRoot": True, "fsGroup": compose.UID, "seccompProfile": {"type": "RuntimeDefault"}},
             "automountServiceAccountToken": False,

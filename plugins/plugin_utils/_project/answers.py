@@ -14,7 +14,7 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import RESERVED
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.misfits import RESERVED
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, layout, typed
 
 NAME = (r"(?=.{1,32}$)[a-z][a-z0-9]*(-[a-z0-9]+)*", "at most 32 small letters, digits and hyphens, beginning with a letter")

@@ -136,7 +136,7 @@ def is_short(tier: Tier) -> bool:
 
 def restarts_only_member(tier: Tier) -> bool:
     """Whether the only member of a tier with clients stops. One that is unhealthy may still serve some of them."""
-    has_clients = tier.descriptor["kind"] != "application" or bool(tier.descriptor["routes"])
+    has_clients = tier.descriptor["kind"] != "application" or any(tier.descriptor.get(key) for key in ("routes", "backend", "clients"))
     stops = any(member.state != RELOAD for member in tier.rolled) and not (tier.starts_first or tier.descriptor["remote"])
     return len(tier.members) == 1 and has_clients and stops
 

@@ -55,7 +55,10 @@ def image_changes(told: Values, release: str) -> list[str]:
     """Which images a member gets back. The operator has to put their tags into the inventory."""
     images = told.get("release_images") or {}
     now, then = images.get(told.get("current"), ()), images.get(release, ())
-    gone, come = (", ".join(image_name(image) for image in one if image not in other) for one, other in ((now, then), (then, now)))
+    tags = {image.partition("@")[0] for image in now}
+    gone = ", ".join(image_name(image) for image in now if image not in then)
+    # A tag that has moved names the newer image, so only the digest brings this one back.
+    come = ", ".join(image if image.partition("@")[0] in tags else image_name(image) for image in then if image not in now)
     return [f"image {f'{gone} -> ' if gone else ''}{come}"] if come else []
 
 

@@ -8,10 +8,12 @@ Private to this collection.
 
 from __future__ import annotations
 
+import datetime
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, services, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, references, services, sharing, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.cautions import cautions
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of, resolve
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory, clusters_of
@@ -26,12 +28,12 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 
 # The variables of a host, with the defaults that the role app has.
 View = t.Callable[[str], Inventory]
-FIX = "Correct the entry. docs/reference/applications.md lists the keys."
 
 
 def report(findings: Findings, problem: spec.Problem, hosts: t.Iterable[str]) -> None:
     value = None if problem.value is None else show(problem.value)
-    findings.add(problem.code, f"{problem.variable} {problem.problem}.", hosts, variable=problem.variable, value=value, accepted=problem.accepted, mend=FIX)
+    fields = {"variable": problem.variable, "value": value, "accepted": problem.accepted, "mend": problem.fix}
+    findings.add(problem.code, f"{problem.variable} {problem.problem}.", hosts, **fields)
 
 
 def check_same_apps(findings: Findings, given: t.Mapping[str, t.Any]) -> bool:
@@ -59,20 +61,42 @@ def check_apps(
         report(findings, problem, hosts_of(problem.app))
     providers = services.providers_of(catalog)
     images: dict[str, dict[str, list[str]]] = {}
+    apps: dict[str, spec.App] = {}
     for name in names:
         for host in hosts_of(name):
-            app, problems = spec.parse(name, view(host).application(name, spec.KEYS))
-            for problem in [*problems, *services.problems(app, providers)]:
+            app, problems = read_app(name, view(host), providers)
+            for problem in problems:
                 report(findings, problem, [host])
+            apps.setdefault(name, app)
             if app["image"]:
                 images.setdefault(app["image"], {}).setdefault(name, []).append(host)
+
+    def separate(service: str) -> bool:
+        return bool(view(first).flag(providers[service]["hosts"][0], providers[service]["offers"]["variables"].get("separate", "")))
+
+    placed = {name: entry["hosts"] for name, entry in catalog.items()}
+    for problem in [*sharing.volume_problems(apps, placed), *sharing.database_problems(apps, providers, separate)]:
+        report(findings, problem, hosts_of(problem.app))
     if images:
         check_app_images(findings, images, view, [host for entry in catalog.values() if entry["kind"] == "service" for host in entry["hosts"]], online)
     architectures = {}
     for reference, users in images.items():
         if config := image.resolved(reference, run_directory()):
             architectures.update(dict.fromkeys(users, config.architectures))
+            for name, hosts in users.items():
+                for problem in sharing.image_volume_problems(apps[name], config.volumes, hosts_of(name)):
+                    report(findings, problem, hosts)
     return architectures
+
+
+def read_app(name: str, inventory: Inventory, providers: services.Providers) -> tuple[spec.App, list[spec.Problem]]:
+    """An application as one host sees it, with its errors and warnings."""
+    given = inventory.application(name, spec.KEYS)
+    app, problems = spec.parse(name, given)
+    if "kind" in app:
+        problems += references.problems(app, providers)
+        problems += cautions(app, given, str(inventory.value("platform_time_zone", "Etc/UTC")), datetime.date.today())
+    return app, problems
 
 
 def check_app_clusters(findings: Findings, inventory: Inventory, only: str) -> None:

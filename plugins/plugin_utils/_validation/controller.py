@@ -8,21 +8,10 @@ Private to this collection.
 
 from __future__ import annotations
 
-import os
 import typing as t
 import zoneinfo
 
 VAULT_HEADER = b"$ANSIBLE_VAULT"
-
-
-def inventory_files(directories: t.Iterable[str]) -> list[str]:
-    """Variable files beside an inventory, in group_vars and host_vars."""
-    files = []
-    for directory in directories:
-        for kind in ("group_vars", "host_vars"):
-            for base, _folders, names in os.walk(os.path.join(directory, kind)):
-                files += [os.path.join(base, name) for name in sorted(names) if os.path.splitext(name)[1] in ("", ".yml", ".yaml", ".json")]
-    return files
 
 
 def is_vaulted(path: str) -> bool:

@@ -9,6 +9,7 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
+import ipaddress
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
@@ -20,13 +21,16 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values, texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
 
+PAGES = ("403", "404", "413", "429", "502", "503", "504", "default")
+
 
 def check_edge_settings(findings: Findings, name: str, tier: Tier, members: t.Sequence[str], hosts: Hosts) -> None:
     # The zones of a tier with a rule are left to that rule.
     check_members(findings, name, dataclasses.replace(tier, rule=None), members, hosts)
     for host in members:
         values = hosts.get(host, {})
-        for problem in (*load_balancer_problems(values), *problems(values, applications(values)), *rule_set_problems(values)):
+        own = (*load_balancer_problems(values), *ipv6_problems(values), *page_problems(values), *rule_set_problems(values))
+        for problem in (*own, *problems(values, applications(values))):
             fields = {"variable": problem.variable, "value": show(problem.value), "accepted": problem.accepted}
             findings.add("VARIABLE_VALUE", f"{problem.variable} is {show(problem.value)}.", host, mend="Correct it in the inventory.", **fields)
 
@@ -46,6 +50,28 @@ def load_balancer_problems(values: Values) -> t.Iterator[Problem]:
         yield Problem("edge_proxy_protocol", True, "false, unless edge_load_balancer_networks names who may send the PROXY protocol")
     if values.get("edge_proxy_protocol") is True and values.get("edge_trusted_proxies"):
         yield Problem("edge_trusted_proxies", values["edge_trusted_proxies"], "[] with edge_proxy_protocol, since nginx takes the client from one source")
+
+
+def ipv6_problems(values: Values) -> t.Iterator[Problem]:
+    for name in ("edge_load_balancer_networks", "edge_trusted_proxies"):
+        if values.get("edge_ipv6") is True and values.get(name):
+            yield Problem("edge_ipv6", True, f"false with {name}, since the proxy before the edge takes IPv6")
+    if address := values.get("edge_vip6"):
+        try:
+            ipaddress.IPv6Address(str(address))
+        except ValueError:
+            yield Problem("edge_vip6", address, "an IPv6 address")
+        if values.get("edge_ipv6") is not True:
+            yield Problem("edge_vip6", address, "an address together with edge_ipv6: true")
+
+
+def page_problems(values: Values) -> t.Iterator[Problem]:
+    pages = values.get("edge_error_pages")
+    for status, page in pages.items() if isinstance(pages, dict) else ():
+        if str(status) not in PAGES:
+            yield Problem("A key of edge_error_pages", status, f"one of {', '.join(PAGES)}")
+        elif not isinstance(page, str) or "<" not in page:
+            yield Problem(f"edge_error_pages.{status}", page, "the HTML itself, such as \"{{ lookup('file', 'error.html') }}\"")
 
 
 def rule_set_problems(values: Values) -> t.Iterator[Problem]:

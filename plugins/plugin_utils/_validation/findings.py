@@ -27,6 +27,7 @@ class Finding:
     accepted: str | None = None
     mend: str | None = None
     accepted_risk: bool = False
+    origin: str | None = None
 
     @property
     def key(self) -> tuple[t.Any, ...]:

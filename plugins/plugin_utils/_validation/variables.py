@@ -41,8 +41,8 @@ TYPE_WORDS = {
 class Problem:
     """A variable that could not be resolved.
 
-    C(undefined) names what it wanted; C(later) is set if a run itself provides that; C(direct) if the variable itself asks for it, and
-    not only another one that it uses.
+    C(undefined) names what it wanted; C(later) is set if a run itself provides that, or another finding has the cause;
+    C(direct) if the variable itself asks for it, and not only another one that it uses.
     """
 
     text: str
@@ -63,6 +63,12 @@ def problem_from_error(text: str, later: t.Iterable[str] = (), source: str | Non
     unknown_yet = any(name in undefined or (len(name) > 1 and "/" in name and name in text) for name in later)
     direct = source is None or not undefined or any(name.rpartition(".")[2] in source for name in undefined)
     return Problem(text, tuple(undefined), unknown_yet, direct)
+
+
+def follows_from(error: BaseException | None, kind: type[BaseException]) -> bool:
+    while error and not isinstance(error, kind):
+        error = error.__cause__ or error.__context__
+    return error is not None
 
 
 def accepted_by(spec: t.Mapping[str, t.Any]) -> str:

@@ -1,5 +1,4 @@
 ---
-# With `rollout_old_slot` the member's other slot takes over. Otherwise both are emptied, and the other hosts take over.
 - name: Drain the member
   novacorrente.platform.haproxy_server:
     state: drained
@@ -10,7 +9,15 @@
     root: "{{ platform_root }}"
   delegate_to: "{{ item }}"
   loop: "{{ __app_edges }}"
-  vars:
-    __app_drained: "{{ [rollout_old_slot] if rollout_old_slot is defined and platform_release.starts_first else ['a', 'b'] }}"
   # An edge host that cannot be reached finds out by its own checks.
   ignore_unreachable: true
+
+- name: Drain the calls of other applications and TCP connections
+  ansible.builtin.command:
+    argv: [docker, exec, "{{ __app_proxies[item] }}", /.platform/busybox, sh, /etc/platform/drain.sh, "{{ __app_settings.drain_seconds }}"]
+  loop: "{{ __app_drained }}"
+  when: __app_drains_itself
+  register: __app_drain
+  changed_when: __app_drain.rc == 0
+  # A slot that does not run has nothing to drain.
+  failed_when: false

@@ -9,9 +9,7 @@
     files_from: __app_files
     hints: "{{ __app_hints }}"
     slots: "{{ __app_settings.slots if __app_settings.starts_first else omit }}"
-    # Whatever user the image has, it is in the owner's group.
-    directories: "{{ [platform_root ~ '/' ~ tier ~ '/data/'] | product(__app_settings.volumes) | map('join') | map('community.general.dict_kv', 'path')
-      | map('combine', {'mode': '2770'}) | list }}"
+    from_image: "{{ __app_release.from_image }}"
     reload: "{{ [{'service': 'proxy', 'command': ['/.platform/busybox', 'sh', '/etc/platform/certificate.sh']}] if __app_settings.kind == 'web' else [] }}"
   register: __app_staged
 

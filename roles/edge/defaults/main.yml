@@ -19,6 +19,7 @@ edge_max_connections: 2048
 edge_interface: ""
 edge_vip_prefix: 32
 edge_virtual_router_id: 51
+edge_vip6: ""
 
 # An external load balancer in place of the virtual address.
 edge_load_balancer_networks: []
@@ -30,6 +31,7 @@ edge_certificate: "{{ platform_leaf_certificate }}"
 edge_certificate_key: "{{ platform_leaf_key }}"
 edge_server_names: "{{ [platform_domain, platform_vip, platform_address] }}"
 edge_trusted_proxies: []
+edge_ipv6: false
 edge_hsts: max-age=31536000; includeSubDomains
 edge_content_security_policy: default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'
 edge_permissions_policy: camera=(), geolocation=(), microphone=(), payment=(), usb=()
@@ -40,6 +42,10 @@ edge_auth_rate: 10
 edge_auth_burst: 5
 edge_connections_per_client: "{{ 300 if platform_security_profile == 'standard' else 100 }}"
 edge_unlimited_networks: []
+edge_client_timeout_seconds: "{{ 15 if platform_security_profile == 'strict' else 300 }}"
+edge_gzip: true
+edge_passed_headers: []
+edge_error_pages: {}
 edge_websocket_timeout_seconds: 3600
 edge_reload_grace_seconds: 60
 edge_stop_grace_seconds: 10

@@ -160,6 +160,34 @@ argument_specs:
         elements: str
         default: []
         description: Networks in CIDR form whose clients have no limit of requests and connections, such as those of load tests.
+      edge_client_timeout_seconds:
+        type: int
+        description: How long a client may pause while it sends a body or receives an answer. By default 300, and 15 with the profile `strict`.
+      edge_gzip:
+        type: bool
+        default: true
+        description: Compress HTML, CSS, JavaScript, SVG and JSON that an application sends uncompressed.
+      edge_passed_headers:
+        type: list
+        elements: str
+        default: []
+        description: Headers of an application's answers that are passed on although the edge would replace or drop them, such as `Server` or `Date`.
+      edge_error_pages:
+        type: dict
+        default: {}
+        description: >-
+          HTML that browsers get for the edge's own errors, by status (403, 404, 413, 429, 502, 503, 504) or as `default`. `%STATUS%`, `%TITLE%`, `%DETAIL%`
+          and `%REQUEST_ID%` are filled in.
+      edge_ipv6:
+        type: bool
+        default: false
+        description: >-
+          Also take connections on the IPv6 addresses of the edge's hosts. Not with `edge_load_balancer_networks` or `edge_trusted_proxies`, whose proxies
+          take IPv6 themselves.
+      edge_vip6:
+        type: str
+        default: ""
+        description: An IPv6 address that moves between the hosts together with `platform_vip`. It needs `edge_ipv6`.
       edge_websocket_timeout_seconds:
         type: int
         default: 3600

@@ -46,3 +46,8 @@ edge_check_interval_ms: [4, 3600000]
 edge_s3_members: word
 edge_s3_members.<key>: word
 edge_s3_health_path: word
+edge_client_timeout_seconds: [1, 86400]
+edge_passed_headers: name
+edge_error_pages: text
+edge_error_pages.<key>: name
+edge_vip6: word

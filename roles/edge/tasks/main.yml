@@ -15,7 +15,7 @@
         owner: "0"
     images: "{{ [edge_nginx_image, edge_haproxy_image] + ([] if __edge_balanced else [edge_keepalived_image]) }}"
     reloadable: [haproxy, nginx]
-    files_from: "{{ '__edge_rule_files' if edge_waf_rule_set else omit }}"
+    files_from: __edge_files
     validate: "{{ ([__edge_waf_check] if __edge_protection.waf else []) + __edge_checks | selectattr('service', 'in', __edge_services) | list }}"
     reload: "{{ __edge_reloads | selectattr('service', 'in', __edge_services) | list }}"
   register: edge_release

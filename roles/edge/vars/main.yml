@@ -32,6 +32,13 @@ __edge_protection: >-
      'edge_waf_exclusions': edge_waf_exclusions, 'edge_limits': edge_limits, 'edge_ban_after': edge_ban_after | int,
      'edge_max_body_mib': edge_max_body_mib | int, 'edge_waf_lenient': edge_waf_lenient | bool}) }}
 __edge_rule_files: "{{ edge_waf_rule_set | novacorrente.platform.edge_rule_set('release/config/nginx/crs') }}"
+__edge_page_files: >-
+  {{ dict(['release/config/nginx/pages/'] | product(edge_error_pages, ['.html']) | map('join') | zip(edge_error_pages.values())) }}
+__edge_login_files: >-
+  {{ dict(['live/private/logins-'] | product(__edge_routing.guarded) | map('join')
+          | zip(query('novacorrente.platform.app', *__edge_routing.guarded, part='logins') if __edge_routing.guarded else [])) }}
+__edge_files: "{{ __edge_rule_files | combine(__edge_page_files, __edge_login_files) }}"
+__edge_tcp_ports: "{{ __edge_routing.backends | map(attribute='streams') | flatten | map(attribute='port') | sort }}"
 __edge_waf_module: /usr/lib/nginx/modules/ngx_http_modsecurity_module.so
 __edge_never_banned: >-
   {{ (edge_unlimited_networks + edge_trusted_proxies + edge_load_balancer_networks + platform_operations_networks + [platform_container_networks])

@@ -46,10 +46,15 @@ offers:
       default: ["{app_with_hyphens}"]
       pattern: (?!(probe|ledger)$)[a-z0-9][a-z0-9-]{1,61}[a-z0-9]
       accepted: 3 to 63 small letters, digits and hyphens, other than probe and ledger
+    public_host: {default: "", pattern: "|([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?[.])+[a-z0-9-]{1,63}", accepted: a host name in small letters without a port}
   variables: {region: minio_region}
+  # 5 GiB is the most that S3 takes in one request.
+  public: {option: public_host, paths: ["/{buckets}"], max_body_mib: 5120}
   values:
     endpoint: s3:9000
     url: http://s3:9000
+    public_url: https://{public_host}
+    public_endpoint: "{public_host}"
     access_key: "{username}"
     secret_key: "{password}"
     region: "{region}"

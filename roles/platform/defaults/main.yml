@@ -48,6 +48,8 @@ __platform_edge_tls_name: >-
 platform_apps: {}
 platform_kubernetes: {}
 platform_app_secret: "{{ platform_ca_passphrase }}"
+platform_second_app_secret: ""
+platform_max_header_kib: 32
 platform_extra_tiers: {}
 __platform_catalog: "{{ lookup('novacorrente.platform.catalog') }}"
 # Names of the example application's tiers that this inventory has.

@@ -39,6 +39,16 @@ argument_specs:
         type: dict
         default: {}
         description: Kubernetes clusters that applications can run on, by name, the same on all hosts. C(docs/reference/kubernetes.md) lists their keys.
+      platform_second_app_secret:
+        type: str
+        default: ""
+        no_log: true
+        description: >-
+          While `platform_app_secret` changes, its other value. Applications that others call accept the tokens of both. `rotate_secrets.yml` sets it.
+      platform_max_header_kib:
+        type: int
+        default: 32
+        description: The most that the headers of a request or an answer may have, cookies included, from 8 to 256. A change restarts the applications.
       platform_app_secret:
         type: str
         no_log: true

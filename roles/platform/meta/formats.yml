@@ -16,3 +16,4 @@ platform_job_timeout: [1, 604800]
 platform_traces_endpoint: url
 platform_traces_ratio: [0, 1]
 platform_health_check_factor: [1, 60]
+platform_max_header_kib: [8, 256]

@@ -25,7 +25,7 @@ ports:
   # PostgreSQL and the poolers begin in plain text and then ask for TLS, so a handshake cannot check them.
   - {port: 5432, purpose: PostgreSQL, from: [self, backup, ops, operations, prometheus], monitored: true}
   - {port: 6432, purpose: transaction pooling, from: [clients, containers, ops, operations, prometheus], tls: true, monitored: true}
-  - {port: 6433, purpose: session pooling, from: [clients, containers, ops, operations], tls: true}
+  - {port: 6433, purpose: session pooling, from: [self, clients, containers, ops, operations], tls: true}
   - {port: 6434, purpose: transaction pooler, from: [self]}
   - {port: 6435, purpose: session pooler, from: [self]}
   - {port: 6436, purpose: route to the primary}
@@ -53,6 +53,7 @@ offers:
     port: {by: pooling, cases: {transaction: 6432, session: 6433}}
   values:
     url: postgresql://{username}:{password}@postgresql:5432/{database}
+    jdbc_url: jdbc:postgresql://postgresql:5432/{database}?user={username}&password={password}
     host: postgresql
     port: "5432"
     database: "{database}"

@@ -29,6 +29,7 @@ import typing as t
 
 import aiohttp
 import aiohttp.abc
+import assets
 import yarl
 
 TIMEOUT = 30.0  # seconds after which a request has failed
@@ -108,9 +109,23 @@ class EdgeContext(ssl.SSLContext):
 
 
 def http(session: aiohttp.ClientSession, url: str, requests: list[Config]) -> Request:
-    """GET of an application's paths in turn. TLS asks for the platform's own name, since the certificate may not have a new host name yet."""
+    """GET of an application's paths in turn, and of the scripts and style sheets that they name.
+
+    TLS asks for the platform's own name, since the certificate may not have a new host name yet.
+    """
+    caches = [assets.Cache() for _request in requests]
 
     unrouted: dict[int, float] = {}  # by path, the time until which it is not asked
+
+    async def load(path: str, headers: dict[str, str], cache: assets.Cache) -> None:
+        async with session.get(url + path, headers=headers, allow_redirects=False) as answer:
+            async for _part in answer.content.iter_any():
+                pass
+        # A single-page application answers with its page for any file that it lacks.
+        is_page = answer.status == 200 and answer.content_type == "text/html"
+        # The edge's limit for the probe says nothing about the file.
+        if answer.status != 429 and cache.counts_as_failed(path, answer.status < 400 and not is_page):
+            raise Refused(f"script or style sheet: {'HTML' if is_page else f'HTTP {answer.status}'}")
 
     async def get(number: int) -> None:
         page = number % len(requests)
@@ -120,14 +135,19 @@ def http(session: aiohttp.ClientSession, url: str, requests: list[Config]) -> Re
         headers = {"User-Agent": AGENT, **({"Host": request["host"]} if request["host"] else {})}
         # A redirect may lead away from the platform.
         async with session.get(url + request["path"], headers=headers, allow_redirects=False) as answer:
-            async for _part in answer.content.iter_any():
-                pass
+            body = b""
+            async for part in answer.content.iter_any():
+                body += part[: assets.LONGEST_PAGE - len(body)]
             other = answer.headers.get(APPLICATION, "")
             if other and other != request.get("tier", other):
                 unrouted[page] = time.monotonic() + PAUSE
                 raise Refused("answered by another application")
             if answer.status >= request["below"]:
                 raise Refused(f"HTTP {answer.status}")
+        if answer.status == 200 and answer.content_type == "text/html":
+            address = (f"https://{request['host']}" if request["host"] else url) + request["path"]
+            for path in caches[page].due(body.decode("utf-8", "replace"), address):
+                await load(path, headers, caches[page])
 
     return get
 

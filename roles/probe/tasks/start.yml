@@ -14,7 +14,7 @@
         src: "{{ item }}"
         dest: "{{ __probe_directory }}/"
         mode: "0644"
-      loop: [client.py, stop.py]
+      loop: [client.py, assets.py, stop.py]
       when: probe_host != 'localhost'
 
     # Passwords go by standard input, to no file.

@@ -102,6 +102,12 @@ argument_specs:
         type: dict
         no_log: true
         description: Password of each user of O(redis_acl). One whose password is empty does not exist, as C(backup) without a group C(backup).
+      redis_separate_databases:
+        type: bool
+        default: false
+        description: >-
+          Each application that names no `database` in `uses` gets one of its own. Otherwise it is in database 0, with all others. New projects have this on.
+          Before you turn it on, give `database: shared` to each application that has keys to keep.
       redis_second_passwords:
         type: dict
         default: {}

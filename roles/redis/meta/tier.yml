@@ -34,26 +34,36 @@ offers:
   name: redis
   options:
     instance: {default: queue, pattern: queue|cache, accepted: "queue, which keeps its data, or cache, which evicts keys"}
+    database: {default: "", pattern: "|[0-9]{1,3}|[a-z][a-z0-9_-]{0,47}", accepted: "a name of small letters, digits, _ and -, a number below 1000, or shared"}
     key_prefix: {default: "", pattern: "[A-Za-z0-9_.:-]*", accepted: "letters, digits and _.:-"}
+  variables: {separate: redis_separate_databases}
+  numbered: {option: database, within: instance}
   choices:
+    # COPY can write to another database.
+    own_commands: {by: apart, cases: {"True": " -copy +flushdb", "False": ""}}
     port: {by: instance, cases: {queue: 6380, cache: 6379}}
   values:
-    url: redis://{username}:{password}@redis:6379/0
+    url: redis://{username}:{password}@redis:6379/{number}
     host: redis
     port: "6379"
+    database: "{number}"
     username: "{username}"
     password: "{password}"
   account:
     name: "{username}"
     password: "{password}"
     instance: "{instance}"
-    rules: ~{key_prefix}* resetchannels &{key_prefix}* -@all +@all -@admin -@dangerous +info +role +keys +sort +sort_ro
+    rules: >-
+      ~{key_prefix}* resetchannels &{key_prefix}* -@all +@all -@admin -@dangerous +info +role +keys +sort +sort_ro
+      -move -select +select|{number}{own_commands}
     state: "{state}"
   # A user can have a second password: redis_second_passwords.
   two_logins: false
   proxy:
     listen: 6379
     single: true
+    # A new connection is in database 0, and a driver that is given only a host would stay there.
+    greeting: ["AUTH {username} {password}", "SELECT {number}"]
     check:
       - option tcp-check
       - tcp-check send "AUTH {username} {password}\r\nPUBSUB NUMSUB platform:hand-over\r\nINFO replication\r\nQUIT\r\n"

@@ -86,7 +86,7 @@ def converged_lab() -> t.Iterator[None]:
         # What a failed deployment has left is deployed again anyway.
         if not (support.KEEP and deployment.WANTED.exists()):
             known_state.restore()
-    app_images.push(*(image for image in app_images.IMAGES if not image.startswith("notes")))
+    app_images.push(*(image for image in app_images.IMAGES if image.startswith(("pypiserver", "go-httpbin", "celery"))))
     yield
     if not support.KEEP:
         if deployment.DEPLOYED.exists() or {tier for tier, _host in rollouts.running()} & set(NAMES):

@@ -17,8 +17,11 @@ import time
 import types
 import typing as t
 
+import aiohttp
+import assets
 import pytest
 from aiohttp import web
+from aiohttp.test_utils import TestServer
 from authority import Authority
 from templates import evaluate, inventory
 
@@ -596,3 +599,33 @@ def test_the_steps_of_another_platform_are_left_out(tmp_path: pathlib.Path, monk
     steps = [{"time": 1.0, "event": "begin", "run": run, "tier": "api", "member": "app1"} for run in ("r1", "r2")]
     (tmp_path / "progress").write_text("\n".join(map(json.dumps, steps)), encoding="utf-8")
     assert load(FILES / "report.py").load_events(str(tmp_path / "progress"), "r1") == steps[:1]
+
+
+def test_a_page_names_the_scripts_and_style_sheets_of_its_own_host():
+    page = """<base href="/app/"><script src="a.js?v=1&amp;w=2"></script><script src="//cdn.example.org/b.js"></script><link rel=icon href=c.ico>
+    <link rel="StyleSheet" href="https://example.org/d.css"><link rel=modulepreload href=/e.js><script src="http://[">"""
+    assert assets.named_in(page, "https://example.org/x") == ["/app/a.js?v=1&w=2", "/d.css", "/e.js"]
+
+
+def test_the_probe_fails_for_a_script_that_a_rollout_has_lost_and_not_for_one_that_never_was():
+    client = load(FILES / "client.py")
+    site = {"page": "<script src=/one.js></script><script src=/never.js></script>", "files": ["/one.js"]}
+
+    async def answer(request):
+        is_file = request.path in site["files"]
+        return web.Response(text=site["page"], content_type="text/javascript" if is_file else "text/html")
+
+    async def errors_of(get):
+        found = await asyncio.gather(*(get(number) for number in range(assets.AGAIN)), return_exceptions=True)
+        return {str(each) for each in found if each}
+
+    async def visit_twice():
+        application = web.Application()
+        application.router.add_get("/{path:.*}", answer)
+        async with TestServer(application) as server, aiohttp.ClientSession() as session:
+            get = client.http(session, str(server.make_url("")), [{"host": "", "path": "/", "below": 500}])
+            before = await errors_of(get)
+            site["files"].clear()
+            return before, await errors_of(get)
+
+    assert asyncio.run(visit_twice()) == (set(), {"script or style sheet: HTML"})

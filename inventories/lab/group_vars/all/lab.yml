@@ -35,3 +35,5 @@ probe_budget:
   # These two clients give up after one or two seconds.
   neo4j: {gap: 20, unrelated: 20}
   redis: {unrelated: 20}
+
+redis_separate_databases: true

@@ -56,3 +56,6 @@ platform_minimum_disk_gib: 20
 # platform_memory_reserve_mib: 384
 # platform_clock_tolerance: 5
 # platform_accept_risks: []   # codes of findings that you accept; they become warnings
+
+# Applications do not see each other's keys, unless they name the same database in uses.
+redis_separate_databases: true

@@ -17,6 +17,7 @@ from .containers import Revived, Scratch, client, wait
 from .settings import Failure, Json, secret_file, write
 
 FILE = "dump.rdb"
+DATABASES = 1000  # as the role redis has them
 PATIENCE = 10.0  # seconds for a replica to catch up
 REPLAYS = False
 REACHED = "redis-cli -h {address} --askpass"
@@ -107,7 +108,7 @@ def check(home: pathlib.Path, manifest: Json) -> None:
 
 def scratch_settings(config: Json, password: str) -> str:
     """A dump with the types of a module opens only with that module."""
-    return f"requirepass {password}\n" + "".join(f"loadmodule {module}\n" for module in config.get("modules", ()))
+    return f"requirepass {password}\ndatabases {DATABASES}\n" + "".join(f"loadmodule {module}\n" for module in config.get("modules", ()))
 
 
 def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _moment: float | None) -> Revived:

@@ -11,7 +11,8 @@ from applications import BASE, DOMAIN, catalog_with
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._changes import describe
+from ansible_collections.novacorrente.platform.plugins.module_utils._changes import describe, volumes_left
+from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, image, services, spec
 
 PROVIDERS = services.providers_of(catalog_with({})[0])
@@ -117,3 +118,34 @@ def test_a_plan_names_the_old_and_the_new_tag():
         for config in (IMAGE, image.ImageConfig(f"example.org/backend:1.1@sha256:{'b' * 64}", ["/entry"], ["serve"]))
     )
     assert describe("compose.yml", old, new) == [f"image app 1.0 ({'a' * 12}) -> 1.1 ({'b' * 12})"]
+
+
+def test_volumes_of_the_image_and_of_other_applications_are_mounted():
+    config = image.ImageConfig(IMAGE.reference, [], ["serve"], volumes=["/var/lib/shop", "/var/lib-shop", "/tmp", "/cache", "/own"])
+    keys = {"writable": ["/cache"], "volumes": {"own": "/own", "up": {"path": "/up", "from": "shop", "read_only": True}}}
+    mounts = [mount for mount in containers(keys, config)["app"]["volumes"] if "data/" in str(mount)]
+    assert mounts[1:] == ["../../data/image.var-lib-shop:/var/lib/shop", "../../data/own:/own", "../../../shop/data/up:/up:ro"]
+    assert mounts[0].startswith("../../data/image.var-lib-shop--")
+
+
+def test_a_plan_names_the_volumes_that_a_release_loses():
+    old = {"volumes": {"a": "/a", "b": "/b", "c": {"path": "/c", "from": "shop"}}}
+    before, after = ([TreeFile("compose.yml", files(keys)["release/compose.yml"].encode())] for keys in (old, {"volumes": {"a": "/moved"}}))
+    assert [reason.split()[3] for reason in volumes_left(before, after)] == ["data/b,", "shop/data/c,"]
+
+
+def test_secrets_and_files_get_known_values_only():
+    text = "${redis.host} $${redis.host} ${HOME} ${a.b} $${x}"
+    found = files({"uses": ["redis"], "secrets": {"A": text}, "secret_files": {"b": text}, "files": {"/etc/c": text}})
+    filled = [content for path, content in found.items() if path.startswith(("release/secrets/shared/", "release/secrets/mounted/"))]
+    assert filled == ["redis ${redis.host} ${HOME} ${a.b} $${x}"] * 3
+
+
+@pytest.mark.parametrize(("options", "separate", "number"), [({}, False, 0), ({}, True, 72), ({"database": "shared"}, True, 0), ({"database": 3}, False, 3)])
+def test_an_account_of_redis_selects_its_database_only(options, separate, number):
+    """Another number for a name would hide the keys that are stored."""
+    offer = PROVIDERS["redis"]["offers"]
+    found = services.fields_of("my-app", options, offer, {**SETTINGS, "separate": separate}, "seed", "")
+    assert services.fill(offer["values"]["url"], found).endswith(f"/{number}")
+    assert f"-select +select|{number}" in services.account_of(offer, found)["rules"]
+    assert services.way_through(offer, found)["greeting"][1:] == [f"SELECT {number}"] * bool(number)

@@ -3,18 +3,20 @@
 
 from __future__ import annotations
 
+import datetime
 import re
 
 import pytest
 from applications import BASE, catalog_with
 from plays import REPOSITORY
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import references, services, spec
 
 
 def problems(keys):
     app, found = spec.parse("backend", {**BASE, **keys})
-    return [*found, *services.problems(app, services.providers_of(catalog_with({}, without=["neo4j"])[0]))]
+    providers = services.providers_of(catalog_with({}, without=["neo4j"])[0])
+    return [*found, *services.problems(app, providers), *references.problems(app, providers)]
 
 
 @pytest.mark.parametrize(
@@ -28,6 +30,21 @@ def problems(keys):
         ({"command": "sh -c 'a && b'"}, {"command": ["sh", "-c", "a && b"]}),
         ({"command": ["sleep", 5], "read_only": "no"}, {"command": ["sleep", "5"], "read_only": False}),
         ({"env": {"A": True, "b.c": 1.5}, "writable": "/run/"}, {"env": {"A": "true", "b.c": "1.5"}, "writable": ["/run"]}),
+        (
+            {"command": "a \\\n  '$B' \"|\" $1", "timeout_seconds": "1:30", "memory_mib": "0512"},
+            {"command": ["a", "$B", "|", "$1"], "timeout_seconds": 90, "memory_mib": 512},
+        ),
+        ({"env": {"A": None, "B": datetime.date(2024, 6, 20)}}, {"env": {"A": "", "B": "2024-06-20"}}),
+        ({"port": 80, "tcp_ports": [1883], "sticky": True}, {"tcp_ports": {1883: 1883}, "sticky": "cookie", "assets": False}),
+        ({"port": 80, "protocol": "grpc", "routes": ["/a.B/"]}, {"requests": [], "smoke": [], "assets": False}),
+        (
+            {"port": 80, "routes": [{"host": "www.a.org", "redirect": "a.org"}, {"host": "*.a.org", "path": "/x", "strip": True}]},
+            {"requests": [{"host": "www.a.org", "path": "/x", "below": 500}], "smoke": [{"host": "www.a.org", "path": "/", "below": 500}]},
+        ),
+        (
+            {"port": 80, "routes": ["/", {"path": "/admin", "login": True}], "logins": {"a": "b"}, "probe": ["/admin/x"]},
+            {"requests": [], "smoke": [{"host": "", "path": "/admin/x", "below": 400}]},
+        ),
         ({"uses": ["redis"], "user": 1000}, {"uses": {"redis": {}}, "user": "1000"}),
         ({"uses": {"redis": None}, "health": None}, {"uses": {"redis": {}}, "health": ""}),
         ({"port": 80, "routes": [{"host": "API.example.org"}]}, {"requests": [{"host": "api.example.org", "path": "/", "below": 500}]}),
@@ -52,13 +69,36 @@ def test_keys_are_read(keys, read):
         ({"port": 80, "routes": ["/a; return 200"]}, "routes[0]", "a path such as"),
         ({"port": 80, "routes": ["/a/../b"]}, "routes[0]", "a path such as"),
         ({"port": 80, "routes": ["/.platform/x"]}, "routes[0]", "the platform needs"),
-        ({"port": 80, "routes": [{"host": "*.example.org"}]}, "routes[0].host", "wildcard"),
-        ({"port": 80, "routes": [{"pth": "/"}]}, "routes[0]", "is not a route"),
+        ({"port": 80, "routes": [{"host": "a.*.example.org"}]}, "routes[0].host", "may begin with *."),
+        ({"port": 80, "routes": [{"pth": "/"}]}, "routes[0].pth", "did you mean path?"),
         ({"port": 80, "health": "/a'\nb"}, "health", "percent-encoded"),
         ({"port": 80, "routes": ["/docs"], "probe": ["/docsify"]}, "probe", "none of its routes"),
         ({"port": 80, "schedule": "@daily"}, "port", "scheduled job"),
         ({"schedule": "0 2 * *"}, "schedule", "4 fields"),
         ({"command": "a && b"}, "command", "needs a shell"),
+        ({"command": "serve --port $PORT"}, "command", "[sh, -c"),
+        ({"command": "serve --port=${PORT}"}, "command", "fill in $NAME"),
+        ({"entrypoint": "serve `id`"}, "entrypoint", "needs a shell"),
+        ({"env": {True: "1"}}, "env", "in quotes"),
+        ({"env": {"A": "x" * 140000}}, "env.A", "too long"),
+        ({"secrets": {"A": None}}, "secrets.A", 'write ""'),
+        ({"secrets": {"A": "${redis.url}"}}, "secrets.A", "need an entry in uses"),
+        ({"uses": ["s3"], "files": {"/a": "${s3.public_url}"}}, "files./a", "uses.s3.public_host"),
+        ({"port": "22:22"}, "port", "not a number"),
+        ({"port": 80, "tcp_ports": ["2222:22"]}, "tcp_ports[0]", "{2222: 22}"),
+        ({"port": 80, "routes": [{"host": "a.org", "redirect": "a.org"}]}, "routes[0]", "to itself"),
+        ({"port": 80, "routes": [{"redirect": 'https://a.org/";'}]}, "routes[0].redirect", "a host name, a URL or a path"),
+        ({"port": 80, "routes": [{"login": True}]}, "logins", "is missing"),
+        ({"port": 80, "routes": ["/"], "logins": {"a": "b"}}, "logins", "protects no route"),
+        ({"port": 80, "routes": [{"login": True}], "logins": {"a:b": "c"}}, "logins", "a user name"),
+        ({"volumes": {"a": {"pth": "/a"}}}, "volumes.a.pth", "did you mean path?"),
+        ({"volumes": {"a": "/a"}, "files": {"/a": "x"}}, "files", "also a volume"),
+        # One fault gives one finding.
+        ({"prot": 80, "routes": ["/"], "health": "/up"}, "prot", "did you mean port?"),
+        ({"routes": ["/"], "health": "/up"}, "routes", "routes, health together with port"),
+        ({"hosts": None, "host": "app"}, "host", "did you mean hosts?"),
+        ({"use": ["redis"], "env": {"A": "${redis.url}"}}, "use", "did you mean uses?"),
+        ({"uses": ["reddis"], "env": {"A": "${redis.url}"}}, "uses.reddis", "did you mean redis?"),
         ({"command": "a 'b"}, "command", "cannot be split"),
         ({"before_deploy": ""}, "before_deploy", "is empty"),
         ({"env": ["A=1"]}, "env", "not a dictionary"),
@@ -84,6 +124,11 @@ def test_bad_input_names_the_application_and_the_key(keys, key, said):
     (problem,) = problems(keys)
     assert problem.variable == f"platform_apps.backend.{key}"
     assert said in str(problem)
+
+
+def test_all_faults_of_a_key_come_at_once():
+    found = problems({"env": {"A": [], "B": "", "C": {}}, "port": 80, "routes": ["a", {"host": "-", "strip": 3}], "uses": {"redis": {"a": 1, "b": 2}}})
+    assert [problem.key for problem in found] == ["env.A", "env.C", "routes[0]", "routes[1].host", "routes[1].strip", "uses.redis.a", "uses.redis.b"]
 
 
 @pytest.mark.parametrize("keys", [{"secrets": {"A": "hunter2\0"}}, {"secrets": ["hunter2"]}, {"secret_files": {"a": ["hunter2"]}}, {"env": "A=hunter2"}])

@@ -104,3 +104,38 @@ def test_an_application_is_a_client_of_a_tier_that_a_variable_turns_on():
     apps, groups = {"web": {"image": "example.org/web:1", "hosts": "app", "uses": ["postgresql"]}}, {"app": ["a"], "postgresql": ["b"]}
     found, problems = tier.with_applications(own_sources(), apps, "", groups, {}, DOMAIN, lambda _host, name: name == "platform_postgresql" or None)
     assert (problems, found["postgresql"]["clients"]) == ([], ["web"])
+
+
+def test_an_application_that_is_called_comes_first_and_admits_its_callers():
+    found, problems = catalog_with({"shop": {**WEB, "uses": ["pdf"]}, "pdf": {"port": 80, "hosts": "other", "uses": ["fonts"]}, "fonts": {"port": 80}})
+    assert (problems, [name for name in found if name in ("shop", "pdf", "fonts")]) == ([], ["fonts", "pdf", "shop"])
+    assert (found["pdf"]["clients"], "clients" in found["pdf"]["ports"][0]["from"], "drain" in found["pdf"]["hooks"]) == (["shop"], True, True)
+
+
+def test_applications_that_call_each_other_keep_their_order():
+    found, problems = catalog_with({"a": {"port": 80, "uses": ["a", "b"]}, "b": {"port": 80, "uses": ["a"]}, "c": {"uses": ["b"]}})
+    assert (problems, [found[name]["order"] for name in "abc"]) == ([], [50, 50, 51])
+
+
+@pytest.mark.parametrize(
+    ("apps", "variable"),
+    [
+        ({"a": {"uses": ["b"]}, "b": {}}, "a.uses.b"),
+        ({"a": {"uses": ["b"]}, "b": {"port": 80, "hosts": "nowhere"}}, "b.hosts"),
+        ({"a": {"uses": ["b"]}, "b": {"prot": 80}}, "b.prot"),
+        ({"a": {"port": 80, "tcp_ports": [443]}}, "a.tcp_ports"),
+        ({"a": {"port": 80, "tcp_ports": [22]}}, "a.tcp_ports"),
+        ({"a": {"port": 80, "tcp_ports": [2222]}, "b": {"port": 80, "tcp_ports": {2222: 22}}}, "b.tcp_ports"),
+    ],
+)
+def test_calls_and_ports_that_do_not_fit_have_one_problem(apps, variable):
+    assert [problem.variable for problem in catalog_with(apps)[1]] == [f"platform_apps.{variable}"]
+
+
+def test_the_edge_opens_tcp_ports_and_routes_public_buckets():
+    s3 = {"uses": {"s3": {"buckets": ["one", "two"], "public_host": "files.example.org"}}}
+    found, problems = catalog_with({"git": {"port": 80, "tcp_ports": {2222: 22}, **s3}, "tasks": s3})
+    assert (problems, found["edge"]["ports"][-1]["port"], found["edge"]["ports"][-1]["from"]) == ([], 2222, ["any"])
+    site = routing.routing(found, DOMAIN, str, {})["sites"]["files.example.org"]
+    assert (list(site), {route["backend"]["name"] for route in site.values()}) == (["/one/", "/two/", "= /one", "= /two"], {"s3_public"})
+    assert catalog_with({})[0]["minio"]["routes"] == []

@@ -469,6 +469,8 @@ def test_the_probe_starts_where_a_running_member_changes_and_beside_the_dry_runs
     [
         ("new", "r.example.org:5000/team/shop:2@sha256:" + "b" * 64, ["image shop:4 (aaaaaaaaaaaa) -> shop:2 (bbbbbbbbbbbb)"]),
         ("new", "shop:4@sha256:" + "a" * 64, []),
+        # The tag has moved, so the inventory needs the digest.
+        ("new", "shop:4@sha256:" + "b" * 64, ["image shop:4 (aaaaaaaaaaaa) -> shop:4@sha256:" + "b" * 64]),
         # After an interrupted switch.
         ("", "shop:2", ["image shop:2, proxy:1"]),
     ],

@@ -5,7 +5,8 @@ from __future__ import annotations
 
 import pathlib
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller import inventory_files, is_time_zone, is_vaulted
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import inventory_files
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller import is_time_zone, is_vaulted
 
 
 def test_vaulted_files_are_told_apart(tmp_path: pathlib.Path) -> None:

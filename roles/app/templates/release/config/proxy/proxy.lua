@@ -12,6 +12,21 @@ core.register_action("hold", { "tcp-req" }, function(txn, backend, most)
   return act.DENY
 end, 2)
 
+-- Sends a service's greeting, whose lines are separated by |, before the application's first command, and keeps the answers from the application.
+core.register_action("greet", { "tcp-req" }, function(txn, lines)
+  txn.req:prepend(string.gsub(lines, "|", "\r\n") .. "\r\n")
+end, 1)
+
+core.register_action("greeted", { "tcp-res" }, function(txn, count)
+  for _ = 1, tonumber(count) do
+    local line = txn.res:line()
+    if line ~= "+OK\r\n" then
+      return act.DENY
+    end
+    txn.res:remove(0, string.len(line))
+  end
+end, 1)
+
 -- The containers that have been healthy and have passed the smoke test. HAProxy itself takes a server for up until its first check.
 local admitted = {}
 

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: GPL-3.0-or-later
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+
+/** Notes in a schema of their own. Spring Boot takes the same URL as SPRING_DATASOURCE_URL. */
+public class Notes {
+    static final String URL = System.getenv("JDBC_URL");
+
+    public static void main(String[] arguments) throws IOException, SQLException {
+        if (arguments.length > 0) {
+            try (var database = DriverManager.getConnection(URL)) {
+                database.createStatement().execute("CREATE SCHEMA IF NOT EXISTS books; CREATE TABLE IF NOT EXISTS books.notes (text text)");
+            }
+            return;
+        }
+        var server = HttpServer.create(new InetSocketAddress(8080), 0);
+        server.createContext("/notes", Notes::answer);
+        server.start();
+    }
+
+    static void answer(HttpExchange exchange) throws IOException {
+        try (exchange; var database = DriverManager.getConnection(URL)) {
+            if (exchange.getRequestMethod().equals("POST")) {
+                var insert = database.prepareStatement("INSERT INTO notes VALUES (?)");
+                insert.setString(1, new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+                insert.execute();
+            }
+            var select = database.prepareStatement("SELECT json_build_object('version', ?::text, 'notes', array(SELECT text FROM notes))");
+            select.setString(1, System.getenv("VERSION"));
+            var rows = select.executeQuery();
+            rows.next();
+            var body = rows.getString(1).getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+        } catch (SQLException error) {
+            error.printStackTrace();
+        }
+    }
+}

@@ -1,0 +1,128 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps the scripts, style sheets and other files that pages name by a hash of their content, for all releases on a host.
+
+A page of one release may ask a member of another one for them. The member's proxy then answers from here (roles/app/templates/release/config/proxy/assets.lua).
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import io
+import os
+import re
+import shutil
+import tarfile
+import tempfile
+import typing as t
+import zipfile
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._tree import ROOT, TreeFile, read_file, write_file
+
+# Also in assets.lua. Source maps are left out, as many sites have them and do not serve them.
+ENDINGS = (".js", ".mjs", ".css", ".wasm", ".json", ".woff", ".woff2", ".ttf", ".otf", ".svg", ".png", ".jpg", ".jpeg", ".gif", ".webp", ".avif", ".ico")
+PUBLIC = {"_next", "_nuxt", "assets", "browser", "build", "client", "dist", "htdocs", "html", "public", "static", "staticfiles", "www", "wwwroot"}
+# Below a public directory, and above one.
+PRIVATE = {".git", "cache", "server", "ssr"}
+LIBRARIES = {"dist-packages", "doc", "gems", "site-packages", "vendor"}
+NAME = re.compile(r"[\w.~@\[\]()+-]{1,120}", re.ASCII)
+# Hexadecimal anywhere in the name, or eight and more letters of Base64 at its end, as Vite and esbuild write them.
+HEXADECIMAL = re.compile(r"(?:^|[.~_-])(?=[a-f]*\d)[0-9a-f]{8,}(?:$|[.~_-])")
+BASE64 = re.compile(r"(?:^|[.-])((?:[\w-]{8})|(?:\w{9,}))$", re.ASCII)
+MIB = 1024 * 1024
+LARGEST_FILE, LARGEST_ARCHIVE, LARGEST_IMAGE = 32 * MIB, 512 * MIB, 256 * MIB
+
+
+def image_id(reference: str) -> str:
+    return reference.rpartition(":")[2][:16]
+
+
+def is_hashed(stem: str) -> bool:
+    ending = BASE64.search(stem)
+    # Words have no digit, and no capital after their first letter.
+    return bool(HEXADECIMAL.search(stem) or (ending and re.search(r"\d|.[A-Z]", ending[1])))
+
+
+def key_of(path: str) -> str:
+    """The name under which a file of an image is kept. Empty for one that is no such asset."""
+    *folders, name = path.strip("/").split("/")
+    if not name.endswith(ENDINGS) or not NAME.fullmatch(name):
+        return ""
+    public = [at for at, folder in enumerate(folders) if folder in PUBLIC]
+    if not public or "node_modules" in folders or PRIVATE & set(folders[public[0] :]) or LIBRARIES & set(folders[: public[0]]):
+        return ""
+    # Next.js has a directory for each build.
+    if folders[-2:-1] == ["static"] and re.fullmatch(r"[\w-]{16,64}", folders[-1]) and name.startswith("_"):
+        return f"{folders[-1]}--{name}"
+    # Vite's hashes are now and then all in small letters.
+    by_vite = folders[-1] in ("assets", "_nuxt") and re.search(r"(^|-)[\w-]{8}\.(js|css)$", name)
+    return name if by_vite or is_hashed(name.rpartition(".")[0]) else ""
+
+
+def is_own_archive(path: str) -> bool:
+    """A Java application, as opposed to one of its libraries."""
+    return path.endswith((".jar", ".war")) and not {"lib", "libs", "jmods", "share", ".m2", ".gradle"} & set(path.split("/")[:-1])
+
+
+def assets_in_archive(stream: t.IO[bytes], folder: str) -> t.Iterator[tuple[str, bytes]]:
+    with tempfile.TemporaryFile(dir=folder) as copy:
+        shutil.copyfileobj(stream, copy)
+        try:
+            with zipfile.ZipFile(copy) as archive:
+                for item in archive.infolist():
+                    if item.file_size <= LARGEST_FILE and key_of(item.filename):
+                        yield key_of(item.filename), archive.read(item)
+        except (zipfile.BadZipFile, NotImplementedError):
+            return
+
+
+def assets_in(image: tarfile.TarFile, folder: str) -> t.Iterator[tuple[str, bytes]]:
+    """Key and content of the assets in an image's files. ``folder`` takes temporary files."""
+    for item in image:
+        if not item.isreg():
+            continue
+        if item.size <= LARGEST_FILE and key_of(item.name):
+            yield key_of(item.name), (image.extractfile(item) or io.BytesIO()).read()
+        elif item.size <= LARGEST_ARCHIVE and is_own_archive(item.name):
+            yield from assets_in_archive(image.extractfile(item) or io.BytesIO(), folder)
+
+
+class Store:
+    """files/ has the assets by key. lists/ has the keys of each image, and is written last."""
+
+    def __init__(self, base: str) -> None:
+        self.folder = os.path.join(base, "assets")
+        self.files, self.lists = os.path.join(self.folder, "files"), os.path.join(self.folder, "lists")
+
+    def has(self, image: str) -> bool:
+        return os.path.exists(os.path.join(self.lists, image_id(image)))
+
+    def add(self, image: str, files: tarfile.TarFile) -> None:
+        os.makedirs(self.files, 0o755, exist_ok=True)
+        keys, size = set(), 0
+        for key, content in assets_in(files, self.folder):
+            size += len(content)
+            # The list is whole even then, so that the proxy never answers for a file that its application has.
+            keys.add(key)
+            if size <= LARGEST_IMAGE and not os.path.exists(os.path.join(self.files, key)):
+                write_file(os.path.join(self.files, key), TreeFile(key, content, "0444"), ROOT)
+        listed = "".join(f"{key}\n" for key in sorted(keys)).encode()
+        write_file(os.path.join(self.lists, image_id(image)), TreeFile(image_id(image), listed, "0444"), ROOT)
+
+    def keep_only(self, images: t.Iterable[str]) -> None:
+        """The directories stay, since running proxies have them mounted."""
+        wanted = {image_id(image) for image in images}
+        keys: set[str] = set()
+        for name in names_in(self.lists):
+            if name in wanted:
+                keys.update((read_file(os.path.join(self.lists, name)) or b"").decode().split())
+            else:
+                os.unlink(os.path.join(self.lists, name))
+        for name in set(names_in(self.files)) - keys:
+            os.unlink(os.path.join(self.files, name))
+
+
+def names_in(folder: str) -> list[str]:
+    return os.listdir(folder) if os.path.isdir(folder) else []

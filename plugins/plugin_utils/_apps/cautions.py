@@ -1,0 +1,55 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What is valid in an application, and may still not do what was meant. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import datetime
+import typing as t
+import zoneinfo
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import cron, words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import COMMANDS, App, Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.written import unquoted_in
+
+TEXT_KEYS = ("env", "secrets", "secret_files", "files", "logins", "user", *COMMANDS)
+
+
+def cautions(app: App, given: t.Mapping[str, t.Any], time_zone: str, today: datetime.date) -> t.Iterator[Problem]:
+    """``given`` is the entry that ``app`` was read from."""
+    name = app["name"]
+    unquoted = [part for key in TEXT_KEYS for part in unquoted_in(given.get(key), key) if not part.endswith(".executable")]
+    if unquoted:
+        others = f" (as do {', '.join(unquoted[1:])})" if unquoted[1:] else ""
+        problem = f"arrives as written{others}, but an inventory that AWX imports has the number or boolean that YAML makes of it"
+        yield Problem(name, unquoted[0], None, problem, "a text in quotes", "APP_UNQUOTED", fix="Put quotes around each value.")
+    for key in COMMANDS:
+        if app[key] and (doubt := words.doubt(given[key], {*app["env"], *app["secrets"]})):
+            problem = f"has {doubt}, which the program gets as it is, because no shell runs the command"
+            fix = 'Write [sh, -c, "..."] if a shell is meant. Otherwise put that word into single quotes in a text.'
+            yield Problem(name, key, None, problem, words.WITH_SHELL, "APP_COMMAND", fix=fix)
+    if app["schedule"] and (skipped := skipped_run(cron.parse(app["schedule"]), time_zone, today)):
+        problem = f"is due on {skipped:%Y-%m-%d at %H:%M}, a time that {time_zone} leaves out, so that run does not take place"
+        yield Problem(name, "schedule", app["schedule"], problem, "a time that exists on every day", "APP_SCHEDULE", fix="Choose another hour.")
+
+
+def skipped_run(due: cron.Schedule, time_zone: str, today: datetime.date) -> datetime.datetime | None:
+    """The next run within a year that falls into the gap of a change of the clocks. A job that runs every hour loses nothing there."""
+    try:
+        zone = zoneinfo.ZoneInfo(time_zone)
+    except (zoneinfo.ZoneInfoNotFoundError, ValueError, OSError):
+        return None
+    for ahead in range(366 if len(due.hours) < 24 else 0):
+        day = today + datetime.timedelta(days=ahead)
+        matches = (day.day in due.days, day.isoweekday() % 7 in due.weekdays)
+        if day.month not in due.months or not (any(matches) if due.either else all(matches)):
+            continue
+        for hour in due.hours:
+            when = datetime.datetime(day.year, day.month, day.day, hour, min(due.minutes), tzinfo=zone)
+            if when.astimezone(datetime.UTC).astimezone(zone).hour != hour:
+                return when
+    return None

@@ -1,0 +1,113 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The routes of an application, and the requests by which it is checked. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
+
+
+class Route(t.TypedDict):
+    """``redirect`` is a host name, or a URL or path that replaces the whole of the request's."""
+
+    host: str
+    path: str
+    redirect: str
+    strip: bool
+    login: bool
+
+
+class Request(t.TypedDict):
+    """A status below ``below`` is a success."""
+
+    host: str
+    path: str
+    below: int
+
+
+PATH = v.matching(r"/|(/(?!\.\.?(/|$))[A-Za-z0-9._~@:+,=-]+)+/?", "a path such as /api/, of letters, digits and ._~@:+,=-")
+HOST = v.matching(rf"(\*\.(?=.*\.))?{v.HOST_NAME}", "a host name without a port, which may begin with *.")
+TARGET = v.matching(rf"{v.HOST_NAME}|(https?://[A-Za-z0-9.-]+(:\d+)?|(?=/))(/[A-Za-z0-9._~%/@:+,=-]*)?", "a host name, a URL or a path, without a query")
+# Stands for * in the platform's own requests.
+ANY_LABEL = "www"
+
+
+def host_name(value: t.Any) -> str:
+    return str(HOST(str(value).lower()))
+
+
+def path_of(value: t.Any) -> str:
+    path = str(PATH(value))
+    if is_below(path, v.OWN_PATH):
+        raise v.Refused(path, "is a path that the platform needs", f"a path outside {v.OWN_PATH}")
+    return path
+
+
+KEYS = v.record(host=(host_name, ""), path=(path_of, "/"), redirect=(TARGET, ""), strip=(v.boolean, False), login=(v.boolean, False))
+
+
+def route(value: t.Any) -> Route:
+    if value is None or value == {}:
+        raise v.Refused(value, "is not a route", "a path, or a dictionary with host, path or both")
+    found: Route = KEYS(value if isinstance(value, t.Mapping) else {"path": path_of(value)})
+    if found["redirect"] and (found["strip"] or found["login"]):
+        raise v.Refused(value, "redirects, so no request reaches the application", "redirect without strip and login")
+    if found["redirect"] and leads_to_itself(found):
+        raise v.Refused(value, "redirects to itself", "a target outside the route")
+    return {**found, "strip": found["strip"] and found["path"] != "/"}
+
+
+def leads_to_itself(given: Route) -> bool:
+    host, slash, path = re.sub("^https?://", "", given["redirect"]).partition("/")
+    return host in ("", given["host"]) and (not slash or slash + path == given["path"])
+
+
+def is_below(path: str, prefix: str) -> bool:
+    return f"{path.partition('?')[0]}/".startswith(prefix.rstrip("/") + "/")
+
+
+def served(routes: t.Iterable[Route]) -> list[Route]:
+    """The routes whose requests reach the application."""
+    return [each for each in routes if not each["redirect"]]
+
+
+def route_of(routes: t.Iterable[Route], path: str) -> Route | None:
+    """The route that takes a path, on the first host name that has one for it."""
+    found = [each for each in served(routes) if is_below(path, each["path"])]
+    return max((each for each in found if each["host"] == found[0]["host"]), key=lambda each: len(each["path"]), default=None)
+
+
+def asked_host(given: Route | None) -> str:
+    """A name that leads to the route. Empty for the platform's own."""
+    return given["host"].replace("*", ANY_LABEL) if given else ""
+
+
+def inner_path(given: Route | None, path: str) -> str:
+    """A public path as the application gets it."""
+    if not given or not given["strip"]:
+        return path
+    return "/" + path.removeprefix(given["path"].rstrip("/")).removeprefix("/")
+
+
+def requests_of(routes: t.Sequence[Route], paths: t.Sequence[str] | None) -> tuple[list[Request], list[Request]]:
+    """The requests of the probe through the edge, and those of the smoke test beside the container. ``paths`` is the key `probe`."""
+    if paths is None:
+        # Nobody said that a route's own path is a page, so any answer but a server error will do.
+        asked: list[tuple[Route | None, str]] = [(each, each["path"]) for each in sorted(served(routes), key=lambda each: each["login"])[:1]]
+    else:
+        asked = [(route_of(routes, path), path) for path in paths]
+    public: list[Request] = []
+    smoke: list[Request] = []
+    for taken, path in asked:
+        request: Request = {"host": asked_host(taken), "path": path, "below": 500 if paths is None else 400}
+        smoke.append({**request, "path": inner_path(taken, path)})
+        if not (taken and taken["login"]):
+            public.append(request)
+    return public, smoke

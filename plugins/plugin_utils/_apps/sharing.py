@@ -1,0 +1,114 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Volumes and numbered databases that applications share, or seem to. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import itertools
+import re
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import numbered, services, volumes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import suggestion
+
+Apps = t.Mapping[str, App]
+Hosts = t.Mapping[str, t.Sequence[str]]
+
+
+class Database(t.NamedTuple):
+    app: App
+    name: str
+    stated: bool
+
+
+def same_image(one: App, other: App) -> bool:
+    """Whatever their versions are."""
+    first, second = (re.sub(r"(:[^:/@]*)?(@.*)?$", "", str(app["image"]), count=1) for app in (one, other))
+    return first == second
+
+
+def volume_problems(apps: Apps, hosts: Hosts) -> t.Iterator[Problem]:
+    for app in apps.values():
+        for name, volume in app["volumes"].items():
+            if volume["from"] not in ("", app["name"]):
+                yield from borrowed(app, name, apps, hosts)
+            elif len(hosts.get(app["name"], ())) > 1 and not volume["per_host"]:
+                problem = f"is another directory on each of {', '.join(hosts[app['name']])}, so what one member writes is missing on the others"
+                fix = f"Keep shared files in s3, or use a group with one host. If this is meant, write {name}: {{path: {volume['path']}, per_host: true}}."
+                yield Problem(app["name"], f"volumes.{name}", None, problem, "one host, or per_host: true", "APP_VOLUME_APART", fix=fix)
+    for one, other in itertools.combinations(apps.values(), 2):
+        for name, volume in other["volumes"].items():
+            if name in one["volumes"] and not volume["from"] and not one["volumes"][name]["from"] and same_image(one, other):
+                problem = f"is not the directory that {one['name']} has by that name"
+                fix = f"To share it, write {name}: {{path: {volume['path']}, from: {one['name']}}}. To keep two, write from: {other['name']}."
+                yield Problem(other["name"], f"volumes.{name}", None, problem, "a volume with from", "APP_VOLUME_APART", fix=fix)
+
+
+def borrowed(app: App, name: str, apps: Apps, hosts: Hosts) -> t.Iterator[Problem]:
+    volume = app["volumes"][name]
+    key, owner = f"volumes.{name}.from", volume["from"]
+    if owner not in apps:
+        yield Problem(app["name"], key, owner, f"is no application{suggestion(owner, apps)}", f"one of {', '.join(apps)}", "APP_VOLUME")
+        return
+    if apps[owner]["unread"] or not hosts.get(owner):
+        return
+    own = [each for each, given in apps[owner]["volumes"].items() if given["from"] in ("", owner)]
+    if name not in own and not name.startswith(volumes.IMAGE_PREFIX):
+        yield Problem(app["name"], key, owner, f"has no volume {name}{suggestion(name, own)}", "the application that has the volume itself", "APP_VOLUME")
+    elif missing := sorted(set(hosts.get(app["name"], ())) - set(hosts[owner])):
+        yield Problem(app["name"], key, owner, f"does not run on {', '.join(missing)}", "an application on the same hosts", "APP_VOLUME")
+
+
+def image_volume_problems(app: App, declared: t.Iterable[str], hosts: t.Sequence[str]) -> t.Iterator[Problem]:
+    for name, volume in volumes.of_image(app, declared).items():
+        path = volume["path"]
+        if app["kubernetes"]:
+            problem, fix = "which is lost with each pod", f"If it holds nothing to keep, list {path} in writable. Otherwise run the application on hosts."
+        elif len(hosts) > 1:
+            problem = f"which is another directory on each of {', '.join(hosts)}"
+            fix = f"If that is meant, add {name}: {{path: {path}, per_host: true}} to volumes. If it holds nothing to keep, list it in writable."
+        else:
+            continue
+        accepted = "an application that lists the path in volumes or writable"
+        yield Problem(app["name"], "image", None, f"declares the volume {path}, {problem}", accepted, "APP_IMAGE_VOLUME", fix=fix)
+
+
+def database_problems(apps: Apps, providers: services.Providers, separate: t.Callable[[str], bool]) -> t.Iterator[Problem]:
+    """``separate`` tells of a service whether each application has a database of its own by default."""
+    servers: dict[tuple[str, str, str], list[Database]] = {}
+    for app in apps.values():
+        for provider, options in services.valid_options(app, providers):
+            service, rule = provider["offers"]["name"], provider["offers"]["numbered"]
+            if rule:
+                chosen = options[rule["option"]]
+                database = Database(app, numbered.name_of(app["name"], chosen, separate(service)), bool(chosen))
+                servers.setdefault((service, rule["option"], options.get(rule["within"], "")), []).append(database)
+    for (service, option, _server), databases in servers.items():
+        for index, database in enumerate(databases):
+            if problem := database_problem(database, databases[:index], f"uses.{service}.{option}"):
+                yield problem
+
+
+def database_problem(own: Database, earlier: t.Sequence[Database], key: str) -> Problem | None:
+    name, number = own.app["name"], numbered.number_of(own.name)
+    for other in earlier:
+        if other.name != own.name and numbered.number_of(other.name) == number:
+            problem = f"is database {number}, and so is that of {other.app['name']}"
+            fix = f"Give the application that has no keys yet another name, or a free number from 1 to {numbered.FIRST_DERIVED - 1}."
+            return Problem(name, key, own.name, problem, "a database of its own, or the same name in both", "APP_USES", fix=fix)
+    unasked = [other.app["name"] for other in earlier if other.name == own.name == numbered.SHARED and not (own.stated and other.stated)]
+    if unasked:
+        problem = f"is the shared database, so {name} and {', '.join(unasked)} see each other's keys and can take each other's jobs"
+        fix = f"If that is meant, set {key} to {numbered.SHARED} in each. Otherwise set it to a name of its own, which starts empty."
+        return Problem(name, key, None, problem, "a stated database", "APP_KEYS_SHARED", fix=fix)
+    for other in earlier:
+        if other.name != own.name and not (own.stated or other.stated) and same_image(own.app, other.app):
+            problem = f"is not that of {other.app['name']}, which has the same image, so a job of one does not reach the other"
+            fix = f"To share it, set {key} to {other.name}. To keep two, set it to {own.name}."
+            return Problem(name, key, None, problem, "a stated database", "APP_KEYS_APART", fix=fix)
+    return None

@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What is valid in an application and gets a warning."""
+
+from __future__ import annotations
+
+import datetime
+
+import pytest
+from applications import BASE, catalog_with
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services, sharing, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.cautions import cautions
+
+PROVIDERS = services.providers_of(catalog_with({})[0])
+OTHER = {"image": "example.org/other:1"}
+
+
+def read(entries):
+    return {name: spec.parse(name, {**BASE, **keys})[0] for name, keys in entries.items()}
+
+
+def said(problems):
+    return [f"{problem.code} {problem.app}" for problem in problems]
+
+
+@pytest.mark.parametrize(
+    ("keys", "zone", "codes"),
+    [
+        ({"command": ["serve", "--port", "$PORT"]}, "Etc/UTC", ["APP_COMMAND"]),
+        ({"command": 'serve --port "$PORT"'}, "Etc/UTC", ["APP_COMMAND"]),
+        ({"before_deploy": "migrate\ncollectstatic\n"}, "Etc/UTC", ["APP_COMMAND"]),
+        ({"before_deploy": "migrate; seed"}, "Etc/UTC", ["APP_COMMAND"]),
+        ({"command": "rm /tmp/*"}, "Etc/UTC", ["APP_COMMAND"]),
+        ({"command": 'sh -c "serve $PORT; rm /tmp/*"'}, "Etc/UTC", []),
+        ({"command": "serve '$PORT' --origins * \n  --log 'a;'\n"}, "Etc/UTC", []),
+        ({"schedule": "30 2 * * *"}, "Europe/Berlin", ["APP_SCHEDULE"]),
+        ({"schedule": "30 2 * * *"}, "America/Sao_Paulo", []),
+        ({"schedule": "30 2 * * mon"}, "Europe/Berlin", []),
+        ({"schedule": "30 * * * *"}, "Europe/Berlin", []),
+    ],
+)
+def test_commands_and_schedules(keys, zone, codes):
+    given = {**BASE, "env": {"PORT": "80"}, **keys}
+    app, problems = spec.parse("a", given)
+    assert [each.code for each in [*problems, *cautions(app, given, zone, datetime.date(2026, 1, 1))]] == codes
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "separate", "expected"),
+    [
+        ({"key_prefix": "alpha:"}, {}, False, ["APP_KEYS_SHARED beta"]),
+        ({"database": "shared"}, {}, False, ["APP_KEYS_SHARED beta"]),
+        ({"database": "shared"}, {"database": 0}, False, []),
+        ({"instance": "cache"}, {}, False, []),
+        ({"database": "alpha"}, {}, False, []),
+        ({}, {}, True, []),
+        ({}, {"database": "alpha"}, True, []),
+        ({}, {"database": services.numbered.number_of("alpha")}, True, ["APP_USES beta"]),
+    ],
+)
+def test_applications_share_keys_only_if_they_say_so(first, second, separate, expected):
+    apps = read({"alpha": {"uses": {"redis": first}}, "beta": {**OTHER, "uses": {"redis": second}}})
+    assert said(sharing.database_problems(apps, PROVIDERS, lambda _service: separate)) == expected
+
+
+def test_a_worker_of_the_same_image_is_told_that_it_has_other_keys():
+    apps = read({"web": {"uses": ["redis"]}, "tasks": {"uses": ["redis"]}})
+    assert said(sharing.database_problems(apps, PROVIDERS, lambda _service: True)) == ["APP_KEYS_APART tasks"]
+
+
+@pytest.mark.parametrize(
+    ("volume", "hosts", "expected"),
+    [
+        ("/up", ["a1"], ["APP_VOLUME_APART tasks"]),
+        ({"path": "/up", "from": "tasks"}, ["a1"], []),
+        ({"path": "/up", "from": "tasks"}, ["a1", "a2"], ["APP_VOLUME_APART tasks"]),
+        ({"path": "/up", "from": "tasks", "per_host": True}, ["a1", "a2"], []),
+        ({"path": "/up", "from": "shop"}, ["a1"], []),
+        ({"path": "/up", "from": "shop"}, ["a2"], ["APP_VOLUME tasks"]),
+        ({"path": "/up", "from": "shp"}, ["a1"], ["APP_VOLUME tasks"]),
+    ],
+)
+def test_volumes(volume, hosts, expected):
+    apps = read({"shop": {"volumes": {"uploads": "/up"}}, "tasks": {"volumes": {"uploads": volume}}})
+    assert said(sharing.volume_problems(apps, {"shop": ["a1"], "tasks": hosts})) == expected
+
+
+@pytest.mark.parametrize(
+    ("keys", "hosts", "count"),
+    [({}, ["a1"], 0), ({}, ["a1", "a2"], 1), ({"writable": "/data"}, ["a1", "a2"], 0), ({"hosts": None, "kubernetes": "prod"}, ["a1"], 1)],
+)
+def test_the_volume_of_an_image_is_named_if_it_is_not_one_directory(keys, hosts, count):
+    assert said(sharing.image_volume_problems(read({"a": keys})["a"], ["/data/", "/tmp"], hosts)) == ["APP_IMAGE_VOLUME a"] * count
