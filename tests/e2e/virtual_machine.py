@@ -23,7 +23,8 @@ DOCKERFILE = pathlib.Path(__file__).parent / "vm" / "disk" / "Dockerfile"
 CPUS, MEMORY_MIB = 1, 2048
 TRIAL_SECONDS, BOOT_SECONDS = 30, 900
 KVM = ["-accel", "kvm", "-cpu", "host"]
-EMULATION = ["-accel", "tcg,tb-size=1024", "-cpu", "max,la57=off"]
+# Emulated vector instructions are slower than the plain code that libraries take without them.
+EMULATION = ["-accel", "tcg,tb-size=1024", "-cpu", "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt,+cx16,+rdtscp"]
 
 
 def build_image() -> str:
@@ -67,6 +68,9 @@ class VirtualMachine:
             "root/.ssh/authorized_keys": self.key.with_suffix(".pub").read_text(),
         }
         write_files(root, files)
+        shutil.copy(DOCKERFILE.with_name("shared_runc.py"), root / "usr/local/sbin")
+        shutil.copy(DOCKERFILE.with_name("shared-runc.service"), root / "etc/systemd/system")
+        (root / "etc/systemd/system/multi-user.target.wants/shared-runc.service").symlink_to("../shared-runc.service")
         # As on the lab's hosts, Python keeps what it compiles of Ansible's modules.
         for name in ("lab_bytecode.py", "lab_bytecode.pth"):
             shutil.copy(support.REPO / "images/lab-host" / name, root / "usr/lib/python3/dist-packages")
@@ -92,7 +96,7 @@ class VirtualMachine:
             run("ip", "tuntap", "add", DEVICE, "mode", "tap")
         run("ip", "link", "set", DEVICE, "master", BRIDGE, "up")
         words = ["qemu-system-x86_64", *accelerator, "-machine", "q35", "-smp", str(CPUS), "-m", str(MEMORY_MIB), "-nodefaults", "-display", "none"]
-        words += ["-kernel", f"{self.folder}/vmlinuz", "-initrd", f"{self.folder}/initrd.img", "-append", "root=/dev/vda ro console=ttyS0"]
+        words += ["-kernel", f"{self.folder}/vmlinuz", "-initrd", f"{self.folder}/initrd.img", "-append", "root=/dev/vda ro console=ttyS0 mitigations=off"]
         # What the guest has flushed outlives QEMU, and what it has not is lost with it.
         words += ["-drive", f"file={self.disk},format=raw,if=virtio,cache=unsafe", "-device", "virtio-rng-pci"]
         words += ["-netdev", f"tap,id=lab,ifname={DEVICE},script=no,downscript=no", "-device", "virtio-net-pci,netdev=lab,romfile="]

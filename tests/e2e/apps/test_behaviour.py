@@ -422,7 +422,7 @@ def browse_during(site, chromium, log, *words):
 def test_a_single_page_application_is_used_throughout_a_rollout_and_a_rollback(site):
     site.use_images(spa="spa:2")
     with browser() as chromium:
-        versions, _shown = browse_during(site, chromium, "rollout", "playbooks/rolling_update.yml", "-e", "tier=spa")
+        versions, _shown = browse_during(site, chromium, "rollout", "site.yml")
         assert (versions[0], versions[-1]) == ("1", "2") and "21" in "".join(versions), "both releases have served at one time"
         versions, _shown = browse_during(site, chromium, "rollback", "playbooks/rollback.yml", "-e", "rollback_tier=spa")
         assert (versions[0], versions[-1]) == ("2", "1")

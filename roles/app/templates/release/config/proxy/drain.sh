@@ -6,11 +6,11 @@ busybox=/.platform/busybox
 ask() { echo "$1" | $busybox nc 127.0.0.1 8406; }
 
 if [ "$1" = undo ]; then
-  ask 'set var proc.drained_until int(0)'
+  ask 'clear table drained'
   exit
 fi
 now=$($busybox date +%s)
-ask "set var proc.drained_until int($((now + 3600)))"
+ask 'set table drained key 1 data.gpc0 1'
 # Callers check once a second, and twice before they believe it.
 $busybox sleep 3
 while [ "$($busybox date +%s)" -lt $((now + $1)) ]; do
