@@ -67,6 +67,7 @@ class Machine:
     def install(self, way: str) -> None:
         """From an `archive` or a `git` URL. The collections that it depends on come with the Python package ansible."""
         source, self.collections = self.home / "source", self.home / "collections"
+        shutil.rmtree(source, ignore_errors=True)
         listed = subprocess.run(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"], cwd=REPOSITORY, capture_output=True, check=True)
         for name in filter(None, listed.stdout.decode().split("\0")):
             if os.path.lexists(REPOSITORY / name):

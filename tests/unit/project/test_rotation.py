@@ -37,6 +37,7 @@ def test_each_step_accepts_what_its_neighbours_use() -> None:
     assert series("mongodb_api_password", "mongodb_api_password") == [OLD["mongodb_api_password"], "new", "new", "new"]
     assert series("mongodb_api_password", "platform_logins", platform_logins="b") == ["b", "a", "a", "a"]
     assert series(rotation.SEED, rotation.SECOND) == [{"app_shop": "from new"}, {"app_shop": "from old-platform_ca_passphrase"}, None, None]
+    assert series(rotation.SEED, rotation.SECOND_SEED) == ["new", OLD["platform_ca_passphrase"], None, None]
     assert ["platform_other_logins" in rotation.variables({"platform_logins": "b"}, step) for step in range(4)] == [False, False, False, True]
 
 

@@ -171,3 +171,11 @@ def test_an_object_of_somebody_else_is_not_overwritten(api):
     api.objects["Service", "my-shop"]["metadata"]["labels"] = {}
     with pytest.raises(ClusterError, match="Service my-shop exists"):
         member(api).stage(wanted())
+
+
+def test_a_file_is_mounted_at_its_path_from_the_release_s_secret():
+    release = wanted(files={"/etc/shop.ini": "host = ${platform.domain}"})
+    pod = of_kind(release, "Deployment")["spec"]["template"]["spec"]
+    (mount,) = (each for each in pod["containers"][0]["volumeMounts"] if each["mountPath"] == "/etc/shop.ini")
+    (item,) = next(each for each in pod["volumes"] if each["name"] == mount["name"])["secret"]["items"]
+    assert (item["path"], of_kind(release, "Secret")["data"][item["key"]]) == (mount["subPath"], objects.encoded({"": "host = example.org"})[""])
