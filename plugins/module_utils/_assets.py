@@ -21,16 +21,19 @@ import zipfile
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._tree import ROOT, TreeFile, read_file, write_file
 
-# Also in assets.lua. Source maps are left out, as many sites have them and do not serve them.
-ENDINGS = (".js", ".mjs", ".css", ".wasm", ".json", ".woff", ".woff2", ".ttf", ".otf", ".svg", ".png", ".jpg", ".jpeg", ".gif", ".webp", ".avif", ".ico")
+# Also in assets.lua. Source maps and JSON are left out, as many images have such files and do not serve them.
+ENDINGS = (".js", ".mjs", ".css", ".wasm", ".woff", ".woff2", ".ttf", ".otf", ".svg", ".png", ".jpg", ".jpeg", ".gif", ".webp", ".avif", ".ico")
 PUBLIC = {"_next", "_nuxt", "assets", "browser", "build", "client", "dist", "htdocs", "html", "public", "static", "staticfiles", "www", "wwwroot"}
 # Below a public directory, and above one.
 PRIVATE = {".git", "cache", "server", "ssr"}
-LIBRARIES = {"dist-packages", "doc", "gems", "site-packages", "vendor"}
+LIBRARIES = {"dist-packages", "doc", "gems", "javascript", "lib", "nodejs", "site-packages", "vendor"}
 NAME = re.compile(r"[\w.~@\[\]()+-]{1,120}", re.ASCII)
-# Hexadecimal anywhere in the name, or eight and more letters of Base64 at its end, as Vite and esbuild write them.
+# A name that can be guessed must not match: its file may be the server's own code.
 HEXADECIMAL = re.compile(r"(?:^|[.~_-])(?=[a-f]*\d)[0-9a-f]{8,}(?:$|[.~_-])")
-BASE64 = re.compile(r"(?:^|[.-])((?:[\w-]{8})|(?:\w{9,}))$", re.ASCII)
+# Eight letters of Base64 at the end, as Vite and esbuild write them.
+BASE64 = re.compile(r"[.-]([\w-]{8})$", re.ASCII)
+# Nuxt and SvelteKit put nothing but hashed files there.
+ALL_HASHED = {"_nuxt", "immutable"}
 MIB = 1024 * 1024
 LARGEST_FILE, LARGEST_ARCHIVE, LARGEST_IMAGE = 32 * MIB, 512 * MIB, 256 * MIB
 
@@ -39,10 +42,13 @@ def image_id(reference: str) -> str:
     return reference.rpartition(":")[2][:16]
 
 
-def is_hashed(stem: str) -> bool:
+def is_hashed(name: str, folders: list[str]) -> bool:
+    stem = name.rpartition(".")[0]
+    if HEXADECIMAL.search(stem) or ALL_HASHED & set(folders):
+        return True
     ending = BASE64.search(stem)
-    # Words have no digit, and no capital after their first letter.
-    return bool(HEXADECIMAL.search(stem) or (ending and re.search(r"\d|.[A-Z]", ending[1])))
+    # In Vite's directory also a hash that happens to look like a word.
+    return bool(ending and (folders[-1] == "assets" or len(re.findall(r"[A-Z\d]", ending[1])) >= 3))
 
 
 def key_of(path: str) -> str:
@@ -56,9 +62,7 @@ def key_of(path: str) -> str:
     # Next.js has a directory for each build.
     if folders[-2:-1] == ["static"] and re.fullmatch(r"[\w-]{16,64}", folders[-1]) and name.startswith("_"):
         return f"{folders[-1]}--{name}"
-    # Vite's hashes are now and then all in small letters.
-    by_vite = folders[-1] in ("assets", "_nuxt") and re.search(r"(^|-)[\w-]{8}\.(js|css)$", name)
-    return name if by_vite or is_hashed(name.rpartition(".")[0]) else ""
+    return name if is_hashed(name, folders) else ""
 
 
 def is_own_archive(path: str) -> bool:

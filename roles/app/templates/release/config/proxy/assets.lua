@@ -3,7 +3,7 @@
 -- The module release fills /assets (plugins/module_utils/_assets.py).
 
 local TYPES = {
-  js = "text/javascript", mjs = "text/javascript", css = "text/css", wasm = "application/wasm", json = "application/json",
+  js = "text/javascript", mjs = "text/javascript", css = "text/css", wasm = "application/wasm",
   woff = "font/woff", woff2 = "font/woff2", ttf = "font/ttf", otf = "font/otf", svg = "image/svg+xml", png = "image/png",
   jpg = "image/jpeg", jpeg = "image/jpeg", gif = "image/gif", webp = "image/webp", avif = "image/avif", ico = "image/x-icon",
 }
