@@ -338,7 +338,7 @@ def test_a_restored_server_asks_for_a_password_from_its_start(tmp_path: pathlib.
         assert scratch.password not in " ".join(commands)
         assert (key.read_text(), key.stat().st_mode & 0o077) == (scratch.password, 0)
         if tier == "redis":
-            assert (tmp_path / "redis.conf").read_text() == f"requirepass {scratch.password}\n"
+            assert (tmp_path / "redis.conf").read_text() == f"requirepass {scratch.password}\ndatabases 1000\n"
     assert not key.exists()
 
 

@@ -50,6 +50,17 @@ def replicas(platform):
     return [name for name in platform.members if name != primary]
 
 
+def test_a_new_data_directory_has_the_user_of_the_members_before_patroni_goes_on(platform):
+    """As after a power cut during the first start, which may also have left half a directory."""
+    script = """
+        mkdir -p /data/trial.partial/half && python3 -B /etc/platform/new_cluster.py --username=postgres /data/trial > /dev/null &&
+        echo "SELECT rolname FROM pg_authid WHERE rolsuper AND rolcanlogin AND rolpassword IS NOT NULL" | postgres --single -D /data/trial postgres
+        ls /data; rm -r /data/trial
+    """
+    shown = servers.docker("exec", *platform.containers("pg1", "server"), "sh", "-c", script)
+    assert 'rolname = "member"' in shown and "trial.partial" not in shown, shown
+
+
 def test_a_second_run_changes_nothing(platform):
     assert re.findall(r"changed=(\d+)", platform.converge()) == ["0"] * 3
 

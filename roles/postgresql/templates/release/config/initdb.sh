@@ -4,4 +4,4 @@
 set -eu
 
 python3 -B /etc/platform/check_empty.py
-exec initdb "$@"
+exec python3 -B /etc/platform/new_cluster.py "$@"
