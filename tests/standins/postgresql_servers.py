@@ -199,7 +199,7 @@ class Platform:
         """What the role app puts beside an application, on this test's addresses and ports."""
         templates = REPOSITORY / "roles/app/templates/release/config/proxy"
         for mode, address in PROXIES.items():
-            settings = {"kind": "worker", "proxied": [services.way_through(OFFER, self.fields(mode))]}
+            settings = {"kind": "worker", "kubernetes": None, "proxied": [services.way_through(OFFER, self.fields(mode))]}
             text = evaluate("app", (templates / "proxy.cfg.j2").read_text(encoding="utf-8"), __app_settings=settings)
             text = (
                 text.replace("bind :5432", f"bind {address}:{PROXY_PORT}")

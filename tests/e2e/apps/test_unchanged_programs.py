@@ -24,7 +24,7 @@ GROUP = "api"
 INDEX = "packages.lab.test"
 NAMES = ("packages", "httpbin", "tasks", "every-minute")
 WORKER = "celery worker --concurrency=1 --loglevel=INFO"
-BROKER = {"uses": {"redis": {}}, "env": {"CELERY_BROKER_URL": "${redis.url}"}}
+BROKER = {"uses": {"redis": {"database": "tasks"}}, "env": {"CELERY_BROKER_URL": "${redis.url}"}}
 
 
 class Web(t.NamedTuple):
