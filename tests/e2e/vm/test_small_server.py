@@ -190,7 +190,7 @@ def test_rsyslogd_starts_under_a_profile_like_ubuntus(server):
     profile = f"include <tunables/global>\nprofile rsyslogd /usr/sbin/rsyslogd {{\n{rules}\n}}\n"
     server.shell("test -e /usr/sbin/rsyslogd || sudo apt-get install -y --no-install-recommends rsyslog && sudo systemctl disable --now rsyslog syslog.socket")
     server.shell(f"echo {shlex.quote(profile)} | sudo apparmor_parser --replace --skip-cache")
-    server.shell("echo '*.* stop' | sudo tee /etc/platform-trial.conf && sudo chmod 644 /etc/platform-trial.conf")
+    server.shell("echo '*.* /dev/null' | sudo tee /etc/platform-trial.conf && sudo chmod 644 /etc/platform-trial.conf")
     try:
         for unit in (support.REPO / "roles/logstore/templates").glob("*/etc/systemd/system/platform-[sl]*.service"):
             settings = re.findall(r"(?m)^(?:AppArmorProfile|NoNewPrivileges|CapabilityBoundingSet|Protect\w+|PrivateTmp)=.*", unit.read_text())
