@@ -76,8 +76,8 @@ def assets_in_archive(stream: t.IO[bytes], folder: str) -> t.Iterator[tuple[str,
         try:
             with zipfile.ZipFile(copy) as archive:
                 for item in archive.infolist():
-                    if item.file_size <= LARGEST_FILE and key_of(item.filename):
-                        yield key_of(item.filename), archive.read(item)
+                    if item.file_size <= LARGEST_FILE and (key := key_of(item.filename)):
+                        yield key, archive.read(item)
         except (zipfile.BadZipFile, NotImplementedError):
             return
 
@@ -87,8 +87,8 @@ def assets_in(image: tarfile.TarFile, folder: str) -> t.Iterator[tuple[str, byte
     for item in image:
         if not item.isreg():
             continue
-        if item.size <= LARGEST_FILE and key_of(item.name):
-            yield key_of(item.name), (image.extractfile(item) or io.BytesIO()).read()
+        if item.size <= LARGEST_FILE and (key := key_of(item.name)):
+            yield key, (image.extractfile(item) or io.BytesIO()).read()
         elif item.size <= LARGEST_ARCHIVE and is_own_archive(item.name):
             yield from assets_in_archive(image.extractfile(item) or io.BytesIO(), folder)
 

@@ -20,8 +20,9 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.novacorrente.platform.plugins.filter.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, cron, image, references, services, spec, tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import LOADER, ApplicationError, Inventory, catalog_of, clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import ApplicationError, Inventory, catalog_of, clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.resolver import ipv4
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.written import LOADER
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import registry_logins
 

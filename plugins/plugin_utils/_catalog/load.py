@@ -28,14 +28,13 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sizes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Source, build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import problems
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.written import as_written, loader_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.written import LOADER, as_written, loader_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import MAX_APPLICATIONS, name_faulty_file
 
 COLLECTION = "novacorrente.platform"
 ROLES = os.path.normpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "..", "roles"))
 DESCRIPTOR_FILE = os.path.join("meta", "tier.yml")
 TIER_NAME = re.compile(r"[a-z][a-z0-9_]{0,31}")
-LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
 class CatalogError(AnsibleError):
