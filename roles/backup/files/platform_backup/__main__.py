@@ -22,9 +22,10 @@ import json
 import sys
 import typing as t
 
-from .jobs import SYSTEMS, back_up, backed_up, enter, prune, renew, spread_escrow, state_of
+from .jobs import SYSTEMS, back_up, backed_up, enter, renew, spread_escrow, state_of
 from .repository import iso
 from .restore import beside, drill, end, everywhere, into_place, tidy
+from .retention import prune
 from .settings import FILE, Failure, Json, Settings
 
 
