@@ -12,6 +12,7 @@
 # - `restore_confirm` (required): the value of `platform_name`.
 # - `restore_only`: collections (`database.collection`, separated by commas), databases of PostgreSQL, one bucket, or a pattern of Redis keys.
 # - `restore_safety_copy`: `false` skips the backup of the data to be replaced.
+# - `restore_accept_damage`: `true` restores even if the check finds damage.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 
@@ -60,6 +61,7 @@
         argv: >-
           {{ ['platform-backup', 'restore'] + restore_tiers + ['--into-place'] + (['--to', restore_to] if restore_to != 'newest' else [])
              + (['--only', restore_only] if restore_only | default('') else [])
+             + (['--accept-damage'] if restore_accept_damage | default(false, true) | bool else [])
              + ([] if restore_safety_copy | default(true) | bool else ['--no-safety-copy']) + (['--recovery'] if restore_recovers | default(false) else []) }}
         # Who may write. The backup host itself has only what it needs to read.
         stdin: "{{ lookup('novacorrente.platform.backups', 'logins', tiers=restore_tiers) | to_json }}"

@@ -2,7 +2,7 @@
 """A real PostgreSQL cluster on loopback: the role's own tasks stage, start and configure members whose host is this machine.
 
 POSTGRESQL_TEST_IMAGE names an image of images/postgresql. It also takes root, a Docker engine, docker-compose (v2), restic and psycopg2.
-POSTGRESQL_TEST_PREFIX begins the containers' names, and POSTGRESQL_TEST_CGROUP is their parent cgroup.
+POSTGRESQL_TEST_PREFIX begins the containers' names, and POSTGRESQL_TEST_CGROUP is their parent cgroup. POSTGRESQL_TEST_NETWORK begins their addresses.
 """
 
 from __future__ import annotations
@@ -32,13 +32,14 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.des
 IMAGE = os.environ.get("POSTGRESQL_TEST_IMAGE", "")
 PREFIX = os.environ.get("POSTGRESQL_TEST_PREFIX", "postgresql-test")
 CGROUP = os.environ.get("POSTGRESQL_TEST_CGROUP", "")
+NETWORK = os.environ.get("POSTGRESQL_TEST_NETWORK", "127.0.31")
 CONFINED = [f"--cgroup-parent={CGROUP}"] if CGROUP else []
 ROLE = REPOSITORY / "roles" / "postgresql"
 ROLE_PORTS: dict[str, int] = yaml.safe_load((ROLE / "vars" / "main.yml").read_text(encoding="utf-8"))["__postgresql_ports"]
 PORTS = {name: 31000 + number for number, name in enumerate(ROLE_PORTS)}
-MEMBERS = {f"pg{number}": f"127.0.31.{number}" for number in (1, 2, 3)}
+MEMBERS = {f"pg{number}": f"{NETWORK}.{number}" for number in (1, 2, 3)}
 # The application's proxy by its way of pooling.
-PROXIES = {"session": "127.0.31.11", "transaction": "127.0.31.12"}
+PROXIES = {"session": f"{NETWORK}.11", "transaction": f"{NETWORK}.12"}
 PROXY_PORT = 31100
 OFFER = complete(yaml.safe_load((ROLE / "meta" / "tier.yml").read_text(encoding="utf-8")))["offers"]
 SECRETS = {
@@ -123,7 +124,7 @@ class Platform:
     def play(self, *plays: tuple[str, list[t.Any]], check: bool = False, succeeds: bool = True) -> str:
         """Each play is a pattern of hosts and their tasks."""
         hosts = {name: {"ansible_host": at, "platform_root": str(self.home / name), **self.leaves[name]} for name, at in self.members.items()}
-        groups = {"postgresql": {"hosts": hosts}, "backup": {"hosts": {"keeper": {"ansible_host": "127.0.31.9"}}}}
+        groups = {"postgresql": {"hosts": hosts}, "backup": {"hosts": {"keeper": {"ansible_host": f"{NETWORK}.9"}}}}
         # Engines before version 25 do not know start_interval.
         service = f"{{cgroup_parent: {json.dumps(CGROUP)}, healthcheck: {{start_interval: !reset null, interval: 10s}}}}"
         files: dict[str, t.Any] = {"override.yml": "services:\n" + "".join(f"  {name}: {service}\n" for name in SERVICES)}

@@ -59,6 +59,8 @@
         command: [systemctl, try-restart, restic-rest-server.service]
       - paths: ['\.timer']
         command: [systemctl, try-restart, platform-backup*.timer]
+      - paths: [/platform_backup/, /settings\.json$, /platform-backup-wal\.service$]
+        command: [systemctl, try-restart, platform-backup-wal.service]
 
 - name: Install the backup service beside the members of Neo4j
   ansible.builtin.include_tasks: neo4j_member.yml

@@ -68,6 +68,8 @@ __backup_drivers:
   postgresql:
     image: "{{ hostvars[__backup_tiers.postgresql.hosts[0]].postgresql_image | default(platform_images.postgresql) }}"
     members: "{{ __backup_tiers.postgresql.hosts | novacorrente.platform.members(hostvars, 5432) | map(attribute='address') | list }}"
+    patroni_port: 8008
+    restore_port: 5433
     # Of the throw-away server, which needs the same libraries to read the data.
     port: 5432
     libraries: "{{ hostvars[__backup_tiers.postgresql.hosts[0]].postgresql_parameters.shared_preload_libraries | default('') }}"
@@ -102,6 +104,7 @@ __backup_timers: >-
   {{ [] if backup_paused | bool else ['platform-backup-prune.timer']
      + ((__backup_scheduled | map(attribute='key') | map('regex_replace', '^(.*)$', 'platform-backup@\1.timer') | list)
         + (['platform-backup-base.timer'] if 'mongodb' in __backup_tiers else [])
+        + (['platform-backup-wal.timer'] if 'postgresql' in __backup_tiers else [])
         + ['platform-backup-ledger.timer', 'platform-backup-drill.timer'] if __backup_fetches and __backup_scheduled else []) }}
 __backup_services: "{{ ['restic-rest-server.service'] + __backup_timers }}"
 

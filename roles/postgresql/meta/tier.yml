@@ -29,12 +29,14 @@ ports:
   - {port: 6434, purpose: transaction pooler, from: [self]}
   - {port: 6435, purpose: session pooler, from: [self]}
   - {port: 6436, purpose: route to the primary}
-  - {port: 8008, purpose: Patroni, from: [self, ops, operations, prometheus], tls: true}
+  - {port: 8008, purpose: Patroni, from: [self, backup, ops, operations, prometheus], tls: true}
   - {port: 8009, purpose: router status, from: [self, clients, containers]}
   - {port: 2379, purpose: etcd, from: [self]}
   - {port: 2380, purpose: etcd peers, from: [self]}
   - {port: 2381, purpose: etcd health}
   - {port: 9187, purpose: exporter, from: [prometheus]}
+  # Open only while a restore sends a data directory.
+  - {port: 5433, purpose: restore, from: [backup]}
 certificate: {usages: [serverAuth, clientAuth]}
 validation: {rule: postgresql}
 offers:

@@ -16,6 +16,7 @@ __postgresql_ports:
   etcd_peer: 2380
   etcd_health: 2381
   exporter: 9187
+  restore: 5433
 # By name, since AWX does not keep the order of a group and another order would be another release.
 __postgresql_hosts: "{{ groups['postgresql'] | sort }}"
 __postgresql_addresses: "{{ dict(__postgresql_hosts | zip(__postgresql_hosts | novacorrente.platform.addresses(hostvars))) }}"

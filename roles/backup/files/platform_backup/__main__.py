@@ -22,9 +22,10 @@ import json
 import sys
 import typing as t
 
+from .drill import drill
 from .jobs import SYSTEMS, back_up, backed_up, enter, renew, spread_escrow, state_of
 from .repository import iso
-from .restore import beside, drill, end, everywhere, into_place, tidy
+from .restore import beside, end, everywhere, into_place, tidy
 from .retention import prune
 from .settings import FILE, Failure, Json, Settings
 
@@ -59,6 +60,7 @@ def main(arguments: t.Sequence[str]) -> int:
     parser.add_argument("--only", default="", help="collections (database.collection) or databases with commas between, a bucket, or a pattern of keys")
     parser.add_argument("--into-place", action="store_true", help="replace the platform's data")
     parser.add_argument("--no-safety-copy", action="store_true", help="do not back up first what is replaced")
+    parser.add_argument("--accept-damage", action="store_true", help="restore even if the check of the restored data finds damage")
     parser.add_argument("--recovery", action="store_true", help="leave alone what the recovery has brought back (recovery.json)")
     parser.add_argument("--sure", action="store_true", help="remove old snapshots also where these are most of all")
     parser.add_argument("--repair", action="store_true", help="first take out of all snapshots what their repository has lost (docs/runbooks.md)")
@@ -102,7 +104,7 @@ def main(arguments: t.Sequence[str]) -> int:
     else:
         if not given.into_place:
             raise Failure("UNSURE", "This replaces data of the platform: say --into-place. `platform-backup beside` restores beside it.")
-        answer = into_place(settings, tiers, given.to, json.load(sys.stdin), given.only, not given.no_safety_copy, given.recovery)
+        answer = into_place(settings, tiers, given.to, json.load(sys.stdin), given.only, not given.no_safety_copy, given.recovery, given.accept_damage)
     if answer:
         print(json.dumps(answer, indent=1))
     for problem in problems:

@@ -35,13 +35,19 @@ def client(name: str, image: str, command: t.Sequence[str], folders: t.Mapping[s
 
 
 class Revived(t.NamedTuple):
-    """A restored system: where it answers, what is not as it was written down, the ledger's entries in it, its password, and notes for the report."""
+    """A restored system: where it answers, what is not as it was written down, the ledger's entries in it, its password, and notes for the report.
+
+    `wrong` stops every restore. `damaged` has a finding for each damaged part, which stops only a restore of that part. `repaired` stops none.
+    Each of them fails a drill.
+    """
 
     address: str
     wrong: list[str]
     ledger: list[str]
     password: str = ""
     notes: tuple[str, ...] = ()
+    damaged: t.Mapping[str, str] = {}
+    repaired: tuple[str, ...] = ()
 
 
 def wait(what: str, question: t.Callable[[], t.Any], patience: float = 90.0) -> None:

@@ -12,6 +12,7 @@ import time
 import typing as t
 
 from . import ledger, minio, mongodb, neo4j_community, neo4j_enterprise, postgresql, redis
+from .drivers import optional
 from .repository import Repository, iso
 from .settings import Failure, Json, Settings, locked, read, write
 
@@ -78,6 +79,7 @@ def back_up(settings: Settings, tier: str, defers: bool = False) -> Json:
         problems: list[str] = []
         try:
             home.mkdir(parents=True, exist_ok=True, mode=0o700)
+            store_rest(settings, tier, state)
             previous = read(home / "manifest.json")
             system.tidy(home, previous)
             # The system's own time counts, so that a snapshot says the truth even where this host's clock is wrong.
@@ -90,17 +92,11 @@ def back_up(settings: Settings, tier: str, defers: bool = False) -> Json:
             system.tidy(home, manifest)
             problems += filter(None, [manifest.get("failed")])
             state.update({key: manifest[key] for key in ("oplog", "dumped", "gap", "pause") if key in manifest})
-            for path in settings.repositories:
-                try:
-                    summary = Repository(settings, tier, path).add(home, manifest["from"], manifest["to"])
-                except Failure as exc:
-                    problems.append(str(exc))
-                else:
-                    # A set that swings with its log tells the size of its data, or it would seem to change every day.
-                    held = manifest.get("data_bytes", summary["total_bytes_processed"])
-                    state.update(kept=state["kept"] + 1, bytes=held, added=summary["data_added_packed"])
+            problems += store(settings, tier, manifest, state)
             if state["kept"]:
                 state.update(success=now, recovery_point=manifest["to"], notes=manifest.get("notes", []))
+            if state["kept"] and not problems:
+                optional(system, "after_backup", config, settings.ca_file, manifest)
         except Exception as exc:  # whatever a client raises is a backup that was not made, and has to be told
             problems.append(said(exc))
         state.update(result=int(not problems), problem="; ".join(problems), seconds=round(time.time() - began, 1), time=began)
@@ -108,6 +104,39 @@ def back_up(settings: Settings, tier: str, defers: bool = False) -> Json:
         write(home.with_suffix(".json"), json.dumps(state))
         tell(settings)
         return state
+
+
+def store(settings: Settings, tier: str, manifest: Json, state: Json) -> list[str]:
+    """Give the set to every repository, and count in `state` those that took it. Returns what went wrong."""
+    problems = []
+    for path in settings.repositories:
+        try:
+            summary = Repository(settings, tier, path).add(settings.set_of(tier), manifest["from"], manifest["to"])
+        except Failure as exc:
+            problems.append(str(exc))
+        else:
+            # A set that swings with its log tells the size of its data, or it would seem to change every day.
+            held = manifest.get("data_bytes", summary["total_bytes_processed"])
+            state.update(kept=state["kept"] + 1, bytes=held, added=summary["data_added_packed"])
+    return problems
+
+
+def store_rest(settings: Settings, tier: str, state: Json) -> None:
+    """Store the log that was collected after the last backup, if its server is gone or replaced. The caller holds the set's lock."""
+    home = settings.set_of(tier)
+    previous = read(home / "manifest.json")
+    if previous is None:
+        return
+    manifest = optional(system_of(settings, tier), "collect_rest", settings.tiers[tier], settings.ca_file, home, previous)
+    if manifest is None or manifest["to"] <= state.get("recovery_point", 0):
+        return
+    write(home / "manifest.json", json.dumps(manifest))
+    outcome = {"kept": 0}
+    problems = store(settings, tier, manifest, outcome)
+    if not outcome["kept"]:
+        raise Failure("NOT_STORED", f"No repository has taken the last writes of the former server: {'; '.join(problems)}")
+    state["recovery_point"] = manifest["to"]
+    write(home.with_suffix(".json"), json.dumps(state))
 
 
 def renew(settings: Settings) -> Json:

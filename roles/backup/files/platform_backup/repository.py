@@ -51,12 +51,14 @@ class Snapshot:
     begin: float
     end: float
     host: str = ""
+    size: int = 0
 
     @classmethod
     def of(cls, found: Json) -> Snapshot:
         time_made = datetime.datetime.fromisoformat(re.sub(r"(\.\d{6})\d+", r"\1", found["time"])).timestamp()
         tags = dict(tag.partition("=")[::2] for tag in found.get("tags") or [])
-        return cls(found["id"], time_made, float(tags.get("from", time_made)), float(tags.get("to", time_made)), found.get("hostname", ""))
+        size = (found.get("summary") or {}).get("total_bytes_processed", 0)
+        return cls(found["id"], time_made, float(tags.get("from", time_made)), float(tags.get("to", time_made)), found.get("hostname", ""), size)
 
 
 def choose(snapshots: t.Iterable[Snapshot], moment: float | None, replays: bool = True) -> Snapshot:

@@ -4,23 +4,22 @@
 from __future__ import annotations
 
 import contextlib
-import datetime
 import json
 import pathlib
 import shutil
 import subprocess
 import time
 import typing as t
-import urllib.request
 
-from . import ledger, minio, mongodb, neo4j
-from . import report as report_page
-from .containers import Revived, Scratch, answers, wait
-from .jobs import back_up, has_ledger, recovery, rolled_until, said, source_of, system_of, tell
+from . import ledger
+from .containers import Revived, Scratch
+from .drivers import is_selected
+from .jobs import back_up, has_ledger, recovery, source_of, store_rest, system_of
 from .repository import Repository, Snapshot, choose, iso
-from .settings import Failure, Json, Settings, locked, read, size, write
+from .settings import Failure, Json, Settings, demand_space, locked, read, size, write
 
 WITHOUT = "Where it is lost anyway, do without: -e restore_safety_copy=false, or --no-safety-copy."
+DAMAGE = "Choose an earlier time or other parts, or take the data as they are: -e restore_accept_damage=true, or --accept-damage."
 STAYING = "restored-beside"  # the network of the servers that stay, and the timer that ends them
 REPEATED = 86400.0  # seconds for which a restore that was interrupted is taken up where somebody asks for the newest backup
 KEY = pathlib.Path("/run") / STAYING  # their password: in memory, and gone with the next start of the host, as they are
@@ -107,17 +106,12 @@ def find(settings: Settings, tier: str, moment: float | None, all_answer: bool =
     return [(repository, snapshot) for repository, snapshot in alike if snapshot.time > before]
 
 
-def in_turn(copies: Copies, today: datetime.date) -> Copies:
-    """Another repository's copy first each month, so that drills prove all of them."""
-    first = (today.year * 12 + today.month) % len(copies)
-    return copies[first:] + copies[:first]
-
-
 def fetch(copies: Copies, home: pathlib.Path) -> tuple[Snapshot, list[str]]:
     """Restore the first copy that is whole into a new directory; also says what is wrong with those before it. Raises Failure where none is whole."""
     (repository, snapshot), *others = copies
     shutil.rmtree(home, ignore_errors=True)
     home.mkdir(parents=True, mode=0o700)
+    demand_space(home, snapshot.size, "The restore")
     try:
         repository.restore(snapshot, home)
         # Whoever may add a snapshot could lead what reads and writes here to any other file of this host.
@@ -151,118 +145,39 @@ def bring_back(settings: Settings, tier: str, copies: Copies, moment: float | No
     report = {
         "snapshot": snapshot.id[:8], "moment": until, "phases": phases, "seconds": round(sum(phases.values()), 1), "wrong": revived.wrong,
         # What a drill complains of, and no restore has to stop for.
-        "lost": damaged + (ledger.findings(manifest["ledger"], numbers, until) if has_ledger(tier) else []),
+        "lost": [*damaged, *revived.repaired] + (ledger.findings(manifest["ledger"], numbers, until) if has_ledger(tier) else []),
         "newest": numbers[-1] * 60 if numbers else None if has_ledger(tier) else until, "bytes": size(home), "notes": list(revived.notes),
     }  # fmt: skip
     return Restored(home, revived, report)
 
 
-def build_graph(settings: Settings, restored: t.Mapping[str, Restored], scratch: Scratch) -> neo4j.Graph:
-    """The graph follows from MongoDB's outbox, so that it is a phase of MongoDB's restore, and what is wrong with it is said there."""
-    if "mongodb" not in restored or not settings.tiers.get("neo4j") or source_of(settings, "neo4j") != "mongodb":
-        return neo4j.Graph()
-    report = restored["mongodb"].report
-    if not settings.tiers.get("api") or (settings.tiers["neo4j"]["edition"] != "community" and "neo4j" not in restored):
-        report["notes"] = ["the graph is not verified: that takes the API's image and, of Neo4j Enterprise, a backup that could be restored"]
-        return neo4j.Graph()
-    try:
-        with timed(report["phases"], "graph"):
-            graph = neo4j.revive(settings, restored["mongodb"].revived.address, scratch)
-        # Each change has the next number in the outbox, which is the graph's ledger.
-        report["notes"] = [f"the graph reaches as far, with all {graph.newest} changes"]
-        return graph
-    except Exception as exc:  # whatever a client raises is a graph that was not proven
-        report["wrong"].append(f"the graph: {type(exc).__name__} {exc}")
-        return neo4j.Graph()
-    finally:
-        report["seconds"] = round(sum(report["phases"].values()), 1)
+def damage_of(one: Restored, only: str) -> list[str]:
+    """What is wrong with the restored data, as far as it concerns the parts that `only` names."""
+    return [*one.report["wrong"], *(finding for part, finding in one.revived.damaged.items() if is_selected(part, only))]
 
 
-def ask_api(settings: Settings, restored: t.Mapping[str, Restored], graph: neo4j.Graph, scratch: Scratch) -> list[str]:
-    """Start the released API on what was restored, and ask it what a user asks. The answer says what is wrong."""
-    if not settings.tiers.get("api") or "minio" not in restored:
-        return []
-    values = {"MINIO_ENDPOINT": f"{restored['minio'].revived.address}:9000", "MINIO_ACCESS_KEY": minio.USER, "DUCKDB_PATH": "/tmp/duckdb"}
-    values.update(dict.fromkeys(["MINIO_SECRET_KEY_FILE", "SECRET_KEY_FILE", "API_ADMIN_PASSWORD_FILE"], "/key"))
-    variables = [f"--env={name}={value}" for name, value in values.items()]
-    if "mongodb" in restored:
-        variables += mongodb.options_for_api(restored["mongodb"].revived.address, settings.tiers["mongodb"]["database"])
-    try:
-        address = scratch.start("api", settings.tiers["api"]["image"], options=[*variables, *graph.options, "--tmpfs=/tmp:mode=1777", "--memory=1g"])
-        url = f"http://{address}:8000"
-        wait("the released API is ready on what was restored", lambda: answers(f"{url}/ready"))
-        token = ask(f"{url}/api/v1/auth/token", {"username": "admin", "password": scratch.password})["access_token"]
-        tables = [table["name"] for table in ask(f"{url}/api/v1/tables", token=token)["tables"]]
-        for name in tables:
-            ask(f"{url}/api/v1/tables/{name}?limit=1", token=token)
-        if "mongodb" in restored:
-            ask(f"{url}/api/v1/insights", token=token)
-            if graph.linked and not ask(f"{url}/api/v1/insights/{graph.linked}/neighbours", token=token)["links"]:
-                raise Failure("DIFFERENT", f"Insight {graph.linked} has no links.")
-    except (Failure, OSError, ValueError, KeyError) as exc:
-        return [f"the API: {type(exc).__name__} {exc}. It said: {scratch.said('api')}"]
-    restored["minio"].report["tables"] = len(tables)
-    return []
-
-
-def ask(url: str, body: Json | None = None, token: str = "") -> Json:
-    headers = {"Content-Type": "application/json", **({"Authorization": f"Bearer {token}"} if token else {})}
-    request = urllib.request.Request(url, json.dumps(body).encode() if body else None, headers)
-    with urllib.request.urlopen(request, timeout=20) as answer:
-        return t.cast(Json, json.load(answer))
-
-
-def drill(settings: Settings, tiers: t.Sequence[str], moment: float | None) -> Json:
-    """Restore the systems beside the platform, compare, ask the API on them, see that damage would be noticed, write the report, and remove all again."""
-    # The timer's next drill is a month away, so that this one waits for a rollout.
-    while any(rolled_until(settings, tier) for tier in tiers):
-        time.sleep(5)
-    with locked(settings.directory / "restore.lock"), room(settings), scratch_in(settings) as scratch:
-        began = time.time()
-        restored: dict[str, Restored] = {}
-        systems: dict[str, Json] = {}
-        for tier in tiers:
-            # A graph that knows more than the restored outbox could not be compared with it.
-            source = restored.get(source_of(settings, tier))
-            until = source.report["moment"] if source else moment
-            try:
-                copies = in_turn(find(settings, tier, until), datetime.datetime.now(datetime.UTC).date())
-                restored[tier] = bring_back(settings, tier, copies, until, scratch)
-                systems[tier] = restored[tier].report
-            except Exception as exc:  # whatever a client raises is a restore that was not proven
-                systems[tier] = {"wrong": [said(exc)], "lost": [], "seconds": 0}
-        others = ask_api(settings, restored, build_graph(settings, restored, scratch), scratch)
-        seconds = round(time.time() - began, 1)
-        shutil.rmtree(settings.directory / "restored", ignore_errors=True)  # the self-test has copies of its own
-        others += self_test(settings, tiers[0])
-        report: Json = {
-            "time": began, "seconds": seconds, "systems": systems,
-            "wrong": [f"{tier}: {problem}" for tier, found in systems.items() for problem in found["wrong"] + found["lost"]] + others,
-            # Up to here all of them can be restored: what `--to` may name.
-            "common": min((found["moment"] for found in systems.values() if "moment" in found), default=None),
-            # That is what manifests say. This is what the restored data say.
-            "shared": ledger.shared(settings.secret("ledger"), (one.revived.ledger for tier, one in restored.items() if has_ledger(tier))),
-        }  # fmt: skip
-        for tier, found in systems.items():
-            remember(settings, tier, found, report, bool(others))
-        report_page.publish(settings.directory / "reports", report)
-        tell(settings)
-    return report
-
-
-def remember(settings: Settings, tier: str, found: Json, report: Json, others: bool) -> None:
-    """What the metrics tell of a drill until the next one."""
-    file = settings.set_of(tier).with_suffix(".drill.json")
-    state = {**(read(file) or {}), "drill_result": int(not (found["wrong"] or found["lost"] or others))}
-    if state["drill_result"]:
-        state.update(drill_success=report["time"], rto=report["seconds"])
-        if found["newest"]:
-            state["rpo"] = round(report["time"] - found["newest"])
-    write(file, json.dumps(state))
+def replace(settings: Settings, tier: str, one: Restored, login: Json, only: str, recovers: bool) -> None:
+    """Put one system's restored data into the platform."""
+    system, lock = system_of(settings, tier), settings.set_of(tier).with_suffix(".lock")
+    config = {**settings.tiers[tier], "recovery": recovers, "lock": lock}
+    # No backup of what is half replaced.
+    guard = contextlib.nullcontext() if getattr(system, "BACKS_UP_DURING_RESTORE", False) else locked(lock)
+    with guard, timed(one.report["phases"], "bring"):
+        notes = system.bring(config, settings.ca_file, one.home, one.revived, login, only)
+        one.report.setdefault("notes", []).extend(notes or ())
+        if not only:
+            ledger.Journal(settings).forget(tier, one.report["moment"], time.time())
 
 
 def into_place(
-    settings: Settings, tiers: t.Sequence[str], moment: float | None, logins: t.Mapping[str, Json], only: str, safety: bool, recovers: bool = False
+    settings: Settings,
+    tiers: t.Sequence[str],
+    moment: float | None,
+    logins: t.Mapping[str, Json],
+    only: str,
+    safety: bool,
+    recovers: bool = False,
+    accept_damage: bool = False,
 ) -> Json:
     """Replace the platform's data by the backup's, unless anything about the restored data is wrong. `safety` backs up first what is there.
 
@@ -283,6 +198,11 @@ def into_place(
         def find_all() -> dict[str, Copies]:
             return {tier: find(settings, tier, moments[tier], all_answer=moments[tier] is None) for tier in tiers}
 
+        for tier in tiers if recovers else ():
+            # A backup host that has survived has the log up to the loss.
+            home = settings.set_of(tier)
+            with locked(home.with_suffix(".lock")), contextlib.suppress(Failure):
+                store_rest(settings, tier, read(home.with_suffix(".json")) or {})
         # The safety copy would be the newest. It may also be what reaches to a moment that was named.
         found = find_all() if moment is None else {}
         if safety:
@@ -292,23 +212,21 @@ def into_place(
                     raise Failure("NO_SAFETY", f"Nothing was changed. What would be replaced could not be backed up first: {state['problem']}. {WITHOUT}")
         found = found or find_all()
         restored = {tier: bring_back(settings, tier, found[tier], moment, scratch) for tier in tiers}
-        wrong = [f"{tier}: {problem}" for tier, one in restored.items() for problem in one.report["wrong"]]
-        if wrong:
-            raise Failure("WRONG", f"Nothing was changed in the platform. {'; '.join(wrong)}")
+        wrong = [f"{tier}: {problem}" for tier, one in restored.items() for problem in damage_of(one, only)]
+        if wrong and not accept_damage:
+            raise Failure("WRONG", f"Nothing was changed in the platform. {'; '.join(wrong)}. {DAMAGE}")
+        for one in restored.values():
+            one.report["wrong"] = damage_of(one, "")
         asked = {"only": only, "named": moment is not None}
         taken = {tier: {"moment": copies[0][1].end, "time": time.time(), **asked} for tier, copies in found.items()}
         write(begun, json.dumps({**before, **taken}))
         for number, (tier, one) in enumerate(restored.items()):
-            # No backup of what is half replaced.
-            with locked(settings.set_of(tier).with_suffix(".lock")), timed(one.report["phases"], "bring"):
-                try:
-                    system_of(settings, tier).bring(settings.tiers[tier], settings.ca_file, one.home, one.revived, logins[tier], only)
-                except Failure as exc:
-                    if exc.code == "NOT_THERE":  # nothing was replaced of this system, nor of those after it
-                        write(begun, json.dumps({**before, **{name: taken[name] for name in list(restored)[:number] if name in taken}}))
-                    raise
-                if not only:
-                    ledger.Journal(settings).forget(tier, one.report["moment"], time.time())
+            try:
+                replace(settings, tier, one, logins[tier], only, recovers)
+            except Failure as exc:
+                if exc.code == "NOT_THERE":  # nothing was replaced of this system, nor of those after it
+                    write(begun, json.dumps({**before, **{name: taken[name] for name in list(restored)[:number] if name in taken}}))
+                raise
             if recovers:
                 write(settings.directory / "recovery.json", json.dumps({**recovery(settings), tier: time.time()}))
                 # It is not repeated, and is backed up again while others still wait: the newest backup of it is good.
@@ -351,7 +269,7 @@ def beside(settings: Settings, tiers: t.Sequence[str], moment: float | None, hou
             for tier in tiers:
                 one = bring_back(settings, tier, find(settings, tier, moment), moment, scratch)
                 reached, moment_reached = system_of(settings, tier).REACHED.format(address=one.revived.address), iso(one.report["moment"])
-                answer[tier] = {"reached": reached, "password": str(KEY), "until": until, "moment": moment_reached, "wrong": one.report["wrong"]}
+                answer[tier] = {"reached": reached, "password": str(KEY), "until": until, "moment": moment_reached, "wrong": damage_of(one, "")}
             stack.pop_all()  # they stay
         return answer
 
@@ -365,44 +283,3 @@ def remove() -> None:
 def end(settings: Settings) -> None:
     with locked(settings.directory / "restore.lock"):
         remove()
-
-
-def self_test(settings: Settings, tier: str = "mongodb") -> list[str]:
-    """A drill that cannot fail proves nothing: damage a copy in three ways. The answer names what was not noticed."""
-    home, system = settings.directory / "self-test", system_of(settings, tier)
-    shutil.rmtree(home, ignore_errors=True)
-    unnoticed = []
-
-    def expect(code: str, what: str, work: t.Callable[[], object]) -> None:
-        try:
-            work()
-        except Failure as exc:
-            if exc.code == code:
-                return
-            unnoticed.append(f"{what} was taken for {exc}")
-        else:
-            unnoticed.append(f"{what} was not noticed")
-
-    try:
-        original = Repository(settings, tier, settings.repositories[0])
-        expect("WRONG_KEY", "a wrong key", Repository(settings, tier, settings.repositories[0], key="wrong").snapshots)
-        original.restore(choose(original.snapshots(), None), home / "set")
-        manifest = read(home / "set" / "manifest.json") or {}
-        copy = Repository(settings, tier, str(home / "copy"))
-        (home / "copy").mkdir()
-        copy.add(home / "set", 0, 0)
-        pack = max((home / "copy").glob("*/data/*/*"), key=lambda path: path.stat().st_size)
-        data = bytearray(pack.read_bytes())
-        data[len(data) // 3] ^= 1
-        pack.chmod(0o600)
-        pack.write_bytes(data)
-        expect("DAMAGED", "a flipped byte", lambda: copy.restore(copy.snapshots()[0], home / "damaged"))
-        # A set that has just begun has no slice yet.
-        if manifest.get("slices"):
-            (home / "set" / manifest["slices"][-1]["file"]).unlink()
-            expect("SLICE_MISSING", "a missing slice", lambda: system.check(home / "set", manifest))
-    except Exception as exc:  # without a copy to damage nothing was proven, which the report has to tell
-        unnoticed.append(f"no copy could be damaged to see that it is noticed: {said(exc)}")
-    finally:
-        shutil.rmtree(home, ignore_errors=True)
-    return unnoticed

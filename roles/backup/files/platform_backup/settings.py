@@ -11,6 +11,7 @@ import hmac
 import json
 import os
 import pathlib
+import shutil
 import typing as t
 
 FILE = "/etc/platform-backup/settings.json"
@@ -99,6 +100,19 @@ def read(path: pathlib.Path) -> Json | None:
 def size(folder: pathlib.Path) -> int:
     """Bytes of all files below a directory."""
     return sum(path.lstat().st_size for path in folder.rglob("*") if path.is_file())
+
+
+def usable(total: int, free: int) -> int:
+    """Bytes that a backup or a restore may take. The last 10 % or 2 GiB of a disk, whichever is less, stay for the servers on it."""
+    return max(0, free - min(total // 10, 2 * 2**30))
+
+
+def demand_space(folder: pathlib.Path, needed: int, purpose: str) -> None:
+    """Raises Failure unless the disk of this folder can spare that many bytes."""
+    disk = shutil.disk_usage(folder)
+    spare = usable(disk.total, disk.free)
+    if needed > spare:
+        raise Failure("FULL", f"{purpose} needs {needed >> 20} MiB in {folder} on the backup host, which can spare {spare >> 20} MiB.")
 
 
 @contextlib.contextmanager

@@ -49,7 +49,7 @@ def test_an_enterprise_graph_is_named_as_not_proven(tmp_path: pathlib.Path) -> N
     found = {"moment": NOW, "phases": {"load": 2.5}, "seconds": 2.5, "bytes": 1, "wrong": [], "lost": []}
     tiers = {"neo4j": {"edition": "enterprise", "image": ""}, "api": {"image": ""}}
     settings = settings_in(tmp_path, tiers=tiers)
-    assert restore.build_graph(settings, {"mongodb": restore.Restored(tmp_path, None, found)}, None) == part("neo4j").Graph()
+    assert part("drill").build_graph(settings, {"mongodb": restore.Restored(tmp_path, None, found)}, None) == part("neo4j").Graph()
     assert found["wrong"] == []
     assert "the graph is not verified" in part("report").markdown({"time": NOW, "seconds": 3.0, "systems": {"mongodb": found}, "wrong": []})
 
@@ -145,8 +145,8 @@ def test_report_says_how_far_the_graph_reaches(tmp_path: pathlib.Path, monkeypat
     restore, graph = part("restore"), part("neo4j").Graph(newest=7)
     found = {"moment": NOW, "phases": {}, "seconds": 2.5, "bytes": 1, "wrong": [], "lost": []}
     settings = part("settings").Settings("p", tmp_path, tmp_path, "", (), "", "", "", {}, {}, {"neo4j": {"edition": "community"}, "api": {"image": ""}})
-    monkeypatch.setattr(restore.neo4j, "revive", lambda *_arguments: graph)
-    assert restore.build_graph(settings, {"mongodb": restore.Restored(tmp_path, part("containers").Revived("", [], []), found)}, None) is graph
+    monkeypatch.setattr(part("neo4j"), "revive", lambda *_arguments: graph)
+    assert part("drill").build_graph(settings, {"mongodb": restore.Restored(tmp_path, part("containers").Revived("", [], []), found)}, None) is graph
     report = part("report").markdown({"time": NOW, "seconds": 3.0, "systems": {"mongodb": found}, "wrong": []})
     assert "| as written down; the graph reaches as far, with all 7 changes |" in report
 
@@ -186,7 +186,7 @@ def test_a_direct_graph_is_backed_up_and_recovered_by_itself(tmp_path, edition) 
         (tmp_path / "recovery.json").write_text(recovery)
         assert bool(jobs.deferred(settings, "neo4j")) == waits
     documents = restore.Restored(tmp_path, None, {})
-    assert (restore.build_graph(settings, {"mongodb": documents}, None), documents.report) == (part("neo4j").Graph(), {})
+    assert (part("drill").build_graph(settings, {"mongodb": documents}, None), documents.report) == (part("neo4j").Graph(), {})
     assert code(lambda: restore.into_place(settings, ["neo4j"], None, {}, "Person", True)) == "WHOLE"
 
 

@@ -33,10 +33,10 @@ def test_a_damaged_copy_is_told_of_and_the_next_one_taken(tmp_path: pathlib.Path
 
 
 def test_each_repository_has_its_month() -> None:
-    first = {part("restore").in_turn(["own", "second", "s3"], datetime.date(2026, month, 1))[0] for month in (11, 12)}
+    first = {part("drill").in_turn(["own", "second", "s3"], datetime.date(2026, month, 1))[0] for month in (11, 12)}
     assert len(first) == 2
-    assert part("restore").in_turn(["own", "second"], datetime.date(2026, 12, 1)) == ["own", "second"]
-    assert part("restore").in_turn(["own"], datetime.date(2027, 1, 1)) == ["own"]
+    assert part("drill").in_turn(["own", "second"], datetime.date(2026, 12, 1)) == ["own", "second"]
+    assert part("drill").in_turn(["own"], datetime.date(2027, 1, 1)) == ["own"]
 
 
 def test_a_snapshot_that_leads_elsewhere_is_refused(tmp_path: pathlib.Path) -> None:
@@ -132,7 +132,9 @@ def placed(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPat
 
     monkeypatch.setattr(restore, "find", find)
     monkeypatch.setattr(restore, "back_up", back_up)
-    monkeypatch.setattr(restore, "bring_back", lambda *_given: restore.Restored(tmp_path, None, {"moment": NOW, "wrong": [], "phases": {}}))
+    monkeypatch.setattr(
+        restore, "bring_back", lambda *_given: restore.Restored(tmp_path, part("containers").Revived("", [], []), {"moment": NOW, "wrong": [], "phases": {}})
+    )
     for tier in ("minio", "redis"):
         monkeypatch.setitem(part("jobs").SYSTEMS, tier, types.SimpleNamespace(bring=lambda *_given, tier=tier: done.append(f"bring {tier}")))
 
@@ -195,19 +197,18 @@ def test_an_abandoned_restore_of_something_else_leads_no_other_one(tmp_path: pat
 
 
 def test_a_drill_waits_for_a_rollout(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    restore = part("restore")
-    monkeypatch.setattr(restore, "rolled_until", lambda _settings, tier: NOW if tier == "redis" else 0)
-    monkeypatch.setattr(restore, "time", types.SimpleNamespace(sleep=lambda _seconds: 1 / 0))
+    monkeypatch.setattr(part("drill"), "rolled_until", lambda _settings, tier: NOW if tier == "redis" else 0)
+    monkeypatch.setattr(part("drill"), "time", types.SimpleNamespace(sleep=lambda _seconds: 1 / 0))
     with pytest.raises(ZeroDivisionError):
-        restore.drill(settings_in(tmp_path), ["mongodb", "redis"], None)
+        part("drill").drill(settings_in(tmp_path), ["mongodb", "redis"], None)
 
 
 def test_a_drill_restores_a_graph_that_is_no_newer_than_its_outbox(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     restore, asked = part("restore"), {}
     monkeypatch.setattr(restore, "find", lambda _settings, tier, moment: asked.update({tier: moment}) or [()])
-    monkeypatch.setattr(restore, "build_graph", lambda *_arguments: 1 / 0)
+    monkeypatch.setattr(part("drill"), "build_graph", lambda *_arguments: 1 / 0)
     with pytest.raises(ZeroDivisionError):
-        restore.drill(platform(tmp_path), ["mongodb", "minio", "neo4j"], None)
+        part("drill").drill(platform(tmp_path), ["mongodb", "minio", "neo4j"], None)
     assert asked == {"mongodb": None, "minio": None, "neo4j": NOW}
     assert engine.containers == {}
 
@@ -229,13 +230,13 @@ def test_a_drill_without_a_copy_to_damage_or_an_api_has_failed(engine: Engine, t
 
     found = {"moment": NOW, "newest": NOW, "phases": {}, "seconds": 1, "wrong": [], "lost": []}
     monkeypatch.setattr(part("containers"), "docker", run)
-    monkeypatch.setattr(restore, "Repository", Silent)
+    monkeypatch.setattr(part("drill"), "Repository", Silent)
     monkeypatch.setattr(restore, "find", lambda *_given: [()])
     monkeypatch.setattr(restore, "bring_back", lambda *_given: restore.Restored(tmp_path, part("containers").Revived("", [], []), dict(found)))
     (tmp_path / "sets").mkdir()
     (tmp_path / "sets/minio.drill.json").write_text('{"drill_result": 1}')
     settings = settings_in(tmp_path, repositories=("own",), tiers={"minio": {}, "api": {"image": "no-such-image"}})
-    wrong = " ".join(restore.drill(settings, ["minio"], None)["wrong"])
+    wrong = " ".join(part("drill").drill(settings, ["minio"], None)["wrong"])
     assert "GONE" in wrong and "There is no such image" in wrong
     assert 'restore_drill_last_result{tier="minio"} 0' in (tmp_path / "backup.prom").read_text()
 

@@ -7,7 +7,6 @@ Each test leaves a healthy cluster, so any of them can run alone.
 from __future__ import annotations
 
 import contextlib
-import json
 import re
 import socket
 import ssl
@@ -17,7 +16,6 @@ import urllib.request
 import postgresql_servers as servers
 import pytest
 import yaml
-from backup_program import code, part, settings_in
 from postgresql_servers import MEMBERS, PORTS, SWITCH, connect, docker, hook, wait_for, writing
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates import postgresql, postgresql_fetch
@@ -254,141 +252,6 @@ def test_every_metric_of_the_alerts_is_there(platform):
     used = {name for alert in alerts for name in re.findall(r"\b(?:pg|patroni)_\w+", alert["expr"])}
     assert used - set(re.findall(r"^\w+", text, re.MULTILINE)) == set()
     assert re.findall(r"^pg_scrape_collector_success.* 0$", text, re.MULTILINE) == []
-
-
-@pytest.fixture
-def backups(platform, tmp_path, monkeypatch):
-    """The settings of platform-backup with a repository of restic. Its throw-away server listens on loopback, instead of in a network of its own."""
-    containers, address = part("containers"), "127.0.31.9"
-    real = containers.docker
-
-    def confined(verb, *words, **options):
-        return real(verb, *(servers.CONFINED if verb == "run" else ()), *words, **options)
-
-    def start(self, name, image, *command, options=(), entrypoint=""):
-        fixed = ["--detach", f"--name={self.prefix}.{name}", "--network=host", *containers.CONFINED, *options, f"--entrypoint={entrypoint}"]
-        confined("run", *fixed, image, *command, f"--listen_addresses={address}")
-        return address
-
-    monkeypatch.setattr(containers, "LABEL", servers.PREFIX)
-    monkeypatch.setattr(containers, "docker", confined)
-    monkeypatch.setattr(containers.Scratch, "start", start)
-    monkeypatch.setattr(containers.Scratch, "__enter__", lambda self: self)
-    monkeypatch.setattr(containers.Scratch, "remove", lambda self: docker("rm", "--force", "--volumes", f"{self.prefix}.postgresql"))
-    config = {
-        "image": servers.IMAGE, "members": [f"{host}:{PORTS['server']}" for host in MEMBERS.values()], "port": PORTS["server"], "libraries": "",
-        "username": "backup", "password": servers.SECRETS["backup_postgresql_password"], "base_hours": 24,
-    }  # fmt: skip
-    (tmp_path / "repository").mkdir()
-    return settings_in(tmp_path, ca_file=str(platform.authority.file), repositories=(str(tmp_path / "repository"),), tiers={"postgresql": config})
-
-
-def back_up(settings):
-    assert part("jobs").enter(settings) == {}
-    state = part("jobs").back_up(settings, "postgresql")
-    assert (state["problem"], state["kept"]) == ("", 1)
-    return json.loads((settings.set_of("postgresql") / "manifest.json").read_text())
-
-
-def restore(settings, moment, only=""):
-    login = {"username": "admin", "password": servers.SECRETS["postgresql_admin_password"]}
-    return part("restore").into_place(settings, ["postgresql"], moment, {"postgresql": login}, only, safety=False)["postgresql"]
-
-
-def test_a_restore_has_exactly_the_rows_from_before_its_moment(platform, backups):
-    url = platform.url("transaction")
-    ask(url, "CREATE TABLE moments (number int PRIMARY KEY, words text, place vector(2))", "CREATE INDEX ON moments USING gin (words gin_trgm_ops)")
-    first = back_up(backups)
-    ask(url, "INSERT INTO moments SELECT generate_series(1, 10)")
-    # The log goes on across a switchover, and across a new base.
-    platform.play((platform.primary(), [hook("drain"), hook("undrain")]))
-    platform.wait_until_healthy()
-    with contextlib.closing(connect(url)) as open_one:
-        open_one.cursor().execute("INSERT INTO moments VALUES (100)")
-        ask(url, "INSERT INTO moments VALUES (11)")
-        moment = time.time()
-        open_one.commit()
-    ask(url, "DELETE FROM moments WHERE number < 6")
-    backups.tiers["postgresql"]["base_hours"] = 0
-    second = back_up(backups)
-    assert (second["timeline"], len(second["bases"]), second["from"], "gap" in second) == (first["timeline"] + 1, 2, first["from"], False)
-    with contextlib.closing(connect(platform.url("session"))) as connected:
-        connected.cursor().execute("SELECT 1")
-        report = restore(backups, moment, "shop")
-    assert (report["wrong"], report["lost"]) == ([], [])
-    assert ask(url, "SELECT number FROM moments ORDER BY 1") == [(number,) for number in range(1, 12)]
-    ask(url, "ALTER TABLE moments ADD COLUMN still_the_owner int", "DROP TABLE moments")
-    assert platform.sql("SELECT datname, has_database_privilege('public', oid, 'CONNECT') FROM pg_database WHERE datname ~ '^shop'") == [("shop", False)]
-    assert code(lambda: restore(backups, moment, "absent")) == "NOT_THERE"
-    backups.tiers["postgresql"]["base_hours"] = 24
-    assert back_up(backups)["bases"] == second["bases"][1:]
-
-
-def test_a_drill_passes_and_fails_on_a_missing_or_damaged_segment(platform, backups):
-    back_up(backups)
-    for _ in range(2):
-        platform.sql("SELECT pg_logical_emit_message(true, 'test', 'filler'), pg_switch_wal()")
-    manifest, home = back_up(backups), backups.set_of("postgresql")
-
-    def drill():
-        return part("restore").drill(backups, ["postgresql"], None)["wrong"]
-
-    def keep(later):
-        part("repository").Repository(backups, "postgresql", backups.repositories[0]).add(home, manifest["from"], manifest["to"] + later)
-
-    assert drill() == []
-    segment = home / manifest["slices"][-2]["file"]
-    segment.write_bytes(bytes(segment.stat().st_size))
-    keep(1)
-    assert "NO_START" in drill()[0]
-    segment.unlink()
-    keep(2)
-    assert f"SLICE_MISSING: The WAL file {manifest['slices'][-2]['file']} is missing" in drill()[0]
-    assert "damaged" in back_up(backups)["notes"][0]
-
-
-def test_a_server_that_stays_outlives_the_restored_files(platform, backups):
-    ask(platform.url("session"), "CREATE TABLE wanted AS SELECT 7 AS number")
-    back_up(backups)
-    program, scratch = part("restore"), part("containers").Scratch(backups.directory / "key", "stays")
-    try:
-        with program.room(backups):
-            revived = program.bring_back(backups, "postgresql", program.find(backups, "postgresql", None), None, scratch).revived
-        url = f"postgresql://postgres:{revived.password}@{revived.address}:{PORTS['server']}/shop"
-        assert ask(url, "CHECKPOINT", "SELECT number FROM wanted") == [(7,)]
-    finally:
-        scratch.remove()
-
-
-def test_a_backup_that_is_killed_after_it_has_collected_leaves_no_gap(platform, backups):
-    first, file = back_up(backups), backups.set_of("postgresql") / "manifest.json"
-    for _ in range(2):
-        platform.sql("SELECT pg_logical_emit_message(true, 'test', 'filler'), pg_switch_wal()")
-    back_up(backups)
-    file.write_text(json.dumps(first))
-    assert back_up(backups)["from"] == first["from"]
-
-
-def test_backups_begin_again_when_the_server_has_dropped_their_log(platform, backups):
-    first = back_up(backups)
-    for _ in range(18):
-        platform.sql("SELECT pg_logical_emit_message(true, 'test', 'filler'), pg_switch_wal()")
-    platform.sql("CHECKPOINT")
-    second = back_up(backups)
-    assert second["gap"] == second["from"] > first["to"] and "no longer keeps the log" in second["notes"][0]
-    assert back_up(backups)["from"] == second["from"]
-
-
-def test_data_come_back_into_a_new_cluster(platform, backups):
-    ask(platform.url("session"), "CREATE TABLE survivor AS SELECT 42 AS answer")
-    first = back_up(backups)
-    platform.lose_all()
-    platform.converge()
-    report = restore(backups, None)
-    assert (report["wrong"], report["lost"]) == ([], [])
-    assert ask(platform.url("session"), "SELECT answer FROM survivor") == [(42,)]
-    assert back_up(backups)["system"] != first["system"]
-    assert re.findall(r"changed=(\d+)", platform.converge()) == ["0"] * 3
 
 
 def test_one_member_serves_and_grows_to_three(platform):

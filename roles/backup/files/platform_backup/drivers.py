@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a driver, the module of one kind of store, offers to backups and restores.
+
+Every driver has REPLAYS, REACHED, clock, collect, tidy, check, revive and bring. These are optional:
+
+    enter(config, ca_file, number, entry)                  write the ledger's entry
+    dry_run(scratch, config, ca_file, home, revived)       in a drill: do what `bring` does, without changing the platform; raises Failure
+    after_backup(config, ca_file, manifest)                a backup has succeeded, so data that a restore has replaced before it may go
+    collect_rest(config, ca_file, home, previous)          the last manifest of a log that cannot be continued, or None
+    BACKS_UP_DURING_RESTORE = True                         `bring` runs without the set's lock, because no backup can see half of it
+
+`bring` may return notes for the report. During a restore, `config` also has "recovery", which is true in a disaster recovery, and "lock", the path of
+the set's lock.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+
+def optional(driver: object, name: str, *arguments: object) -> t.Any:
+    """Call the function if the driver has it."""
+    function = getattr(driver, name, None)
+    return function(*arguments) if function else None
+
+
+def is_selected(part: str, only: str) -> bool:
+    """Whether restore_only includes a part: a database, `database.collection`, a bucket or a volume."""
+    names = names_in(only)
+    return not names or any(part == name or part.startswith((f"{name}.", f"{name}/")) for name in names)
+
+
+def names_in(only: str) -> list[str]:
+    names = [name.strip() for name in only.split(",")]
+    return list(dict.fromkeys(filter(None, names)))
