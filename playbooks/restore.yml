@@ -4,13 +4,16 @@
 #   ansible-playbook playbooks/restore.yml -i inventories/prod -e restore_tier=mongodb -e restore_to=2026-12-17T14:30:00Z -e restore_confirm=<platform_name>
 # The backup is first restored into temporary servers and checked. If the check fails, nothing is changed. The data to be replaced is backed up first.
 # A collection is replaced at once; keys and objects are replaced one at a time. Neo4j is unavailable while its graph is replaced.
+# PostgreSQL restarts once if all of it is restored. Containers that mount a restored volume are stopped for the exchange.
 # If you repeat an interrupted restore within a day, it uses the same backup. To copy single items by hand, use `restore_beside.yml`.
 #
 # Options:
-# - `restore_tier` (required): one or more of `mongodb`, `minio`, `postgresql` and `redis`, separated by commas. Also `neo4j`, if applications write to it.
+# - `restore_tier` (required): one or more of `mongodb`, `minio`, `postgresql`, `redis` and `volumes`, separated by commas.
+#   Also `neo4j`, if applications write to it.
 # - `restore_to` (required): a time in UTC; writes before that second are restored. `newest` takes the latest backup, which may already contain the damage.
 # - `restore_confirm` (required): the value of `platform_name`.
 # - `restore_only`: collections (`database.collection`, separated by commas), databases of PostgreSQL, one bucket, or a pattern of Redis keys.
+#   For volumes: `app`, `app/volume` or `app/volume/host`, separated by commas.
 # - `restore_safety_copy`: `false` skips the backup of the data to be replaced.
 # - `restore_accept_damage`: `true` restores even if the check finds damage.
 - name: Check the inventory

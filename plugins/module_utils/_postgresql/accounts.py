@@ -39,6 +39,28 @@ REVOKE ALL ON FUNCTION platform.login FROM PUBLIC;
 GRANT USAGE ON SCHEMA platform TO {LOGIN_READER};
 GRANT EXECUTE ON FUNCTION platform.login TO {LOGIN_READER}
 """
+# What the backup user may do on a member although it is no superuser: see whether a restore would fit, and remove the data that one has replaced.
+SPACE_BODY = """
+COPY (SELECT WHERE false) TO PROGRAM 'df --block-size=1 --output=size,avail /data > /tmp/space.$$ && mv /tmp/space.$$ /tmp/space';
+SELECT found[1]::bigint, found[2]::bigint, (SELECT sum(pg_database_size(oid))::bigint FROM pg_database)
+FROM regexp_match(pg_read_file('/tmp/space'), '([0-9]+) +([0-9]+)') AS found
+"""
+HAS_BACKUP_FUNCTIONS = "SELECT EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('platform.space') AND prosrc = %s)"
+
+
+def backup_functions(user: Json) -> str:
+    definer, group = "LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp", quoted(group_of(user))
+    return f"""
+    CREATE SCHEMA IF NOT EXISTS platform AUTHORIZATION postgres;
+    CREATE OR REPLACE FUNCTION platform.space(OUT total bigint, OUT free bigint, OUT data bigint) {definer} AS $body${SPACE_BODY}$body$;
+    CREATE OR REPLACE FUNCTION platform.remove_replaced() RETURNS void {definer}
+        AS $body$COPY (SELECT WHERE false) TO PROGRAM 'rm -rf /data/replaced-*'$body$;
+    ALTER FUNCTION platform.space OWNER TO postgres;
+    ALTER FUNCTION platform.remove_replaced OWNER TO postgres;
+    REVOKE ALL ON FUNCTION platform.space, platform.remove_replaced FROM PUBLIC;
+    GRANT USAGE ON SCHEMA platform TO {group};
+    GRANT EXECUTE ON FUNCTION platform.space, platform.remove_replaced TO {group}
+    """
 
 
 @dataclasses.dataclass(frozen=True)

@@ -57,7 +57,9 @@ def main(arguments: t.Sequence[str]) -> int:
     parser.add_argument("tiers", nargs="*", metavar="TIER", help=f"{', '.join(SYSTEMS)}; all of the platform where none is named")
     parser.add_argument("--to", type=moment, metavar="TIME")
     parser.add_argument("--hours", type=float, default=8, help="how long the servers of `beside` stay, the time of the restore included; 8 by default")
-    parser.add_argument("--only", default="", help="collections (database.collection) or databases with commas between, a bucket, or a pattern of keys")
+    parser.add_argument(
+        "--only", default="", help="collections (database.collection) or databases with commas between, a bucket, a pattern of keys, or app/volume"
+    )
     parser.add_argument("--into-place", action="store_true", help="replace the platform's data")
     parser.add_argument("--no-safety-copy", action="store_true", help="do not back up first what is replaced")
     parser.add_argument("--accept-damage", action="store_true", help="restore even if the check of the restored data finds damage")

@@ -141,7 +141,8 @@ def dry_run(settings: Settings, tier: str, one: Restored, scratch: Scratch) -> N
     report["wrong"] = restore.damage_of(one, "")
     try:
         with timed(report["phases"], "dry run"):
-            optional(system_of(settings, tier), "dry_run", scratch, settings.tiers[tier], settings.ca_file, one.home, one.revived)
+            notes = optional(system_of(settings, tier), "dry_run", scratch, settings.tiers[tier], settings.ca_file, one.home, one.revived)
+        report.setdefault("notes", []).extend(notes or ())
     except Exception as exc:  # whatever a client raises would end a real restore too
         report["wrong"].append(f"a restore into the platform would fail: {said(exc)}")
     report["seconds"] = round(sum(report["phases"].values()), 1)

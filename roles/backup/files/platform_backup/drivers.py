@@ -8,9 +8,11 @@ Every driver has REPLAYS, REACHED, clock, collect, tidy, check, revive and bring
     after_backup(config, ca_file, manifest)                a backup has succeeded, so data that a restore has replaced before it may go
     collect_rest(config, ca_file, home, previous)          the last manifest of a log that cannot be continued, or None
     BACKS_UP_DURING_RESTORE = True                         `bring` runs without the set's lock, because no backup can see half of it
+    MAY_HAVE_NO_BACKUP = True                              a disaster recovery goes on if no repository has a backup of it
+    STAYS_AS_FILES = True                                  a restore beside the platform leaves a directory, and no server
 
-`bring` may return notes for the report. During a restore, `config` also has "recovery", which is true in a disaster recovery, and "lock", the path of
-the set's lock.
+`bring` and `dry_run` may return notes for the report. The `config` of `bring` also has "recovery", which is true in a disaster recovery, "began", the time
+at which the restore began, and "lock", the path of the set's lock.
 """
 
 from __future__ import annotations

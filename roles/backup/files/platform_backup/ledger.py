@@ -15,7 +15,7 @@ import time
 import typing as t
 
 from .repository import iso
-from .settings import Json, Settings, write
+from .settings import Json, Settings, lock_if_free, locked, write
 
 DATABASE, COLLECTION = "ledger", "entries"
 KEY = "platform:ledger"
@@ -74,9 +74,16 @@ class Journal:
         return found
 
     def add(self, tier: str, number: int) -> None:
-        self.path.parent.mkdir(parents=True, exist_ok=True)
-        with self.path.open("a", encoding="utf-8") as stream:
-            stream.write(json.dumps({"tier": tier, "number": number, "time": round(time.time(), 3)}) + "\n")
+        with lock_if_free(self.path.with_name(f"ledger-{tier}.lock")) as free, self.path.open("a", encoding="utf-8") as stream:
+            if free:
+                stream.write(json.dumps({"tier": tier, "number": number, "time": round(time.time(), 3)}) + "\n")
+
+    @contextlib.contextmanager
+    def suspended(self, tier: str, moment: float) -> t.Iterator[None]:
+        """While the store is restored to that moment. Later entries are forgotten first, so that no drill misses them after a restore that was killed."""
+        with locked(self.path.with_name(f"ledger-{tier}.lock")):
+            self.forget(tier, moment, time.time() + 1)
+            yield
 
     def forget(self, tier: str, begin: float, end: float) -> None:
         """What the store acknowledged in between is no longer there: it went back to an earlier time, or was long ago."""

@@ -20,6 +20,7 @@ from .settings import Failure, Json, Settings, demand_space, locked, read, size,
 
 WITHOUT = "Where it is lost anyway, do without: -e restore_safety_copy=false, or --no-safety-copy."
 DAMAGE = "Choose an earlier time or other parts, or take the data as they are: -e restore_accept_damage=true, or --accept-damage."
+UNCHANGED = ("NOT_THERE", "NO_ROOM", "NO_SAFETY")  # failures by which a system says that nothing of it was replaced
 STAYING = "restored-beside"  # the network of the servers that stay, and the timer that ends them
 REPEATED = 86400.0  # seconds for which a restore that was interrupted is taken up where somebody asks for the newest backup
 KEY = pathlib.Path("/run") / STAYING  # their password: in memory, and gone with the next start of the host, as they are
@@ -43,6 +44,7 @@ def timed(phases: dict[str, float], name: str) -> t.Iterator[None]:
 @contextlib.contextmanager
 def room(settings: Settings) -> t.Iterator[None]:
     """Where restored sets lie while somebody works on them: as many bytes as all data have, which nothing may leave there."""
+    shutil.rmtree(settings.directory / "restored", ignore_errors=True)  # of a run that was killed
     try:
         yield
     finally:
@@ -62,6 +64,8 @@ def tidy(settings: Settings) -> None:
             scratch_in(settings).remove()
         for folder in left:
             shutil.rmtree(folder, ignore_errors=True)
+        if not KEY.exists():  # a restart of the host has ended the servers that stay, and their timer
+            shutil.rmtree(settings.directory / STAYING, ignore_errors=True)
         # Of a recovery that failed once all data were back, as over the graph. This runs where backups go on again, and the next loss is another one.
         back = recovery(settings).values()
         if back and None not in back and max(back) < time.time() - REPEATED:
@@ -156,17 +160,91 @@ def damage_of(one: Restored, only: str) -> list[str]:
     return [*one.report["wrong"], *(finding for part, finding in one.revived.damaged.items() if is_selected(part, only))]
 
 
-def replace(settings: Settings, tier: str, one: Restored, login: Json, only: str, recovers: bool) -> None:
+def replace(settings: Settings, tier: str, one: Restored, login: Json, only: str, context: Json) -> None:
     """Put one system's restored data into the platform."""
     system, lock = system_of(settings, tier), settings.set_of(tier).with_suffix(".lock")
-    config = {**settings.tiers[tier], "recovery": recovers, "lock": lock}
-    # No backup of what is half replaced.
-    guard = contextlib.nullcontext() if getattr(system, "BACKS_UP_DURING_RESTORE", False) else locked(lock)
-    with guard, timed(one.report["phases"], "bring"):
-        notes = system.bring(config, settings.ca_file, one.home, one.revived, login, only)
-        one.report.setdefault("notes", []).extend(notes or ())
+    with contextlib.ExitStack() as stack:
+        if not getattr(system, "BACKS_UP_DURING_RESTORE", False):
+            stack.enter_context(locked(lock))  # no backup of what is half replaced
         if not only:
-            ledger.Journal(settings).forget(tier, one.report["moment"], time.time())
+            stack.enter_context(ledger.Journal(settings).suspended(tier, one.report["moment"]))
+        with timed(one.report["phases"], "bring"):
+            notes = system.bring({**settings.tiers[tier], **context, "lock": lock}, settings.ca_file, one.home, one.revived, login, only)
+        one.report.setdefault("notes", []).extend(notes or ())
+
+
+def safety_copy(settings: Settings, tier: str) -> None:
+    state = back_up(settings, tier)
+    if not state["kept"]:
+        raise Failure("NO_SAFETY", f"Nothing was changed in {tier}. What would be replaced could not be backed up first: {state['problem']}. {WITHOUT}")
+
+
+def note_recovered(settings: Settings, tier: str) -> None:
+    write(settings.directory / "recovery.json", json.dumps({**recovery(settings), tier: time.time()}))
+
+
+def never_backed_up(settings: Settings, tier: str) -> bool:
+    """Whether every repository answers that it has no backup of this system."""
+    for path in settings.repositories:
+        try:
+            if Repository(settings, tier, path).snapshots():
+                return False
+        except Failure as exc:
+            if exc.code != "NO_REPOSITORY":
+                return False
+    return True
+
+
+def begin_recovery(settings: Settings, tiers: t.Sequence[str]) -> dict[str, str]:
+    """The systems that a recovery leaves alone, each with the reason. People have written to one that an earlier attempt has brought back."""
+    skipped = {}
+    for tier in tiers:
+        if when := recovery(settings).get(tier):
+            skipped[tier] = f"left as it is: the recovery has brought it back at {iso(when)}"
+        elif getattr(system_of(settings, tier), "MAY_HAVE_NO_BACKUP", False) and never_backed_up(settings, tier):
+            skipped[tier] = f"no repository has a backup of {tier}, so nothing was restored"
+            note_recovered(settings, tier)
+        else:
+            # A backup host that has survived has the log up to the loss.
+            home = settings.set_of(tier)
+            with locked(home.with_suffix(".lock")), contextlib.suppress(Failure):
+                store_rest(settings, tier, read(home.with_suffix(".json")) or {})
+    return skipped
+
+
+def refuse_damage(restored: t.Mapping[str, Restored], only: str) -> None:
+    findings = []
+    for tier, one in restored.items():
+        findings += [f"{tier} at {iso(one.report['moment'])}: {finding}" for finding in damage_of(one, only)]
+    if findings:
+        raise Failure("WRONG", f"Nothing was changed in the platform. {'; '.join(findings)}. {DAMAGE}")
+
+
+class Attempt:
+    """Which backups a restore has chosen. A newer one may be its safety copy, or of what it has half replaced, so a repeated restore takes the same."""
+
+    def __init__(self, settings: Settings, only: str, named: bool) -> None:
+        self.file, self.asked = settings.directory / "restoring.json", {"only": only, "named": named}
+        self.before = {tier: one for tier, one in (read(self.file) or {}).items() if time.time() - one["time"] < REPEATED}
+        self.chosen: Json = {}
+
+    def save(self) -> None:
+        write(self.file, json.dumps({**self.before, **self.chosen}))
+
+    def choose(self, found: t.Mapping[str, Copies]) -> None:
+        self.chosen = {tier: {"moment": copies[0][1].end, "time": time.time(), **self.asked} for tier, copies in found.items()}
+        self.save()
+
+    def withdraw(self, tiers: t.Iterable[str]) -> None:
+        """These are as they were before this attempt."""
+        for tier in tiers:
+            self.chosen.pop(tier, None)
+        self.save()
+
+    def complete(self, tiers: t.Sequence[str]) -> None:
+        for tier in tiers:
+            self.before.pop(tier, None)
+        self.withdraw(tiers)
 
 
 def into_place(
@@ -179,63 +257,52 @@ def into_place(
     recovers: bool = False,
     accept_damage: bool = False,
 ) -> Json:
-    """Replace the platform's data by the backup's, unless anything about the restored data is wrong. `safety` backs up first what is there.
-
-    A recovery that is repeated leaves alone what it has brought back: people have written since.
-    """
+    """Replace the platform's data by the backup's, unless the restored data are damaged. `safety` backs up first what is there."""
     if only and "neo4j" in tiers:
         raise Failure("WHOLE", "Nothing was changed. The graph is restored as a whole. `platform-backup beside neo4j` gives a server to copy parts from.")
     if any(source_of(settings, tier) != tier for tier in tiers):
         raise Failure("FOLLOWS", "Nothing was changed. The graph follows from MongoDB: restore that by playbooks/restore.yml, which rebuilds the graph.")
     with locked(settings.directory / "restore.lock"), room(settings), scratch_in(settings) as scratch:
-        recovered = {tier: when for tier, when in recovery(settings).items() if when and tier in tiers and recovers}
-        tiers = [tier for tier in tiers if tier not in recovered]
-        # Once it has begun to replace data, the newest backup may be one of what was half replaced: whoever repeats it gets the same as before.
-        begun = settings.directory / "restoring.json"
-        before = {tier: one for tier, one in (read(begun) or {}).items() if time.time() - one["time"] < REPEATED}
-        moments = {tier: moment if moment is not None else repeated(tier, before, only) for tier in tiers}
+        context = {"recovery": recovers, "began": time.time()}
+        skipped = begin_recovery(settings, tiers) if recovers else {}
+        tiers = [tier for tier in tiers if tier not in skipped]
+        attempt = Attempt(settings, only, moment is not None)
+        moments = {tier: moment if moment is not None else repeated(tier, attempt.before, only) for tier in tiers}
 
         def find_all() -> dict[str, Copies]:
             return {tier: find(settings, tier, moments[tier], all_answer=moments[tier] is None) for tier in tiers}
 
-        for tier in tiers if recovers else ():
-            # A backup host that has survived has the log up to the loss.
-            home = settings.set_of(tier)
-            with locked(home.with_suffix(".lock")), contextlib.suppress(Failure):
-                store_rest(settings, tier, read(home.with_suffix(".json")) or {})
         # The safety copy would be the newest. It may also be what reaches to a moment that was named.
         found = find_all() if moment is None else {}
-        if safety:
-            for tier in tiers:
-                state = back_up(settings, tier)
-                if not state["kept"]:
-                    raise Failure("NO_SAFETY", f"Nothing was changed. What would be replaced could not be backed up first: {state['problem']}. {WITHOUT}")
-        found = found or find_all()
-        restored = {tier: bring_back(settings, tier, found[tier], moment, scratch) for tier in tiers}
-        wrong = [f"{tier}: {problem}" for tier, one in restored.items() for problem in damage_of(one, only)]
-        if wrong and not accept_damage:
-            raise Failure("WRONG", f"Nothing was changed in the platform. {'; '.join(wrong)}. {DAMAGE}")
-        for one in restored.values():
-            one.report["wrong"] = damage_of(one, "")
-        asked = {"only": only, "named": moment is not None}
-        taken = {tier: {"moment": copies[0][1].end, "time": time.time(), **asked} for tier, copies in found.items()}
-        write(begun, json.dumps({**before, **taken}))
+        attempt.choose(found)
+        try:
+            for tier in tiers if safety else ():
+                safety_copy(settings, tier)
+            found = found or find_all()
+            restored = {tier: bring_back(settings, tier, found[tier], moment, scratch) for tier in tiers}
+            if not accept_damage:
+                refuse_damage(restored, only)
+        except Failure:
+            attempt.withdraw(tiers)
+            raise
+        attempt.choose(found)
         for number, (tier, one) in enumerate(restored.items()):
+            one.report["wrong"] = damage_of(one, "")
             try:
-                replace(settings, tier, one, logins[tier], only, recovers)
+                # Without a log, what was written since the first copy would be in no backup.
+                if safety and not getattr(system_of(settings, tier), "REPLAYS", True):
+                    safety_copy(settings, tier)
+                replace(settings, tier, one, logins[tier], only, context)
             except Failure as exc:
-                if exc.code == "NOT_THERE":  # nothing was replaced of this system, nor of those after it
-                    write(begun, json.dumps({**before, **{name: taken[name] for name in list(restored)[:number] if name in taken}}))
+                if exc.code in UNCHANGED:
+                    attempt.withdraw(tiers[number:])
                 raise
             if recovers:
-                write(settings.directory / "recovery.json", json.dumps({**recovery(settings), tier: time.time()}))
-                # It is not repeated, and is backed up again while others still wait: the newest backup of it is good.
-                before.pop(tier, None)
-                taken.pop(tier)
-                write(begun, json.dumps({**before, **taken}))
-        write(begun, json.dumps({tier: one for tier, one in before.items() if tier not in (*tiers, *recovered)}))
-        left = {tier: {"notes": [f"left as it is: the recovery has brought it back at {iso(when)}"]} for tier, when in recovered.items()}
-        return {**left, **{tier: one.report for tier, one in restored.items()}}
+                note_recovered(settings, tier)
+                # It is backed up again while others still wait, so its newest backup is good.
+                attempt.complete([tier])
+        attempt.complete([*tiers, *skipped])
+        return {**{tier: {"notes": [why]} for tier, why in skipped.items()}, **{tier: one.report for tier, one in restored.items()}}
 
 
 def repeated(tier: str, before: Json, only: str) -> float | None:
@@ -257,7 +324,7 @@ def beside(settings: Settings, tiers: t.Sequence[str], moment: float | None, hou
     """
     # The servers have read all of it by the end.
     with locked(settings.directory / "restore.lock"), room(settings):
-        remove()
+        remove(settings)
         # Before there is anything to end: a run that is killed is ended as well.
         command = ["systemd-run", "--quiet", "--collect", f"--unit={STAYING}", f"--on-active={hours * 3600:.0f}", "/usr/local/sbin/platform-backup", "end"]
         done = subprocess.run(command, capture_output=True, text=True, check=False)
@@ -268,18 +335,23 @@ def beside(settings: Settings, tiers: t.Sequence[str], moment: float | None, hou
             scratch = stack.enter_context(Scratch(KEY, STAYING))
             for tier in tiers:
                 one = bring_back(settings, tier, find(settings, tier, moment), moment, scratch)
-                reached, moment_reached = system_of(settings, tier).REACHED.format(address=one.revived.address), iso(one.report["moment"])
+                system, address = system_of(settings, tier), one.revived.address
+                if getattr(system, "STAYS_AS_FILES", False):
+                    (settings.directory / STAYING).mkdir(mode=0o700, exist_ok=True)
+                    address = str(one.home.rename(settings.directory / STAYING / tier))
+                reached, moment_reached = system.REACHED.format(address=address), iso(one.report["moment"])
                 answer[tier] = {"reached": reached, "password": str(KEY), "until": until, "moment": moment_reached, "wrong": damage_of(one, "")}
             stack.pop_all()  # they stay
         return answer
 
 
-def remove() -> None:
+def remove(settings: Settings) -> None:
     """The servers that stay, and what would end them."""
     subprocess.run(["systemctl", "stop", f"{STAYING}.timer"], capture_output=True, check=False)
     Scratch(KEY, STAYING).remove()
+    shutil.rmtree(settings.directory / STAYING, ignore_errors=True)
 
 
 def end(settings: Settings) -> None:
     with locked(settings.directory / "restore.lock"):
-        remove()
+        remove(settings)

@@ -77,6 +77,19 @@ def locked(path: pathlib.Path) -> t.Iterator[None]:
         yield
 
 
+@contextlib.contextmanager
+def lock_if_free(path: pathlib.Path) -> t.Iterator[bool]:
+    """Like `locked`, but it does not wait. Says whether it has the lock."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with open(path, "w", encoding="utf-8") as stream:
+        try:
+            fcntl.flock(stream, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            free = True
+        except BlockingIOError:
+            free = False
+        yield free
+
+
 def write(path: pathlib.Path, text: str, mode: int = 0o600) -> None:
     """The file has its new content or the old one, also after a power cut."""
     path.parent.mkdir(parents=True, exist_ok=True)

@@ -26,7 +26,7 @@ PATRONI = "/service/platform"
 # All that Patroni knows of the former data. Its configuration stays.
 OUTDATED = ("leader", "sync", "status", "history", "failsafe", "failover", "optime/leader")
 # These belong to the running release, and not to the time of the backup.
-SETTINGS = ("postgresql.conf", "postgresql.base.conf", "postgresql.auto.conf", "pg_hba.conf", "pg_ident.conf", "patroni.dynamic.json")
+SETTINGS = ("postgresql.conf", "postgresql.auto.conf", "pg_hba.conf", "pg_ident.conf", "patroni.dynamic.json")
 COMMIT, ABORT = "commit", "abort"
 
 
