@@ -182,6 +182,9 @@ class Settings:
                 self.change(change.text, session.rows, change.statement)
             if any(user["kind"] == accounts.POOLER for user in users) and not session.value(HAS_LOGIN_FUNCTION, [accounts.LOGIN_BODY]):
                 self.change("the poolers' login function", session.rows, accounts.LOGIN_FUNCTION)
+            for user in users:
+                if user["kind"] == accounts.BACKUP and user["state"] == "present" and not session.value(accounts.HAS_BACKUP_FUNCTIONS, [accounts.SPACE_BODY]):
+                    self.change("the functions of the backups", session.rows, accounts.backup_functions(user))
             for name in (user["name"] for user in users if user["state"] == "absent" and user["name"] in roles):
                 self.change(f"user {name}: removed", self.remove_user, session, name, databases)
         for database, names in extensions.items():
