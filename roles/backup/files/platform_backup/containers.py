@@ -26,12 +26,20 @@ def docker(*arguments: str, with_errors: bool = False) -> str:
     return done.stdout + (done.stderr if with_errors else "")
 
 
-def client(name: str, image: str, command: t.Sequence[str], folders: t.Mapping[str, str], network: str = "host", memory: str = "1g") -> str:
-    """Run a program of an image as root on folders of this host, and return all that it says. One of the same name that a dead run left behind ends first."""
+def remove_client(name: str) -> None:
     docker("rm", "--force", f"{LABEL}.{name}")
+
+
+def client_arguments(name: str, image: str, command: t.Sequence[str], folders: t.Mapping[str, str], network: str, memory: str, user: int = 0) -> list[str]:
     mounts = [f"--volume={host}:{inside}" for host, inside in folders.items()]
-    options = ["--rm", f"--name={LABEL}.{name}", f"--label={LABEL}=client", f"--network={network}", "--user=0:0", f"--memory={memory}"]
-    return docker("run", *options, *CONFINED, *mounts, f"--entrypoint={command[0]}", image, *command[1:], with_errors=True)
+    options = ["--rm", f"--name={LABEL}.{name}", f"--label={LABEL}=client", f"--network={network}", f"--user={user}:{user}", f"--memory={memory}"]
+    return ["run", *options, *CONFINED, *mounts, f"--entrypoint={command[0]}", image, *command[1:]]
+
+
+def client(name: str, image: str, command: t.Sequence[str], folders: t.Mapping[str, str], network: str = "host", memory: str = "1g", user: int = 0) -> str:
+    """Run a program of an image on folders of this host, and return all that it says. One of the same name that a dead run left behind ends first."""
+    remove_client(name)
+    return docker(*client_arguments(name, image, command, folders, network, memory, user), with_errors=True)
 
 
 class Revived(t.NamedTuple):
@@ -48,6 +56,7 @@ class Revived(t.NamedTuple):
     notes: tuple[str, ...] = ()
     damaged: t.Mapping[str, str] = {}
     repaired: tuple[str, ...] = ()
+    detail: t.Any = None  # for the driver's own later steps
 
 
 def wait(what: str, question: t.Callable[[], t.Any], patience: float = 90.0) -> None:

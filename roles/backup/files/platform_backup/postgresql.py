@@ -1,31 +1,44 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """PostgreSQL: a base backup once a day (pg_basebackup), and the write-ahead log since then (pg_receivewal), from which any moment can be restored.
 
-A replication slot keeps the log on the members until it is collected, also across a failover. The set is `base-*` and `wal-*`. A new base joins the old
-one for one snapshot, so that the snapshots reach every moment. Where the log cannot be continued, the set begins again and the manifest notes the gap.
+postgresql_collector streams the log, and a backup takes it into the set, which is `base-*` and `wal-*`. A new base joins the old one for one snapshot, so
+that the snapshots reach every moment. If the log cannot be continued, the set begins again and the manifest notes the gap.
 """
 
 from __future__ import annotations
 
+import dataclasses
+import datetime
 import pathlib
 import re
 import secrets
 import shutil
 import threading
+import time
 
 from . import ledger
+from . import postgresql_collector as collector
 from . import postgresql_wal as wal
-from .postgresql_client import DATABASES, TIMEOUT, Server, pgpass, primary, run, target
-from .postgresql_restore import bring, revive
+from .containers import client
+from .postgresql_client import DATABASES, TIMEOUT, Endpoint, Server, primary, programs_of, run, space_of
+from .postgresql_replace import after_backup, bring, dry_run
+from .postgresql_restore import major_in, revive
+from .postgresql_spool import Chain, Spool, take
 from .repository import iso
-from .settings import Failure, Json, size
+from .settings import Failure, Json, demand_space, read, size
 
-__all__ = ["REACHED", "REPLAYS", "bring", "check", "clock", "collect", "enter", "revive", "tidy"]
+__all__ = ["after_backup", "bring", "check", "clock", "collect", "collect_rest", "dry_run", "enter", "revive", "tidy"]
 
+BACKS_UP_DURING_RESTORE = True
 REPLAYS = True
 REACHED = "psql --host={address} --username=postgres"
-SLOT = "backup"
+STALLED = 120  # seconds without a new segment, after which a backup no longer waits for the collector
 LEAST_LOG = 2**30  # bytes of log below which no base is made before its time
+# Prints the last commit of the log in /set. pg_waldump does not know the suffix .partial, and has no other form of output.
+LAST_COMMIT = """
+cd /tmp && for file in /set/0*; do name=${file##*/}; ln -sf "$file" "${name%.partial}"; done
+TZ=UTC "$@" --path=/tmp --rmgr=Transaction 2>/dev/null | grep 'desc: COMMIT' | tail -n 1
+"""
 TABLES = f"""
 CREATE TABLE IF NOT EXISTS {ledger.COLLECTION} (number bigint PRIMARY KEY, entry text NOT NULL);
 CREATE TABLE IF NOT EXISTS marks (id int PRIMARY KEY, made timestamptz NOT NULL)
@@ -61,33 +74,13 @@ def enter(config: Json, ca_file: str, number: int, entry: str) -> None:
             raise Failure("NOT_COMMITTED", f"No replica has taken the entry within {TIMEOUT} s.")
 
 
-def state_of(server: Server, config: Json, ca_file: str) -> Json:
-    """The server's log as postgresql_wal.break_in takes it."""
-    with Server(server.address, config, "", ca_file, physical=True) as physical:
-        system, timeline, *_rest = physical.rows("IDENTIFY_SYSTEM")[0]
-        history = wal.history_of(physical.rows(f"TIMELINE_HISTORY {timeline}")[0][1]) if int(timeline) > 1 else []
-    kept = server.column("SELECT restart_lsn::text FROM pg_replication_slots WHERE slot_name = %s AND wal_status <> 'lost' AND restart_lsn IS NOT NULL", SLOT)
-    return {"system": system, "timeline": int(timeline), "history": history, "kept": wal.position(kept[0]) if kept else None}
-
-
-def renew_slot(server: Server, config: Json, ca_file: str) -> None:
-    """A slot that keeps the log from now on."""
-    with Server(server.address, config, "", ca_file, physical=True) as physical:
-        if server.rows("SELECT 1 FROM pg_replication_slots WHERE slot_name = %s", SLOT):
-            physical.rows(f"DROP_REPLICATION_SLOT {SLOT} WAIT")
-        try:
-            physical.rows(f"CREATE_REPLICATION_SLOT {SLOT} PHYSICAL (RESERVE_WAL)")
-        except Failure:
-            # Patroni creates it too.
-            if not server.rows("SELECT 1 FROM pg_replication_slots WHERE slot_name = %s", SLOT):
-                raise
-
-
 def new_base(server: Server, config: Json, ca_file: str, home: pathlib.Path) -> Json:
-    name, login = f"base-{secrets.token_hex(4)}", pgpass((server.address, config))
+    name, source = f"base-{secrets.token_hex(4)}", Endpoint.of(server.address, config, ca_file)
+    if space := space_of(source):
+        demand_space(home, space.data, "A base backup")
     options = [f"--pgdata=/set/{name}", "--wal-method=none", "--checkpoint=fast", "--no-password"]
     began = time_of(server)
-    run(config, ca_file, home, login, "pg_basebackup", f"--dbname={target(server.address, config['username'])}", *options)
+    run("pg_basebackup", config["image"], home, [source], "pg_basebackup", f"--dbname={source.conninfo()}", *options)
     label = dict(line.split(": ", 1) for line in (home / name / "backup_label").read_text(encoding="utf-8").splitlines())
     begin = wal.position(label["START WAL LOCATION"].split()[0])
     return {"name": name, "position": begin, "began": began, "ended": time_of(server), "bytes": size(home / name)}
@@ -101,52 +94,123 @@ def mark(server: Server) -> tuple[float, int]:
     return moment, wal.position(server.value("SELECT pg_current_wal_flush_lsn()::text"))
 
 
-def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | None, now: float) -> Json:
-    with primary(config, ca_file) as server:
-        state = state_of(server, config, ca_file)
-        broken = previous and (damage(home, previous) or wal.break_in(wal.reached(previous, (file.name for file in (home / previous["wal"]).iterdir())), state))
-        if previous and not broken:
-            folder, bases = previous["wal"], previous["bases"][-1:]
-            log = previous["position"] - bases[0]["position"]
-            due = now - bases[0]["began"] > config["base_hours"] * 3600 or log > max(LEAST_LOG, bases[0]["bytes"])
-        else:
-            folder, bases, due = f"wal-{secrets.token_hex(4)}", [], True
-            (home / folder).mkdir(mode=0o700)
-            renew_slot(server, config, ca_file)
-        found: Json = {"gap": previous["gap"]} if previous and "gap" in previous else {}
-        if due:
-            try:
-                bases = [*bases, new_base(server, config, ca_file, home)]
-            except Failure as exc:
-                if not bases:
-                    raise
-                # The log alone still reaches this moment.
-                found["failed"] = f"No new base: {exc}"
+def catch_up(server: Server, config: Json, ca_file: str, spool: Spool) -> tuple[float, wal.Log, Chain]:
+    """Set a mark, and wait until the spool has the same bytes as the server there. Returns the mark's moment, the log up to it, and its chain."""
+    newest, deadline = None, time.monotonic() + STALLED
+    while True:
         moment, position = mark(server)
-        databases = server.column(DATABASES)
-        # It stops once it is beyond that position.
-        options = [f"--directory=/set/{folder}", f"--slot={SLOT}", f"--endpos={wal.spelled(position - 1)}", "--no-loop", "--no-password"]
-        run(config, ca_file, home, pgpass((server.address, config)), "pg_receivewal", f"--dbname={target(server.address, config['username'])}", *options)
-    if previous and broken:
-        found.update(gap=bases[0]["ended"], notes=[f"What was between {iso(previous['to'])} and {iso(bases[0]['ended'])} cannot be restored: {broken}."])
-    segments = wal.needed(bases[0]["position"], position, state["timeline"], state["history"])
-    names = [name if (home / folder / name).exists() else f"{name}.partial" for name in segments]
-    names = [*([wal.history_file(state["timeline"])] if state["history"] else []), *names]
-    manifest = {
-        **found, "from": bases[0]["ended"], "to": moment, "system": state["system"], "timeline": state["timeline"], "position": position, "wal": folder,
-        "bases": bases, "slices": [{"file": f"{folder}/{name}"} for name in names], "databases": databases, "image": config["image"],
-        "dumped": round(bases[-1]["ended"] - bases[-1]["began"]), "data_bytes": bases[-1]["bytes"],
-    }  # fmt: skip
+        log = dataclasses.replace(collector.log_of(server.address, config, ca_file), position=position)
+        begin = collector.begin_of_tail(position, wal.BLOCK)
+        wanted = collector.served(server.address, config, ca_file, log.timeline, begin, position)
+        while True:
+            chain = spool.current()
+            if wanted and chain and chain.read(log.timeline, begin, position) == wanted:
+                return moment, log, chain
+            numbers = [number for _timeline, number, _file in chain.segments()] if chain else []
+            if numbers and numbers[-1] != newest and numbers[-1] <= position // wal.SEGMENT:
+                newest, deadline = numbers[-1], time.monotonic() + STALLED
+            if time.monotonic() > deadline:
+                problem = (read(spool.problem) or {}).get("text", "See journalctl -u platform-backup-wal.")
+                raise Failure("NO_LOG", f"The write-ahead log has not arrived for {STALLED} s. {problem}")
+            time.sleep(0.2)
+            if not wanted or (numbers and numbers[0] > begin // wal.SEGMENT):
+                break  # a new chain has begun after the mark
+
+
+def extended(home: pathlib.Path, chain: Chain, bases: list[Json], log: wal.Log) -> Json:
+    """Take the log from the first base on into the set. Returns the manifest's part about it. Raises Failure if a file is missing."""
+    folder = home / chain.folder.name
+    folder.mkdir(exist_ok=True, mode=0o700)
+    names = [wal.history_file(log.timeline)] if log.history else []
+    names += wal.needed(bases[0]["position"], log.position, log.timeline, wal.history_of(log.history))
+    slices = [{"file": f"{folder.name}/{take(name, chain.folder, folder)}"} for name in names]
+    manifest = {"system": log.system, "timeline": log.timeline, "position": log.position, "wal": folder.name, "bases": bases, "slices": slices}
     check(home, manifest)
     return manifest
 
 
-def damage(home: pathlib.Path, manifest: Json) -> str:
+def break_after(home: pathlib.Path, previous: Json, chain: Chain, log: wal.Log) -> str:
+    """Why the last base and the log no longer reach the present; nothing if they do."""
+    if chain.folder.name != previous["wal"]:
+        return chain.cause or "the collected log is missing on this host"
     try:
-        check(home, manifest)
+        extended(home, chain, previous["bases"][-1:], log)
     except Failure as exc:
         return f"the set on this host is damaged ({exc})"
     return ""
+
+
+def is_due(base: Json, position: int, now: float, hours: float) -> bool:
+    """Whether a new base is due: by its age, or because the log since it has grown larger."""
+    return bool(now - base["began"] > hours * 3600 or position - base["position"] > max(LEAST_LOG, base["bytes"]))
+
+
+def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | None, now: float) -> Json:
+    spool = Spool(home)
+    found: Json = {"gap": previous["gap"]} if previous and "gap" in previous else {}
+    with collector.collecting(config, ca_file, spool), primary(config, ca_file) as server:
+        replaced = server.column("SELECT oid FROM pg_database WHERE datname ~ '-replaced$'")
+        moment, log, chain = catch_up(server, config, ca_file, spool)
+        broken = break_after(home, previous, chain, log) if previous else ""
+        bases = previous["bases"][-1:] if previous and not broken else []
+        if not bases or (previous and is_due(bases[0], previous["position"], now, config["base_hours"])):
+            try:
+                base = new_base(server, config, ca_file, home)
+                moment, log, chain = catch_up(server, config, ca_file, spool)
+                bases = [*bases, base]
+            except Failure as exc:
+                if not bases:
+                    raise
+                # The log alone still reaches the first mark.
+                found["failed"] = f"No new base: {exc}"
+        databases = server.column(DATABASES)
+    if previous and broken:
+        found.update(gap=bases[0]["ended"], notes=[f"What was between {iso(previous['to'])} and {iso(bases[0]['ended'])} cannot be restored: {broken}."])
+    return {
+        **found, **extended(home, chain, bases, log), "from": bases[0]["ended"], "to": moment, "databases": databases, "replaced": replaced,
+        "image": config["image"], "dumped": round(bases[-1]["ended"] - bases[-1]["began"]), "data_bytes": bases[-1]["bytes"],
+    }  # fmt: skip
+
+
+def has_ended(config: Json, ca_file: str, spool: Spool, previous: Json) -> bool:
+    """Whether no server continues the log of the last backup."""
+    chain, current = spool.chain_of(previous), spool.current()
+    if current and current.folder != chain.folder:
+        return True
+    try:
+        with primary(config, ca_file, "postgres") as server:
+            return bool(collector.break_in(chain, previous, server.address, config, ca_file))
+    except Failure as exc:
+        return exc.code == "NO_PRIMARY"
+
+
+def last_commit(home: pathlib.Path, previous: Json, chain: Chain, log: wal.Log) -> Json | None:
+    """Time and position of the chain's last commit, if it came after the previous backup."""
+    begin = max([previous["position"], *(ended for _timeline, ended in wal.history_of(log.history))])
+    program = f"{programs_of(major_in(home / previous['bases'][-1]['name']))}/pg_waldump"
+    command = ["sh", "-c", LAST_COMMIT, "sh", program, f"--timeline={log.timeline}", f"--start={wal.spelled(begin)}"]
+    said = client("postgresql-waldump", previous["image"], command, {str(chain.folder): "/set:ro"}, "none")
+    found = re.search(r"lsn: (\w+/\w+), .*? (\d{4}-[\d-]+ [\d:.]+) UTC", said)
+    return {"time": datetime.datetime.fromisoformat(f"{found[2]}+00:00").timestamp(), "position": wal.position(found[1])} if found else None
+
+
+def collect_rest(config: Json, ca_file: str, home: pathlib.Path, previous: Json) -> Json | None:
+    """The set up to the last commit of a server that was lost, restored or reverted."""
+    spool = Spool(home)
+    chain = spool.chain_of(previous)
+    if not chain.folder.is_dir() or not has_ended(config, ca_file, spool, previous) or not (log := chain.end()):
+        return None
+    try:
+        if log.timeline > 1:
+            log = dataclasses.replace(log, history=(chain.folder / wal.history_file(log.timeline)).read_text(encoding="utf-8"))
+        commit = last_commit(home, previous, chain, log)
+        if commit is None:
+            return previous if "last_commit" in previous else None
+        # Which databases there were at the end is not known.
+        return {**previous, **extended(home, chain, previous["bases"], log), "to": int(commit["time"]) + 1, "last_commit": commit, "databases": []}
+    except (Failure, OSError):
+        # A damaged set must not keep the next server from its first backup, which reports the gap.
+        return None
 
 
 def check(home: pathlib.Path, manifest: Json) -> None:
@@ -171,6 +235,7 @@ def tidy(home: pathlib.Path, manifest: Json | None) -> None:
     kept = [manifest["wal"], *(base["name"] for base in manifest["bases"])] if manifest else []
     for folder in (path for path in home.iterdir() if path.is_dir() and path.name not in kept):
         shutil.rmtree(folder)
+    Spool(home).trim(manifest)
     for file in home.glob("wal-*/*") if manifest else ():
         number = wal.number_of(file.name)
         # pg_receivewal refuses to continue a segment that it was killed in while it filled it with zeros.

@@ -6,10 +6,14 @@ A position is a number of bytes. A failover begins a new timeline, whose history
 
 from __future__ import annotations
 
+import dataclasses
 import re
 import typing as t
 
 SEGMENT = 16 * 2**20
+BLOCK = 4096
+# The reason that a history file gives for a timeline that a promotion has ended, and no restore.
+PROMOTION = "no recovery target specified"
 FILE = re.compile(r"([0-9A-F]{8})([0-9A-F]{8})([0-9A-F]{8})(\.partial)?")
 # Each earlier timeline with the position at which it ended.
 History = t.Sequence[tuple[int, int]]
@@ -39,29 +43,46 @@ def number_of(name: str) -> int | None:
     return (int(found[2], 16) << 8) + int(found[3], 16) if found else None
 
 
+def name_of(timeline: int, number: int) -> str:
+    return f"{timeline:08X}{number >> 8:08X}{number & 0xFF:08X}"
+
+
 def needed(begin: int, end: int, timeline: int, history: History) -> list[str]:
     """The segments that a recovery reads. The one in which a timeline ends is read from the next timeline, which has a copy of its first part."""
     names = []
     for number in range(begin // SEGMENT, (end - 1) // SEGMENT + 1):
         line = next((earlier for earlier, ended in history if number < ended // SEGMENT), timeline)
-        names.append(f"{line:08X}{number >> 8:08X}{number & 0xFF:08X}")
+        names.append(name_of(line, number))
     return names
 
 
-def reached(chain: t.Mapping[str, t.Any], files: t.Iterable[str]) -> dict[str, t.Any]:
-    """The chain as far as its files go. A run that was killed has collected more than the manifest says, and has moved the slot."""
-    found = [(number + (not name.endswith(".partial")), int(name[:8], 16)) for name in files if (number := number_of(name)) is not None]
-    following, timeline = max(found, default=(0, 0))
-    return {**chain, "position": following * SEGMENT, "timeline": timeline} if following * SEGMENT > chain["position"] else dict(chain)
+@dataclasses.dataclass(frozen=True)
+class Log:
+    """The end of a log. `history` is the text of its timeline's history file."""
+
+    system: str
+    timeline: int
+    position: int
+    history: str = ""
 
 
-def break_in(chain: t.Mapping[str, t.Any], server: t.Mapping[str, t.Any]) -> str:
-    """Why the server's log does not continue what has been collected; nothing where it does. `kept` is the oldest position that its slot keeps."""
-    if server["system"] != chain["system"]:
+def shared_end(collected: Log, server: Log) -> int:
+    """Up to where the server should have the same log. A failover may discard writes that nobody saw acknowledged."""
+    return min(collected.position, dict(history_of(server.history)).get(collected.timeline, collected.position))
+
+
+def break_in(collected: Log, stored: int, server: Log) -> str:
+    """Why the server's log cannot continue the collected one; nothing if it may. The backups reach to the position `stored`."""
+    if server.system != collected.system:
         return "the cluster is a new one"
-    ended = dict(server["history"]).get(chain["timeline"], -1)
-    if server["timeline"] != chain["timeline"] and ended < chain["position"]:
-        return "a failover has discarded the end of the log"
-    if server["kept"] is None or server["kept"] // SEGMENT > chain["position"] // SEGMENT:
-        return "the server no longer keeps the log since the last backup"
-    return ""
+    if server.timeline == collected.timeline:
+        return "the server has returned to an earlier state" if server.position < collected.position else ""
+    ending = [line for line in server.history.splitlines() if line.startswith(f"{collected.timeline}\t")]
+    if not ending or not ending[0].endswith(PROMOTION):
+        return "the cluster was restored"
+    return "a failover has discarded the end of the log" if shared_end(collected, server) < stored else ""
+
+
+def agree(collected: bytes, served: bytes) -> bool:
+    """Whether both are the same log. A power cut of this host leaves zeros in blocks of a segment that was not complete."""
+    return all(served.startswith(collected[at : at + BLOCK].rstrip(b"\0"), at) for at in range(0, len(collected), BLOCK))

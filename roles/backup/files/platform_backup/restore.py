@@ -14,7 +14,7 @@ import typing as t
 from . import ledger
 from .containers import Revived, Scratch
 from .drivers import is_selected
-from .jobs import back_up, has_ledger, recovery, source_of, store_rest, system_of
+from .jobs import back_up, backed_up, has_ledger, recovery, source_of, store_rest, system_of
 from .repository import Repository, Snapshot, choose, iso
 from .settings import Failure, Json, Settings, demand_space, locked, read, size, write
 
@@ -195,13 +195,18 @@ def never_backed_up(settings: Settings, tier: str) -> bool:
     return True
 
 
+def predates(settings: Settings, tier: str) -> bool:
+    """Whether the backups are from before this system had any. Without a backup of another one, the repositories are more likely the wrong ones."""
+    return never_backed_up(settings, tier) and not all(never_backed_up(settings, other) for other in backed_up(settings))
+
+
 def begin_recovery(settings: Settings, tiers: t.Sequence[str]) -> dict[str, str]:
     """The systems that a recovery leaves alone, each with the reason. People have written to one that an earlier attempt has brought back."""
     skipped = {}
     for tier in tiers:
         if when := recovery(settings).get(tier):
             skipped[tier] = f"left as it is: the recovery has brought it back at {iso(when)}"
-        elif getattr(system_of(settings, tier), "MAY_HAVE_NO_BACKUP", False) and never_backed_up(settings, tier):
+        elif getattr(system_of(settings, tier), "MAY_HAVE_NO_BACKUP", False) and predates(settings, tier):
             skipped[tier] = f"no repository has a backup of {tier}, so nothing was restored"
             note_recovered(settings, tier)
         else:

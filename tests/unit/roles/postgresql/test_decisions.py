@@ -151,32 +151,74 @@ def test_the_segments_of_a_recovery(begin, end, timeline, history, names):
     ]
 
 
+PROMOTED = "1\t0/100000\tno recovery target specified\n\n2\t{}\tno recovery target specified\n"
+
+
 @pytest.mark.parametrize(
     ("server", "cause"),
     [
-        ({}, ""),
-        ({"kept": 47 * MIB}, ""),
-        ({"timeline": 3, "history": [(1, MIB), (2, 40 * MIB)]}, ""),
-        ({"timeline": 3, "history": [(1, MIB), (2, 39 * MIB)]}, "failover"),
-        ({"timeline": 1, "history": []}, "failover"),
-        ({"system": "8"}, "new one"),
-        ({"kept": None}, "no longer keeps"),
-        ({"kept": 48 * MIB}, "no longer keeps"),
+        (("7", 2, 40 * MIB), ""),
+        (("7", 2, 39 * MIB), "earlier state"),
+        (("7", 3, 50 * MIB, PROMOTED.format("0/2800000")), ""),
+        (("7", 3, 37 * MIB, PROMOTED.format("0/2400000")), ""),
+        (("7", 3, 50 * MIB, PROMOTED.format("0/23FFFF8")), "failover"),
+        (("7", 3, 50 * MIB, "2\t0/2800000\tbefore 2026-12-17 14:30:00+00\n"), "restored"),
+        (("7", 1, 50 * MIB), "restored"),
+        (("8", 2, 50 * MIB), "new one"),
     ],
 )
 def test_when_the_log_cannot_be_continued(server, cause):
-    chain = {"system": "7", "timeline": 2, "position": 40 * MIB}
-    found = part("postgresql_wal").break_in(chain, {"system": "7", "timeline": 2, "history": [(1, MIB)], "kept": 33 * MIB, **server})
+    """40 MiB are collected, and 36 are in a backup."""
+    wal = part("postgresql_wal")
+    found = wal.break_in(wal.Log("7", 2, 40 * MIB), 36 * MIB, wal.Log(*server))
     assert cause in found and bool(found) == bool(cause)
 
 
 @pytest.mark.parametrize(
-    ("files", "timeline", "position"),
-    [(["1:2.partial"], 1, 40), (["1:2"], 1, 48), (["1:2", "1:3.partial"], 1, 48), (["1:2", "1:3.partial", "2:3", "2:4.partial"], 2, 64), ([], 1, 40)],
+    ("collected", "same"), [(b"a" * 5000, True), (b"a" * 96 + bytes(4000) + b"a", True), (b"a" * 4999 + b"b", False), (b"a" * 5001, False)], ids=range(4)
 )
-def test_what_a_killed_run_has_collected_counts(files, timeline, position):
-    names = [re.sub(r"(\d):(\d)", lambda found: f"{found[1]:0>8}{found[2]:0>16}", name) for name in [*files, "00000002.history"]]
-    assert part("postgresql_wal").reached({"timeline": 1, "position": 40 * MIB}, names) == {"timeline": timeline, "position": position * MIB}
+def test_zeros_from_a_power_cut_are_no_other_history(collected, same):
+    assert part("postgresql_wal").agree(collected, b"a" * 5000) == same
+
+
+def test_log_that_a_failover_has_discarded_is_collected_again_without_touching_the_set(tmp_path):
+    spool, names = part("postgresql_spool"), [part("postgresql_wal").name_of(1, number) for number in (1, 2, 3)]
+    chain = spool.Spool(tmp_path / "set").begin("7", "")
+    for name in [*names[:2], f"{names[2]}.partial"]:
+        (chain.folder / name).write_bytes(b"log\0\0")
+    assert chain.end().position == 48 * MIB + 3
+    assert [spool.take(name, chain.folder, tmp_path) for name in names[1:]] == [names[1], f"{names[2]}.partial"]
+    chain.rewind(1, 33 * MIB)
+    assert sorted(file.name for file in chain.folder.iterdir()) == [names[0], f"{names[1]}.partial"]
+    assert (tmp_path / names[1]).stat().st_nlink == 1
+
+
+@pytest.mark.parametrize(
+    ("situation", "reason"),
+    [
+        ({}, ""),
+        ({"newer": ["blog"], "rebuilt": True}, ""),
+        ({"newer": ["blog"]}, "lacks blog"),
+        ({"only": "shop"}, "other databases"),
+        ({"opens": False}, "major version"),
+        ({"unready": ["192.0.2.1:5432"]}, "192.0.2.1"),
+    ],
+)
+def test_when_a_restore_is_physical(situation, reason):
+    replace = part("postgresql_replace")
+    found = replace.why_logical(replace.Situation(**situation))
+    assert reason in found and bool(found) == bool(reason)
+
+
+@pytest.mark.parametrize(("total", "free", "fits"), [(10_000, 2000, True), (10_000, 1999, False), (10**6, 3048, True), (10**6, 3047, False)])
+def test_a_restore_leaves_a_reserve_on_each_member(total, free, fits):
+    replace = part("postgresql_replace")
+    assert (replace.lack_of_space({"member": replace.Space(total * MIB, free * MIB, 0)}, 1000 * MIB) == "") == fits
+
+
+def test_a_second_restore_keeps_what_the_first_has_replaced():
+    kept_name = part("postgresql_logical").kept_name
+    assert [kept_name("shop", {"shop": 17, **more}) for more in ({}, {"shop-replaced": 16})] == ["shop-replaced", "shop-17-replaced"]
 
 
 def test_a_set_is_checked_and_tidied(tmp_path):

@@ -1,0 +1,291 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Backups, drills and restores of one real member on loopback. tests/standins/postgresql_servers.py says what this needs."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import signal
+import subprocess
+import time
+
+import postgresql_servers as servers
+import pytest
+from backup_program import part
+from postgresql_backups import ask, cluster, folders, rebuild, restoring, result_of
+from postgresql_servers import docker, wait_for
+
+pytestmark = [pytest.mark.servers, pytest.mark.skipif(not servers.IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
+
+
+@pytest.fixture(scope="module")
+def platform(tmp_path_factory):
+    with cluster(tmp_path_factory.mktemp("postgresql"), members=1) as found:
+        yield found
+
+
+@pytest.fixture
+def url(platform):
+    """Of an application with the table `notes`, which has the number 1."""
+    for (name,) in platform.sql("SELECT datname FROM pg_database WHERE datname ~ '-|^other$'", "postgres"):
+        platform.sql(f'DROP DATABASE "{name}" WITH (FORCE)', "postgres")
+    found = platform.url("session")
+    ask(found, "DROP TABLE IF EXISTS notes", "CREATE TABLE notes (number int PRIMARY KEY)", "INSERT INTO notes VALUES (1)")
+    return found
+
+
+def notes(platform, database="shop"):
+    return [number for (number,) in platform.sql("SELECT number FROM public.notes ORDER BY 1", database)]
+
+
+def fill_segments(platform, count):
+    """The slot's limit is 16 of them."""
+    for number in range(count):
+        platform.sql(f"SELECT pg_logical_emit_message(true, 'test', 'filler {number}'), pg_switch_wal(), pg_sleep(0.3)")
+    platform.sql("CHECKPOINT")
+
+
+def databases(platform):
+    return {name for (name,) in platform.sql("SELECT datname FROM pg_database WHERE datname ~ '^shop'")}
+
+
+def test_a_backup_with_the_leftover_of_a_killed_restore_can_be_restored(platform, backups, url):
+    platform.sql('CREATE DATABASE "shop-restoring"')
+    backups.back_up()
+    for options in (["--only=shop"], []):
+        ask(url, "DELETE FROM notes")
+        backups.restore(None, *options)
+        assert notes(platform) == [1]
+    assert databases(platform) == {"shop"}
+
+
+def test_a_check_that_calls_a_function_without_its_schema_is_restored_both_ways(platform, backups, url):
+    ask(
+        url,
+        "CREATE FUNCTION lowest() RETURNS int LANGUAGE sql AS 'SELECT 0'",
+        "CREATE FUNCTION fits(int) RETURNS bool LANGUAGE sql AS 'SELECT $1 > lowest()'",
+        "ALTER TABLE notes ADD CHECK (fits(number))",
+        "CREATE SEQUENCE counter; SELECT setval('counter', 7), lo_from_bytea(4711, 'large')",
+    )
+    backups.back_up()
+    backups.run("drill")
+    index = ask(url, "SELECT pg_relation_filepath('notes_pkey')")
+    backups.restore()
+    assert ask(url, "SELECT pg_relation_filepath('notes_pkey')") == index, "a physical restore builds no index"
+    backups.restore(None, "--only=shop")
+    assert ask(url, "SELECT number, nextval('counter'), convert_from(lo_get(4711), 'UTF8') FROM notes") == [(1, 8, "large")]
+
+
+def test_a_drill_fails_on_data_that_a_restore_of_one_database_would_refuse(platform, backups, url):
+    function = "CREATE OR REPLACE FUNCTION allowed() RETURNS bool LANGUAGE sql AS 'SELECT {}'"
+    ask(url, function.format("true"), "ALTER TABLE notes ADD CHECK (allowed())", function.format("false"))
+    backups.back_up()
+    assert "violates check constraint" in backups.refusal("drill")
+    assert "violates check constraint" in backups.refusal(*restoring(None, "--only=shop"))
+    assert databases(platform) == {"shop"}
+    rebuild(platform)
+    backups.recover()
+    assert notes(platform) == [1]
+
+
+def test_writes_during_the_restore_of_a_database_are_kept_and_backed_up(platform, backups, url):
+    with backups.collector():
+        first = backups.back_up()
+        restore = backups.start(*restoring(None, "--only=shop"), stop_at="containers.docker:1:pg_restore")
+        fill_segments(platform, 20)
+        ask(url, "INSERT INTO notes VALUES (2)")
+        moment = time.time()
+        restore.send_signal(signal.SIGCONT)
+        result_of(restore)
+        assert (notes(platform), notes(platform, "shop-replaced")) == ([1], [1, 2])
+        assert backups.back_up()["from"] == first["from"]
+        assert databases(platform) == {"shop"}
+        backups.restore(moment, "--only=shop")
+    assert notes(platform) == [1, 2]
+
+
+def test_writes_before_a_physical_restore_are_kept_and_backed_up(platform, backups, url):
+    platform.sql("CREATE ROLE former LOGIN PASSWORD 'former'")
+    with backups.collector():
+        backups.back_up()
+        platform.sql("DROP ROLE former; CREATE ROLE later LOGIN PASSWORD 'later' IN ROLE owner_shop")
+        ask(url, "INSERT INTO notes VALUES (2)")
+        moment = time.time()
+        ask(url, "INSERT INTO notes VALUES (3)")
+        backups.restore()
+        assert (notes(platform), folders(platform)) == ([1], {"pgdata", "replaced"})
+        assert ask(re.sub("//.*@", "//later:later@", url), "SELECT number FROM notes") == [(1,)]
+        assert platform.sql("SELECT rolname FROM pg_authid WHERE rolname IN ('former', 'postgres') AND rolpassword IS NOT NULL") == []
+        assert "the cluster was restored" in backups.back_up()["notes"][0]
+        assert folders(platform) == {"pgdata"}
+        backups.restore(moment)
+    assert notes(platform) == [1, 2]
+
+
+def test_a_recovery_has_the_writes_up_to_the_loss_and_a_database_that_is_new(platform, backups, url):
+    with backups.collector():
+        first = backups.back_up()
+        ask(url, "INSERT INTO notes VALUES (2)")
+        sent = "SELECT 1 FROM pg_stat_replication WHERE write_lsn >= pg_current_wal_flush_lsn()"
+        wait_for("the collector has the write", lambda: platform.sql(sent), 60)
+    rebuild(platform)
+    platform.sql("CREATE DATABASE other")
+    platform.sql("CREATE TABLE public.notes AS SELECT 9 AS number", "other")
+    assert "physically" in backups.recover()["notes"][0]
+    assert (notes(platform), notes(platform, "other")) == ([1, 2], [9])
+    assert backups.back_up()["system"] == first["system"]
+
+
+def test_the_log_is_collected_during_a_base_backup_and_between_backups(platform, backups, url):
+    with backups.collector():
+        backups.run("ledger")
+        backup = backups.start("run", stop_at="postgresql.size:1")
+        fill_segments(platform, 20)
+        backup.send_signal(signal.SIGCONT)
+        result_of(backup)
+        first = backups.manifest()
+        fill_segments(platform, 20)
+        ask(url, "INSERT INTO notes VALUES (2)")
+        assert backups.back_up()["from"] == first["from"]
+        assert len(list(backups.home.glob("sets/postgresql-wal/wal-*/*"))) < 6
+    backups.restore(None, "--only=shop")
+    assert notes(platform) == [1, 2]
+
+
+def test_a_damaged_index_is_rebuilt_and_fails_only_the_drill(platform, backups, url):
+    """Its order changes after it was built, as with a new version of a collation."""
+    order = "CREATE OR REPLACE FUNCTION public.ordered(int, int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT btint4cmp({})';"
+    platform.sql(
+        order.format("$1, $2") + "CREATE OPERATOR CLASS public.own FOR TYPE int USING btree AS OPERATOR 1 <, OPERATOR 3 =, FUNCTION 1 public.ordered(int, int)"
+    )
+    ask(url, "INSERT INTO notes VALUES (2), (3)", "CREATE INDEX ON notes (number own)")
+    platform.sql(order.format("$2, $1"))
+    backups.back_up()
+    assert "item order invariant" in backups.refusal("drill")
+    assert "was rebuilt" in backups.restore()["lost"][0]
+    backups.back_up()
+    backups.run("drill")
+
+
+def test_a_damaged_table_stops_only_a_restore_of_its_database_and_can_be_accepted(platform, backups, url):
+    platform.sql("CREATE DATABASE other")
+    platform.sql("CREATE TABLE public.notes AS SELECT 9 AS number", "other")
+    platform.sql("UPDATE pg_class SET relfrozenxid = pg_current_xact_id()::xid WHERE relname = 'notes'", "other")
+    backups.back_up()
+    backups.restore(None, "--only=shop")
+    assert "restore_accept_damage" in backups.refusal(*restoring())
+    platform.sql("DELETE FROM public.notes", "other")
+    assert "database other" in backups.restore(None, "--only=other", "--accept-damage")["wrong"][0]
+    assert notes(platform, "other") == [9]
+
+
+def test_a_server_that_was_reverted_to_a_snapshot_begins_a_new_chain(platform, backups, url):
+    data, (server,) = platform.home / "pg1/postgresql/data/server/pgdata", platform.containers("pg1", "server")
+
+    def restart(*command):
+        """As a machine that is reverted with its memory, it stays on its timeline."""
+        docker("exec", server, "pg_ctl", "-D", "/data/pgdata", "stop")
+        subprocess.run(command, check=True)
+        docker("exec", server, "pg_ctl", "-D", "/data/pgdata", "-l", "/dev/null", "start")
+        platform.primary()
+
+    docker("exec", server, "patronictl", "pause", "--wait")
+    try:
+        backups.back_up()
+        restart("cp", "-a", data, backups.home / "snapshot")
+        ask(url, "INSERT INTO notes VALUES (2)")
+        fill_segments(platform, 1)
+        first = backups.back_up()
+        restart("sh", "-c", 'rm -r "$1" && mv "$0" "$1"', backups.home / "snapshot", data)
+        ask(url, "INSERT INTO notes VALUES (3), (4)")
+        fill_segments(platform, 2)
+        second = backups.back_up()
+    finally:
+        docker("exec", server, "patronictl", "resume", "--wait")
+    assert second["timeline"] == first["timeline"]
+    backups.restore(None, "--only=shop")
+    assert notes(platform) == [1, 3, 4] and "earlier state" in second["notes"][0]
+
+
+def test_a_restore_that_does_not_fit_on_a_member_changes_nothing(platform, backups, url):
+    backups.back_up()
+    ask(url, "INSERT INTO notes VALUES (2)")
+    data, (server,) = platform.home / "pg1/postgresql/data/server", platform.containers("pg1", "server")
+    docker("stop", server)
+    # The member moves to a small disk, which is then filled up to its reserve.
+    used = int(subprocess.check_output(["du", "-sm", data]).split()[0])
+    moving = 'mv "$0" "$0.old" && mkdir "$0" && mount -t tmpfs -o size="$1" none "$0" && cp -a "$0.old/." "$0" && rm -r "$0.old"'
+    subprocess.run(["sh", "-c", moving, data, f"{(used + 52) * 10 // 9}m"], check=True)
+    try:
+        docker("start", server)
+        platform.wait_until_healthy()
+        disk = shutil.disk_usage(data)
+        (data / "filler").write_bytes(bytes(max(0, disk.free - disk.total // 10 - 2**20)))
+        for words in (restoring(), restoring(None, "--only=shop"), ["drill"]):
+            assert "NO_ROOM" in backups.refusal(*words)
+        assert notes(platform) == [1, 2]
+    finally:
+        docker("stop", server)
+        subprocess.run(["sh", "-c", 'rm -f "$0/filler"; cp -a "$0" "$0.old" && umount "$0" && mv -T "$0.old" "$0"', data], check=True)
+        docker("start", server)
+        platform.wait_until_healthy()
+
+
+def test_backups_of_the_last_release_are_restored_and_continued(platform, backups, url):
+    platform.sql("DROP FUNCTION platform.space, platform.remove_replaced", "postgres")
+    backups.commit = "4380a3c6"
+    first = backups.back_up()
+    backups.commit = ""
+    platform.converge()
+    backups.run("drill")
+    ask(url, "INSERT INTO notes VALUES (2)")
+    assert backups.back_up()["bases"] == first["bases"]
+    for options in (["--only=shop"], []):
+        ask(url, "DELETE FROM notes")
+        backups.restore(first["to"] - 0.002, *options)
+        assert notes(platform) == [1]
+    backups.back_up()
+    assert folders(platform) == {"pgdata"}
+
+
+def test_a_drill_fails_on_a_missing_or_damaged_segment(platform, backups, url):
+    backups.back_up()
+    fill_segments(platform, 3)
+    manifest, settings = backups.back_up(), part("settings").Settings.load(backups.home / "platform_backup.json")
+
+    def drill(later):
+        part("repository").Repository(settings, "postgresql", settings.repositories[0]).add(backups.set, manifest["from"], manifest["to"] + later)
+        return backups.refusal("drill")
+
+    name = manifest["slices"][-3]["file"]
+    (backups.set / name).write_bytes(bytes(16 << 20))
+    assert "NO_START" in drill(1)
+    (backups.set / name).unlink()
+    assert f"SLICE_MISSING: The WAL file {name} is missing" in drill(2)
+    assert "damaged" in backups.back_up()["notes"][0]
+
+
+def test_a_server_that_stays_outlives_the_restored_files(platform, backups, url, monkeypatch):
+    backups.back_up()
+    monkeypatch.setattr(part("containers"), "LABEL", servers.PREFIX)
+    program, settings = part("restore"), part("settings").Settings.load(backups.home / "platform_backup.json")
+    with part("containers").Scratch(backups.home / "key", servers.PREFIX) as scratch:
+        with program.room(settings):
+            revived = program.bring_back(settings, "postgresql", program.find(settings, "postgresql", None), None, scratch).revived
+        assert ask(f"postgresql://postgres:{revived.password}@{revived.address}/shop", "CHECKPOINT", "SELECT number FROM notes") == [(1,)]
+
+
+def test_a_backup_that_is_killed_after_it_has_collected_leaves_no_gap(platform, backups):
+    first = backups.back_up()
+    fill_segments(platform, 2)
+    with backups.start("run", stop_at="jobs.write:1:manifest.json") as killed:
+        killed.kill()
+    assert backups.back_up()["from"] == first["from"]
+
+
+def test_backups_begin_again_when_the_server_has_dropped_their_log(platform, backups):
+    first = backups.back_up()
+    fill_segments(platform, 18)
+    second = backups.back_up()
+    assert second["gap"] == second["from"] > first["to"] and "no longer keeps the log" in second["notes"][0]
+    assert backups.back_up()["from"] == second["from"]
