@@ -74,6 +74,7 @@ options:
     description:
       - Whether all members run their new release. Then etcd forgets hosts that have left, and servers restart where a parameter still needs it.
       - A lower C(max_connections) needs that, since a replica cannot go below its primary. Queries are held while the primary restarts.
+      - The module then also warns of an old Patroni, and of indexes whose collation has changed its version.
     type: bool
     default: false
   required:
@@ -114,7 +115,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates import postgresql, postgresql_fetch
-from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import accounts, poolers
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import accounts, outdated, poolers
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.accounts import quoted
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import (
     OPTION,
@@ -227,6 +228,20 @@ class Settings:
         if not wait_until(lambda: is_whole(postgresql_fetch.fetch(self.cluster)), ELECTION_TIMEOUT):
             raise ClusterError("the replicas are not in sync again")
 
+    def collation_warnings(self) -> list[str]:
+        with self.session() as session:
+            databases = [row["name"] for row in session.rows(DATABASES)]
+        found = []
+        for database in databases:
+            try:
+                with self.session(database) as session:
+                    changed = [outdated.Collation(**row) for row in session.rows(outdated.COLLATIONS)]
+            except ClusterError as exc:
+                found.append(f"The collations of the database {database} were not checked: {exc}.")
+            else:
+                found += outdated.collation_warnings(database, changed)
+        return found
+
 
 def is_whole(snapshot: postgresql.Snapshot) -> bool:
     return postgresql.primary_of(snapshot) is not None and len(postgresql.candidates(snapshot)) == len(snapshot) - 1
@@ -293,6 +308,9 @@ def main() -> None:
             time.sleep(3 * params["config"].get("loop_wait", 10))
             snapshot = postgresql_fetch.fetch(cluster)
         if params["complete"]:
+            versions = {member.name: member.patroni.version for member in snapshot}
+            for warning in outdated.patroni_warnings(versions) + settings.collation_warnings():
+                module.warn(warning)
             settings.forget_former_members(snapshot)
             settings.restart_pending(snapshot)
     except ClusterError as exc:

@@ -173,8 +173,9 @@ class Platform:
     def wait_until_healthy(self) -> None:
         wait_for("the gate has no findings", lambda: not self.findings())
 
-    def primary(self) -> str:
-        return str(wait_for("there is a primary", lambda: postgresql.primary_of(postgresql_fetch.fetch(self.cluster()))).name)
+    def primary(self, timeout: float = 300) -> str:
+        found = wait_for("there is a primary", lambda: postgresql.primary_of(postgresql_fetch.fetch(self.cluster())), timeout)
+        return str(found.name)
 
     def sql(self, statement: str, database: str = "shop") -> list[tuple[t.Any, ...]]:
         with self.cluster().server(self.primary(), database, 300) as session:
@@ -221,6 +222,17 @@ class Platform:
         names = [name for name in docker("ps", "--all", "--format={{.Names}}").split() if name.startswith((f"{PREFIX}-", f"{PREFIX}."))]
         if names:
             docker("rm", "--force", "--volumes", *names)
+
+
+@contextlib.contextmanager
+def running(home: pathlib.Path) -> t.Iterator[Platform]:
+    platform = Platform(home)
+    try:
+        platform.converge()
+        platform.start_proxies()
+        yield platform
+    finally:
+        platform.remove()
 
 
 def connect(url: str) -> t.Any:

@@ -76,6 +76,7 @@ class Patroni(Part):
     leader: str = ""
     listed: tuple[str, ...] = ()
     pending: tuple[str, ...] = ()
+    version: str = ""
 
 
 @dataclasses.dataclass(frozen=True)

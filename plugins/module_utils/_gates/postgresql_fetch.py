@@ -55,7 +55,8 @@ def patroni(cluster: Cluster, name: str) -> Patroni:
     # It cannot query a server that does not accept connections yet.
     state = "starting" if own["state"] == "unknown" else own["state"]
     listed, pending = tuple(each["name"] for each in members), tuple(sorted(own.get("pending_restart_reason", ())))
-    return Patroni(state=state, paused=bool(own.get("pause")), leader=leader, listed=listed, pending=pending)
+    paused, version = bool(own.get("pause")), own["patroni"]["version"]
+    return Patroni(state=state, paused=paused, leader=leader, listed=listed, pending=pending, version=version)
 
 
 def etcd(cluster: Cluster, name: str) -> Etcd:

@@ -26,13 +26,8 @@ pytestmark = [pytest.mark.servers, pytest.mark.skipif(not servers.IMAGE, reason=
 
 @pytest.fixture(scope="module")
 def platform(tmp_path_factory):
-    found = servers.Platform(tmp_path_factory.mktemp("postgresql"))
-    try:
-        found.converge()
-        found.start_proxies()
+    with servers.running(tmp_path_factory.mktemp("postgresql")) as found:
         yield found
-    finally:
-        found.remove()
 
 
 def ask(url, *statements):
@@ -242,6 +237,38 @@ def test_a_removed_user_leaves_its_data(platform):
     platform.play(("pg1", [hook("settle", vars={"postgresql_accounts": [{**user, "state": "absent"}]})]))
     assert platform.sql("SELECT tableowner, to_regrole('reports') FROM pg_tables WHERE tablename = 'kept'", "reports") == [("owner_reports", None)]
     platform.sql("DROP DATABASE reports WITH (FORCE)")
+
+
+def test_a_changed_collation_is_reported_until_its_indexes_are_rebuilt(platform):
+    def warned():
+        """The statements that the run asks for, by database."""
+        shown = platform.play(("pg1", [hook("settle", vars={"platform_secure_logging": True})]))
+        return dict(re.findall(r"WARNING.*sort order.* the database (\w+).*run: (.*);", shown))
+
+    platform.sql("CREATE DATABASE sorted TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'pt'")
+    platform.sql("""
+        CREATE TABLE "Column" (name text COLLATE "pt-x-icu" UNIQUE);
+        CREATE DOMAIN word AS text COLLATE "pt-x-icu";
+        CREATE TABLE domain (name word UNIQUE);
+        CREATE TABLE predicate (name text);
+        CREATE INDEX ON predicate (name) WHERE name > 'm' COLLATE "pt-x-icu";
+        CREATE TABLE unaffected (name text UNIQUE)
+    """)
+    assert warned() == {}
+    # As if an image with an older ICU had created them.
+    platform.sql("UPDATE pg_collation SET collversion = '1.0' WHERE collprovider = 'i'")
+    platform.sql("UPDATE pg_database SET datcollversion = '1.0' WHERE datname = 'sorted'")
+    advice = warned()
+    rebuilds = "".join(f"REINDEX TABLE CONCURRENTLY public.{name}; " for name in ('"Column"', "domain", "predicate"))
+    assert advice == {
+        "shop": rebuilds + 'ALTER COLLATION "pt-x-icu" REFRESH VERSION',
+        "sorted": "REINDEX DATABASE CONCURRENTLY sorted; ALTER DATABASE sorted REFRESH COLLATION VERSION",
+    }
+    for database, statements in advice.items():
+        for statement in statements.split(";"):
+            platform.sql(statement, database)
+    assert warned() == {}
+    platform.sql("DROP DATABASE sorted")
 
 
 def test_every_metric_of_the_alerts_is_there(platform):
