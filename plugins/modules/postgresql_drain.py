@@ -22,7 +22,7 @@ extends_documentation_fragment:
 attributes:
   check_mode:
     support: full
-    description: Tells who would become the primary.
+    description: Names a replica that could become the primary.
   diff_mode:
     support: none
     description: There is nothing to show.
@@ -84,14 +84,16 @@ connections_left:
 
 import concurrent.futures
 import contextlib
+import functools
 import time
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gates import postgresql, postgresql_fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import poolers
-from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import OPTION, Cluster, ClusterError, cluster_of, wait_until
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import OPTION, Cluster, ClusterError, Session, cluster_of, wait_until
 
 # The applications' proxies check a member every two seconds.
 NOTICE = 2.5
@@ -108,29 +110,49 @@ def tell_router(cluster: Cluster, name: str, path: str) -> bool:
     return False
 
 
-def switch_over(cluster: Cluster, old: str, new: str, reachable: t.Sequence[str], pause_timeout: float, force: bool) -> float:
-    """Returns the seconds for which queries were held. Raises ClusterError."""
+def promoted(replicas: t.Mapping[str, Session]) -> str:
+    for name, session in replicas.items():
+        with contextlib.suppress(ClusterError):
+            if not session.value("SELECT pg_is_in_recovery()"):
+                return name
+    return ""
+
+
+def leader_among(cluster: Cluster, names: t.Iterable[str]) -> str:
+    for name in names:
+        with contextlib.suppress(ClusterError):
+            if cluster.request(name, "patroni", "GET", "/primary")[0] == 200:
+                return name
+    return ""
+
+
+def switch_over(cluster: Cluster, snapshot: postgresql.Snapshot, old: str, pause_timeout: float, force: bool) -> tuple[str, float]:
+    """Returns the new primary, and the seconds for which queries were held. Raises ClusterError.
+
+    The replicas elect it. Patroni would promote a named candidate without comparing its log with that of the others,
+    and these would sleep for two seconds before they follow it and confirm its commits.
+    """
+    others = [member.name for member in snapshot if member.name != old and not member.server.error]
+    reachable = [member.name for member in snapshot if not member.router.error]
     # The shutdown has little left to write then.
     with cluster.server(old, timeout=CHECKPOINT_TIMEOUT) as session:
         session.rows("CHECKPOINT")
-    with concurrent.futures.ThreadPoolExecutor(1) as pool, cluster.server(new) as successor:
+    with concurrent.futures.ThreadPoolExecutor(1) as pool, contextlib.ExitStack() as stack:
+        replicas = {name: stack.enter_context(cluster.server(name)) for name in others}
         with poolers.paused(cluster, reachable, pause_timeout, force) as began:
-            # Patroni answers a second or two after the promotion, which the clients need not wait for.
-            asked = pool.submit(cluster.call, old, "patroni", "POST", "/switchover", {"leader": old, "candidate": new}, PROMOTION_TIMEOUT)
-
-            def is_promoted() -> bool:
-                return not successor.value("SELECT pg_is_in_recovery()")
-
-            wait_until(lambda: asked.done() or is_promoted(), PROMOTION_TIMEOUT, 0.02)
-            if wait_until(is_promoted, 0):
-                for name in reachable:
-                    tell_router(cluster, name, f"/primary/{new}")
+            # Patroni answers once the lock has moved, which can be before the promotion or a second after it.
+            asked = pool.submit(cluster.call, old, "patroni", "POST", "/switchover", {"leader": old}, PROMOTION_TIMEOUT)
+            wait_until(lambda: promoted(replicas) or (asked.done() and asked.exception()), PROMOTION_TIMEOUT, 0.02)
+            new = promoted(replicas)
+            if new:
+                together({name: functools.partial(tell_router, cluster, name, f"/primary/{new}") for name in reachable})
         held = time.monotonic() - began
         problem = asked.exception()
     # The new primary's Patroni has the last word: the old one gives up waiting early.
-    if not wait_until(lambda: cluster.request(new, "patroni", "GET", "/primary")[0] == 200, PROMOTION_TIMEOUT):
-        raise ClusterError(f"{new} has not become the primary: {problem or 'Patroni gave no reason'}")
-    return held
+    new = wait_until(lambda: leader_among(cluster, others), PROMOTION_TIMEOUT)
+    if not new:
+        raise ClusterError(f"no replica has become the primary: {problem or 'Patroni gave no reason'}")
+    return new, held
 
 
 def drain(cluster: Cluster, params: t.Mapping[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
@@ -145,16 +167,16 @@ def drain(cluster: Cluster, params: t.Mapping[str, t.Any], check_mode: bool) -> 
         raise ClusterError("no replica is in sync, so none can replace the primary")
     if tell_router(cluster, name, "/drain"):
         time.sleep(NOTICE)
-    reachable = [member.name for member in snapshot if not member.router.error]
     for attempt in range(1, ATTEMPTS + 1) if successor else ():
+        force = params["force"] and attempt == ATTEMPTS
         try:
-            held = switch_over(cluster, name, successor, reachable, params["pause_timeout"], params["force"] and attempt == ATTEMPTS)
+            elected, held = switch_over(cluster, snapshot, name, params["pause_timeout"], force)
         except poolers.Busy as exc:
             if attempt == ATTEMPTS:
                 raise ClusterError(f"{exc}, {ATTEMPTS} times. It is still the primary. Find them in pg_stat_activity, or abort them by force") from exc
             time.sleep(params["pause_timeout"])
         else:
-            result["paused_seconds"] = round(held, 2)
+            result.update(successor=elected, paused_seconds=round(held, 2))
             break
     return {**result, "connections_left": poolers.close_clients(cluster, name, params["drain_timeout"])}
 
