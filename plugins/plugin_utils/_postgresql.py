@@ -65,6 +65,8 @@ def config(
         "random_page_cost": 1.1,
         "wal_compression": "lz4",
         "log_lock_waits": "on",
+        # Commits on a new primary wait until a replica follows it. By default a replica tries only every 5 s.
+        "wal_retrieve_retry_interval": "250ms",
         # A client on a host that lost power would keep its locks for two hours.
         "tcp_keepalives_idle": 30,
         "tcp_keepalives_interval": 10,
@@ -75,13 +77,17 @@ def config(
         "ttl": ttl,
         "loop_wait": 2,
         # A primary that is cut off must step down before its lock expires. Beyond loop_wait and this timeout, Patroni takes up to 7 s to give up on
-        # etcd and the other members.
-        "retry_timeout": max(3, (ttl - 10) // 2),
+        # etcd and the other members. It gives each member of etcd a third of this timeout, which has to outlast an
+        # election of up to 2 s (start_etcd.py): while a host is down, the failsafe mode cannot keep the primary.
+        "retry_timeout": max(3, (ttl - 6) // 2),
         # A primary whose server has crashed is replaced, where its recovery would take longer than an election.
         "primary_start_timeout": ttl,
         # A commit waits for any one replica, so the restart of the other delays nothing. Without a replica nothing is acknowledged.
         "synchronous_mode": "quorum" if members > 1 else False,
         "synchronous_mode_strict": members > 1,
+        # No limit: the quorum elects a replica that has every acknowledged commit. In a bulk load both replicas can
+        # be further behind than the default of 1 MiB, and then neither would be promoted.
+        "maximum_lag_on_failover": 2**50,
         # Without etcd the primary goes on for as long as it reaches all members.
         "failsafe_mode": True,
         "member_slots_ttl": "24h",

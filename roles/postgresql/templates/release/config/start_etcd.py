@@ -126,8 +126,9 @@ class Etcd:
             "initial-cluster-state": state,
             **tls,
             **{f"peer-{name}": value for name, value in tls.items()},
-            "heartbeat-interval": 200,
-            "election-timeout": 2000,
+            # An election takes up to twice its timeout, and Patroni's retry_timeout is chosen to outlast it.
+            "heartbeat-interval": 100,
+            "election-timeout": 1000,
             "auto-compaction-retention": "1h",
             "snapshot-count": 10000,
             "log-level": "warn",
