@@ -1,12 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which poolers are told of a migration. tests/e2e/postgresql/test_availability.py has the effect on real ones."""
 
+import pytest
 from plays import HERE, NOWHERE, run_playbook, write_files
+
+pytestmark = pytest.mark.servers
 
 IMAGE = f"example.org/app@sha256:{'0' * 64}"
 
 
-def test_a_failed_migration_reaches_the_poolers_that_answer_if_the_application_uses_them(tmp_path):
+@pytest.mark.parametrize("name", ["app", "app_kubernetes"])
+def test_a_failed_migration_reaches_the_poolers_that_answer_if_the_application_uses_them(tmp_path, name):
     """Each application has a host of its name. Its before_deploy fails, since no release is staged."""
     apps = {
         "shop": {"image": IMAGE, "hosts": "app", "before_deploy": "migrate", "uses": {"postgresql": {}}},
@@ -25,7 +29,7 @@ def test_a_failed_migration_reaches_the_poolers_that_answer_if_the_application_u
         "migrate_phase": "expand",
     }
     groups = {"postgresql": {"hosts": {"pg1": {}, "pg2": NOWHERE, "pg3": {}}}, "app": {"hosts": dict.fromkeys(apps)}}
-    role = {"name": "novacorrente.platform.app", "tasks_from": "migrate.yml", "rolespec_validate": False}
+    role = {"name": f"novacorrente.platform.{name}", "tasks_from": "migrate.yml", "rolespec_validate": False}
     rescue = {"ansible.builtin.debug": {"msg": "{{ tier }} failed in {{ ansible_failed_task.name }}"}}
     tasks = [{"block": [{"ansible.builtin.include_role": role}], "rescue": [rescue]}]
     files = {
