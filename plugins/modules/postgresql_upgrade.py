@@ -1,0 +1,221 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+---
+module: postgresql_upgrade
+short_description: Run one step of a major upgrade of PostgreSQL
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - The steps of the playbook C(postgresql_upgrade), which also takes the lock, makes backups and does a dry run.
+  - Run each step on all members before the next. Their image must have both major versions.
+  - If the module is killed during the switch, the members complete it or roll it back by themselves.
+extends_documentation_fragment:
+  - novacorrente.platform.postgresql
+attributes:
+  check_mode:
+    support: partial
+    description: Every step only checks versions, extensions and free space.
+  diff_mode:
+    support: none
+    description: RV(changes) says what was done.
+  idempotent:
+    support: full
+    description: A step that is done changes nothing.
+  platform:
+    support: full
+    platforms: posix
+    description: The platforms the module runs on.
+options:
+  step:
+    description:
+      - V(check) checks versions, extensions and free space, and runs C(pg_upgrade --check) on the primary.
+      - V(switch) converts the data of all members while the poolers hold queries.
+      - V(update) updates extensions and statistics, and rebuilds the indexes that depend on rules for text.
+      - V(clean) removes the old data directory.
+    type: str
+    choices: [check, switch, update, clean]
+    required: true
+  member:
+    description: Name of the member on this host.
+    type: str
+    required: true
+  version:
+    description: The new major version.
+    type: int
+    required: true
+  image:
+    description: The image that the member must be running.
+    type: str
+    required: true
+  root:
+    description: The directory of all tiers.
+    type: path
+    default: /srv/platform
+  pause_timeout:
+    description: Seconds for which new queries are held while running transactions end. It tries three times.
+    type: float
+    default: 5
+  timeout:
+    description: Seconds after which a conversion is rolled back.
+    type: int
+    default: 25
+"""
+
+EXAMPLES = r"""
+- name: Check whether this member can be upgraded
+  novacorrente.platform.postgresql_upgrade:
+    step: check
+    member: "{{ inventory_hostname }}"
+    version: 18
+    image: "{{ platform_images.postgresql }}"
+    cluster:
+      members: "{{ groups['postgresql'] | novacorrente.platform.members(hostvars, 5432) }}"
+      login: "{{ postgresql_login }}"
+      tls_directory: /srv/platform/postgresql/live/tls
+"""
+
+RETURN = r"""
+running:
+  description: The member's major version before this step.
+  returned: success
+  type: int
+unfinished:
+  description: Whether the member had switched, and the step V(clean) had not run yet.
+  returned: success
+  type: bool
+changes:
+  description: What was changed.
+  returned: success
+  type: list
+  elements: str
+"""
+
+import os
+import signal
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._engine import Engine
+from ansible_collections.novacorrente.platform.plugins.module_utils._gates import postgresql, postgresql_fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import upgrade_checks, upgrade_databases
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import OPTION, ClusterError, cluster_of, wait_until
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.upgrade_switch import Switch, run_step
+from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import Releases
+from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeError
+
+SYNC_TIMEOUT = 60.0
+
+
+class Upgrade:
+    """Each step is a method, which returns its changes."""
+
+    def __init__(self, module: AnsibleModule) -> None:
+        self.module, self.params, self.cluster = module, module.params, cluster_of(module)
+        self.name, self.version = self.params["member"], self.params["version"]
+        if self.name not in self.cluster.members:
+            raise ClusterError(f"member is {self.name!r}; accepted is one of {', '.join(self.cluster.members)}")
+        self.releases = Releases(self.params["root"], "postgresql")
+        self.container = self.server_container()
+        self.member = upgrade_checks.Installation(**run_step(self.container, "describe", self.version))
+        self.switched = self.member.running == self.version
+
+    def has_image(self, release: str) -> bool:
+        return self.params["image"] in self.releases.recorded(release).get("images", [])
+
+    def server_container(self) -> str:
+        for container in Engine(self.module, self.releases).containers():
+            steps = os.path.join(self.releases.path(container.release), "config", "upgrade_steps.py")
+            if container.service == "server" and self.has_image(container.release) and os.path.exists(steps):
+                return container.name
+        raise ClusterError(f"The member does not run the current release of {self.params['image']}. Run site.yml first")
+
+    def is_primary(self) -> bool:
+        with self.cluster.server(self.name) as session:
+            return not session.value("SELECT pg_is_in_recovery()")
+
+    def is_in_sync(self) -> bool:
+        return len(postgresql.candidates(postgresql_fetch.fetch(self.cluster))) == len(self.cluster.members) - 1
+
+    def check(self) -> list[str]:
+        if self.switched:
+            return []
+        names = upgrade_databases.names(self.cluster, self.name)
+        databases = [upgrade_databases.describe(self.cluster, self.name, name) for name in names]
+        tablespaces = upgrade_databases.tablespaces(self.cluster, self.name)
+        problems = upgrade_checks.problems(self.version, self.member, databases, tablespaces)
+        if problems:
+            raise ClusterError(" ".join(problems))
+        if self.is_primary() and not self.module.check_mode:
+            try:
+                run_step(self.container, "prepare", self.version)
+            finally:
+                run_step(self.container, "conclude")
+        return []
+
+    def switch(self) -> list[str]:
+        if self.switched or not self.is_primary():
+            return []
+        if not wait_until(self.is_in_sync, SYNC_TIMEOUT, 2):
+            raise ClusterError("Nothing was changed: not all replicas are in sync")
+        # The poolers have to be resumed, even if the controller is gone.
+        signal.signal(signal.SIGHUP, signal.SIG_IGN)
+        switch = Switch(self.cluster, self.name, self.container, os.path.join(self.releases.base, "data", "server"))
+        switch.run(self.version, self.params["pause_timeout"], self.params["timeout"])
+        parts = ", ".join(f"{part} at {seconds} s" for part, seconds in switch.seconds.items())
+        return [f"PostgreSQL {self.member.running} -> {self.version}: queries waited {switch.seconds['resumed']} s ({parts})"]
+
+    def update(self) -> list[str]:
+        if not self.switched:
+            raise ClusterError(f"The member still runs PostgreSQL {self.member.running}. Run the upgrade again")
+        if not self.member.unfinished:
+            return []
+        # rollback.yml must not return to an image that cannot open the data.
+        self.releases.set_proven([entry for entry in self.releases.proven() if self.has_image(entry["release"])])
+        changes = []
+        for name in upgrade_databases.names(self.cluster, self.name) if self.is_primary() else ():
+            changes += upgrade_databases.update(self.cluster, self.name, name)
+        return changes
+
+    def clean(self) -> list[str]:
+        run_step(self.container, "conclude")
+        return [f"{self.name}: old data directory removed"] if self.member.unfinished else []
+
+
+def main() -> None:
+    steps = {"check": Upgrade.check, "switch": Upgrade.switch, "update": Upgrade.update, "clean": Upgrade.clean}
+    module = AnsibleModule(
+        argument_spec={
+            "cluster": OPTION,
+            "step": {"type": "str", "choices": list(steps), "required": True},
+            "member": {"type": "str", "required": True},
+            "version": {"type": "int", "required": True},
+            "image": {"type": "str", "required": True},
+            "root": {"type": "path", "default": "/srv/platform"},
+            "pause_timeout": {"type": "float", "default": 5},
+            "timeout": {"type": "int", "default": 25},
+        },
+        supports_check_mode=True,
+    )
+    if module.params["timeout"] < 1:
+        module.fail_json(msg=f"timeout is {module.params['timeout']}; accepted is at least 1.")
+    try:
+        if not module.check_mode:
+            Journal(module.params["root"]).claim()
+        upgrade = Upgrade(module)
+        changes = steps["check" if module.check_mode else module.params["step"]](upgrade)
+    except (ClusterError, TreeError, OSError) as exc:
+        module.fail_json(msg=f"{str(exc).rstrip('.')}.")
+    member = upgrade.member
+    module.exit_json(changed=bool(changes), changes=changes, running=member.running, unfinished=member.unfinished)
+
+
+if __name__ == "__main__":
+    main()
