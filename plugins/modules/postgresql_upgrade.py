@@ -14,7 +14,7 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - The steps of the playbook C(postgresql_upgrade), which also takes the lock, makes backups and does a dry run.
-  - Run each step on all members before the next. Their image must have both major versions.
+  - Run V(switch) on the primary, and the other steps on all members. Their image must have both major versions.
   - If the module is killed during the switch, the members complete it or roll it back by themselves.
 extends_documentation_fragment:
   - novacorrente.platform.postgresql
@@ -86,6 +86,10 @@ running:
   description: The member's major version before this step.
   returned: success
   type: int
+primary:
+  description: Whether the member is the primary.
+  returned: success
+  type: bool
 unfinished:
   description: Whether the member had switched, and the step V(clean) had not run yet.
   returned: success
@@ -126,6 +130,8 @@ class Upgrade:
         self.container = self.server_container()
         self.member = upgrade_checks.Installation(**run_step(self.container, "describe", self.version))
         self.switched = self.member.running == self.version
+        with self.cluster.server(self.name) as session:
+            self.primary = not session.value("SELECT pg_is_in_recovery()")
 
     def has_image(self, release: str) -> bool:
         return self.params["image"] in self.releases.recorded(release).get("images", [])
@@ -136,10 +142,6 @@ class Upgrade:
             if container.service == "server" and self.has_image(container.release) and os.path.exists(steps):
                 return container.name
         raise ClusterError(f"The member does not run the current release of {self.params['image']}. Run site.yml first")
-
-    def is_primary(self) -> bool:
-        with self.cluster.server(self.name) as session:
-            return not session.value("SELECT pg_is_in_recovery()")
 
     def is_in_sync(self) -> bool:
         return len(postgresql.candidates(postgresql_fetch.fetch(self.cluster))) == len(self.cluster.members) - 1
@@ -153,7 +155,7 @@ class Upgrade:
         problems = upgrade_checks.problems(self.version, self.member, databases, tablespaces)
         if problems:
             raise ClusterError(" ".join(problems))
-        if self.is_primary() and not self.module.check_mode:
+        if self.primary and not self.module.check_mode:
             try:
                 run_step(self.container, "prepare", self.version)
             finally:
@@ -161,7 +163,7 @@ class Upgrade:
         return []
 
     def switch(self) -> list[str]:
-        if self.switched or not self.is_primary():
+        if self.switched or not self.primary:
             return []
         if not wait_until(self.is_in_sync, SYNC_TIMEOUT, 2):
             raise ClusterError("Nothing was changed: not all replicas are in sync")
@@ -180,7 +182,7 @@ class Upgrade:
         # rollback.yml must not return to an image that cannot open the data.
         self.releases.set_proven([entry for entry in self.releases.proven() if self.has_image(entry["release"])])
         changes = []
-        for name in upgrade_databases.names(self.cluster, self.name) if self.is_primary() else ():
+        for name in upgrade_databases.names(self.cluster, self.name) if self.primary else ():
             changes += upgrade_databases.update(self.cluster, self.name, name)
         return changes
 
@@ -213,8 +215,8 @@ def main() -> None:
         changes = steps["check" if module.check_mode else module.params["step"]](upgrade)
     except (ClusterError, TreeError, OSError) as exc:
         module.fail_json(msg=f"{str(exc).rstrip('.')}.")
-    member = upgrade.member
-    module.exit_json(changed=bool(changes), changes=changes, running=member.running, unfinished=member.unfinished)
+    facts = {"running": upgrade.member.running, "unfinished": upgrade.member.unfinished, "primary": upgrade.primary}
+    module.exit_json(changed=bool(changes), changes=changes, **facts)
 
 
 if __name__ == "__main__":

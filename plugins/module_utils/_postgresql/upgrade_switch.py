@@ -178,6 +178,7 @@ class Switch:
         step.answer()
         self.reached("converted")
         self.on_replicas(send_catalogs, f"{self.volume}/{ARCHIVE}", self.attempt)
+        self.reached("sent")
         step.tell("commit")
         step.answer()
         self.reached("decided")

@@ -75,7 +75,7 @@ def pg_upgrade(*options: str) -> None:
         run(programs(major_of(NEW)) / "pg_upgrade", *old, *new, *common, *options)
     except StepError as exc:
         # Its message only names these files, which are removed with the new directory.
-        files = [file for file in NEW.glob("pg_upgrade_output.d/**/*.*") if file.name in str(exc)]
+        files = [file for file in NEW.glob("pg_upgrade_output.d/*/**/*.*") if file.name in str(exc)]
         details = [f"{file.name}: {file.read_text(encoding='utf-8', errors='replace')[-900:]}" for file in files]
         raise StepError("\n".join([str(exc), *details])) from None
 
