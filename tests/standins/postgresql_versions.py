@@ -17,6 +17,7 @@ CREATE EXTENSION IF NOT EXISTS pg_trgm;
 CREATE EXTENSION IF NOT EXISTS vector;
 CREATE COLLATION german (provider = icu, locale = 'de');
 CREATE TABLE things (id serial PRIMARY KEY, name text COLLATE german UNIQUE, note text, place vector(2));
+ALTER TABLE things ALTER note SET (n_distinct = -1);
 CREATE INDEX things_note ON things USING gin (note gin_trgm_ops);
 INSERT INTO things (name, note, place) SELECT 'Ä' || n, md5(n::text), ARRAY[n, 1] FROM generate_series(1, 20000) n;
 UPDATE things SET note = (SELECT string_agg(note, '') FROM things) WHERE id = 1;

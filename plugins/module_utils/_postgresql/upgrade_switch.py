@@ -186,6 +186,15 @@ class Switch:
     def leads(self) -> bool:
         return self.cluster.request(self.primary, "patroni", "GET", "/primary", timeout=2)[0] == 200
 
+    def has_replica(self, primary: Session) -> bool:
+        if primary.value(CONFIRMING):
+            return True
+        # A replica that came too early would try again after five seconds, or at a reload.
+        for name in self.replicas:
+            with contextlib.suppress(ClusterError), self.cluster.server(name) as session:
+                session.rows("SELECT pg_reload_conf() WHERE NOT EXISTS (SELECT FROM pg_stat_wal_receiver)")
+        return False
+
     def wait_for_writes(self) -> int:
         """Returns the major version that the primary has started with."""
         if not wait_until(self.leads, START_TIMEOUT, 0.1):
@@ -193,7 +202,7 @@ class Switch:
         self.reached("started")
         with self.cluster.server(self.primary) as session:
             if self.replicas:
-                wait_until(lambda: session.value(CONFIRMING), START_TIMEOUT, 0.05)
+                wait_until(lambda: self.has_replica(session), START_TIMEOUT, 0.15)
             major = int(session.value(MAJOR))
         for name in self.cluster.members:
             with contextlib.suppress(ClusterError):

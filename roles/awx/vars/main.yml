@@ -45,6 +45,9 @@ __awx_questions:
   remove_host: {title: Host, help: A host that is in the inventory and in none of its groups., required: true}
   mongodb_finalize_confirm: *confirm
   mongodb_finalize_burn_in: {title: Burn-in, help: Seconds that the new version must have been in use., default: 604800, min: 0, max: 31536000}
+  postgresql_upgrade_to: {title: Version, help: "The new major version, such as 18.", required: true}
+  postgresql_upgrade_timeout: {title: Timeout, help: Seconds after which the conversion is rolled back., default: 25, min: 1, max: 86400}
+  postgresql_upgrade_confirm: {title: Confirmation, help: Type the inventory's platform_name. Blank for a dry run.}
   neo4j_rebuild_member: {title: Member, help: The host whose graph is emptied and rebuilt., required: true}
   neo4j_rebuild_from: {title: Copy from, help: The host that gives a dump. Blank to replay the whole outbox.}
   neo4j_rebuild_outage: {title: Accept an outage, help: Whether reads of the graph may fail during the dump., choices: *boolean, default: "false"}
@@ -121,6 +124,9 @@ __awx_templates:
   remove_host: {description: Take a host out of the platform., survey: [remove_host]}
   contract: {description: Remove the data that only older releases of the API need., survey: [contract_confirm]}
   mongodb_finalize: {description: Finalize an upgrade of MongoDB., survey: [mongodb_finalize_burn_in, mongodb_finalize_confirm]}
+  postgresql_upgrade:
+    description: Upgrade PostgreSQL to another major version.
+    survey: [postgresql_upgrade_to, postgresql_upgrade_timeout, postgresql_upgrade_confirm]
   neo4j_rebuild: {description: Rebuild a member of Neo4j., survey: [neo4j_rebuild_member, neo4j_rebuild_from, neo4j_rebuild_outage]}
   run_pipeline: {for: deployer, description: Run the data pipeline now., survey: [run_tables, run_timeout]}
   host: {description: Prepare the hosts. A step of site., check: true}

@@ -48,6 +48,7 @@ JOBS: list[tuple[str, dict[str, object]]] = [
 WITHOUT_SUBJECT: dict[str, tuple[dict[str, object], str]] = {
     "contract": ({"contract_confirm": NAME}, "example API"),
     "neo4j_rebuild": ({"neo4j_rebuild_member": "node1"}, "Nothing was changed"),
+    "postgresql_upgrade": ({"postgresql_upgrade_to": "18"}, "has no PostgreSQL"),
     "remove_host": ({"remove_host": "node1"}, "still in the groups"),
     "scan_images": ({}, "database"),
 }

@@ -38,7 +38,7 @@ for _ in range(20000):
 
 
 def on(host, *words):
-    return lab_hosts.docker("exec", lab_hosts.present()[host], *words).strip()
+    return lab_hosts.docker("exec", f"{support.LAB}-{host}", *words).strip()
 
 
 class Site:

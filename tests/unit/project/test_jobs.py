@@ -23,6 +23,7 @@ ANSWERS = {
     "disaster_recovery": {"restore_confirm": NAME},
     "contract": {"contract_confirm": NAME},
     "mongodb_finalize": {"mongodb_finalize_confirm": NAME},
+    "postgresql_upgrade": {"postgresql_upgrade_to": "18"},
     "neo4j_rebuild": {"neo4j_rebuild_member": "node1"},
 }
 # They ask no host before they refuse, or have none in this project.
@@ -31,6 +32,7 @@ WITHOUT_HOST = {
     "contract": "Demand the confirmation",
     "mongodb_finalize": "verified by a restore",
     "neo4j_rebuild": "FAILED",
+    "postgresql_upgrade": "has no PostgreSQL",
     "prometheus": "no hosts matched",
     "run_pipeline": "no hosts matched",
 }

@@ -8,6 +8,7 @@
     platform-backup prune                        remove old snapshots of this host's repositories, read a part of the rest, and spread the escrow
     platform-backup drill [--to TIME]            restore all beside the platform, compare, start the API on it; then see that damage is noticed
     platform-backup beside [TIER ...] [--to TIME] [--hours N]    restore into servers on this host that stay for some hours, to copy from them by hand
+    platform-backup try-upgrade --version N      upgrade a restored copy of PostgreSQL to that major version, and remove it
     platform-backup end                          remove these servers now
     platform-backup restore TIER ... [--to TIME] [--only NAME] --into-place < logins.json
 
@@ -22,6 +23,7 @@ import json
 import sys
 import typing as t
 
+from . import postgresql_upgrade
 from .drill import drill
 from .jobs import SYSTEMS, back_up, backed_up, enter, renew, spread_escrow, state_of
 from .repository import iso
@@ -53,7 +55,7 @@ def status(settings: Settings, tiers: t.Sequence[str]) -> Json:
 
 def main(arguments: t.Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="platform-backup", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("command", choices=["run", "base", "ledger", "status", "prune", "drill", "beside", "end", "restore"])
+    parser.add_argument("command", choices=["run", "base", "ledger", "status", "prune", "drill", "beside", "end", "restore", "try-upgrade"])
     parser.add_argument("tiers", nargs="*", metavar="TIER", help=f"{', '.join(SYSTEMS)}; all of the platform where none is named")
     parser.add_argument("--to", type=moment, metavar="TIME")
     parser.add_argument("--hours", type=float, default=8, help="how long the servers of `beside` stay, the time of the restore included; 8 by default")
@@ -66,6 +68,7 @@ def main(arguments: t.Sequence[str]) -> int:
     parser.add_argument("--recovery", action="store_true", help="leave alone what the recovery has brought back (recovery.json)")
     parser.add_argument("--sure", action="store_true", help="remove old snapshots also where these are most of all")
     parser.add_argument("--repair", action="store_true", help="first take out of all snapshots what their repository has lost (docs/runbooks.md)")
+    parser.add_argument("--version", type=int, metavar="N", help="the major version for `try-upgrade`")
     parser.add_argument("--settings", default=FILE, metavar="FILE", help="another description of the platform, such as one with another repository")
     given = parser.parse_args(arguments)
     settings = Settings.load(given.settings)
@@ -101,6 +104,8 @@ def main(arguments: t.Sequence[str]) -> int:
         problems = answer["wrong"]
     elif given.command == "beside":
         answer = beside(settings, tiers, given.to, given.hours)
+    elif given.command == "try-upgrade":
+        answer = postgresql_upgrade.dry_run(settings, given.version)
     elif given.command == "end":
         end(settings)
     else:

@@ -47,8 +47,9 @@ class Copy:
             return docker("exec", "--env=PGOPTIONS=--client_min_messages=error", self.container, *command)
         except Failure as exc:
             files = [file for file in self.new.glob("pg_upgrade_output.d/*/**/*.*") if file.name in str(exc)]
-            details = [file.read_text(encoding="utf-8", errors="replace")[-900:] for file in files]
-            raise Failure("UPGRADE", "\n".join([f"{program} of PostgreSQL {self.major}: {exc}", *details])) from exc
+            logs = "".join(file.read_text(encoding="utf-8", errors="replace") for file in files)
+            cause = logs.partition("Command was:")[0][-600:] or exc
+            raise Failure("UPGRADE", f"{program} of PostgreSQL {self.major} failed: {cause}") from exc
 
     def configure(self, directory: pathlib.Path) -> None:
         """The member's own settings name files that this host does not have."""

@@ -42,7 +42,8 @@ def answer(**facts: t.Any) -> None:
 def run(*words: str | pathlib.Path) -> str:
     done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
     if done.returncode:
-        raise StepError(f"{os.path.basename(words[0])} failed: {(done.stdout + done.stderr).strip()[-900:]}")
+        said = "\n".join(line for line in (done.stdout + done.stderr).splitlines() if not line.endswith(" ok"))
+        raise StepError(f"{os.path.basename(words[0])} failed: {said[-900:]}")
     return done.stdout
 
 
@@ -76,7 +77,8 @@ def pg_upgrade(*options: str) -> None:
     except StepError as exc:
         # Its message only names these files, which are removed with the new directory.
         files = [file for file in NEW.glob("pg_upgrade_output.d/*/**/*.*") if file.name in str(exc)]
-        details = [f"{file.name}: {file.read_text(encoding='utf-8', errors='replace')[-900:]}" for file in files]
+        texts = [file.read_text(encoding="utf-8", errors="replace") for file in files]
+        details = [text.partition("Command was:")[0][-600:] for text in texts]
         raise StepError("\n".join([str(exc), *details])) from None
 
 
