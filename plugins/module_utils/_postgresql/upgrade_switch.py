@@ -30,7 +30,8 @@ STEPS = "python3 -B /etc/platform/upgrade_steps.py"
 ARCHIVE = "upgrade/catalogs.tar.zst"
 BLOCK = 2 * 2**20
 ATTEMPTS = 3
-START_TIMEOUT = 60.0
+# Seconds after which a replica may have taken over, and after which nobody is awaited any longer.
+RESTART_TIMEOUT, START_TIMEOUT = 15.0, 90.0
 # The catalogs have the verifiers of all passwords.
 UNLOGGED = """
 SET log_statement = none; SET log_min_error_statement = panic; SET log_min_duration_statement = -1;
@@ -96,6 +97,13 @@ def send_catalogs(session: Session, archive: str, attempt: str) -> None:
     run_on_replica(session, f"receive {attempt}")
 
 
+def announce_decision(session: Session) -> None:
+    """A replica that restarts does not answer, and one that is lost reads the decision when it starts."""
+    session.timeout = 2
+    with contextlib.suppress(ClusterError):
+        run_on_replica(session, "conclude")
+
+
 class Switch:
     """``volume`` is the server's on this host. ``seconds`` tells when each part of the pause ended."""
 
@@ -136,9 +144,7 @@ class Switch:
             except ClusterError as exc:
                 cause = str(exc)
                 step.close()
-            # A replica that restarts does not answer.
-            with contextlib.suppress(ClusterError):
-                self.on_replicas(run_on_replica, "conclude")
+            self.on_replicas(announce_decision)
             step.close()
             running = self.wait_for_writes()
         self.reached("resumed")
@@ -183,8 +189,12 @@ class Switch:
         step.answer()
         self.reached("decided")
 
-    def leads(self) -> bool:
-        return self.cluster.request(self.primary, "patroni", "GET", "/primary", timeout=2)[0] == 200
+    def leader_among(self, names: t.Iterable[str]) -> str:
+        for name in names:
+            with contextlib.suppress(ClusterError):
+                if self.cluster.request(name, "patroni", "GET", "/primary", timeout=2)[0] == 200:
+                    return name
+        return ""
 
     def has_replica(self, primary: Session) -> bool:
         if primary.value(CONFIRMING):
@@ -197,14 +207,16 @@ class Switch:
 
     def wait_for_writes(self) -> int:
         """Returns the major version that the primary has started with."""
-        if not wait_until(self.leads, START_TIMEOUT, 0.1):
-            raise ClusterError(f"{self.primary} has not returned as the primary. Check status.yml, and run this again")
+        leader = wait_until(lambda: self.leader_among([self.primary]), RESTART_TIMEOUT, 0.1)
+        leader = leader or wait_until(lambda: self.leader_among(self.cluster.members), START_TIMEOUT)
+        if not leader:
+            raise ClusterError("No member has returned as the primary. Check status.yml, and run the upgrade again")
         self.reached("started")
-        with self.cluster.server(self.primary) as session:
+        with self.cluster.server(leader) as session:
             if self.replicas:
                 wait_until(lambda: self.has_replica(session), START_TIMEOUT, 0.15)
             major = int(session.value(MAJOR))
         for name in self.cluster.members:
             with contextlib.suppress(ClusterError):
-                self.cluster.call(name, "router", "POST", f"/primary/{self.primary}", timeout=2)
+                self.cluster.call(name, "router", "POST", f"/primary/{leader}", timeout=2)
         return major

@@ -143,6 +143,19 @@ def test_a_module_that_is_killed_before_the_decision_leaves_the_old_version(plat
         assert answers(platform, MAJOR) == {OLD}
 
 
+def test_the_primary_restarts_if_its_own_step_is_killed(platform):
+    """As by the kernel, when memory runs out."""
+    (container,) = platform.containers(platform.primary(), "server")
+
+    def kill():
+        (line,) = (line for line in docker("top", container, "-o", "pid,args").splitlines() if "steps.py convert" in line)
+        os.kill(int(line.split()[0]), signal.SIGKILL)
+
+    with writing(platform, "step"), pytest.raises(ClusterError, match="rolled back"):
+        switch(platform, "stopped", kill)
+    assert answers(platform, MAJOR) == {OLD}
+
+
 def test_a_replica_that_restarts_with_the_new_catalogs_prevents_the_commit(platform):
     replica = a_replica(platform)
 
@@ -158,7 +171,7 @@ def test_a_replica_that_restarts_with_the_new_catalogs_prevents_the_commit(platf
 def test_a_replica_replaces_a_primary_that_is_lost_before_the_decision(platform):
     old = platform.primary()
     container = platform.containers(old, "server")
-    with writing(platform, "primary"), pytest.raises(ClusterError, match="has not returned"):
+    with writing(platform, "primary"), pytest.raises(ClusterError, match="rolled back"):
         switch(platform, "sent", lambda: docker("kill", *container))
     docker("start", *container)
     assert answers(platform, MAJOR) == {OLD} and platform.primary() != old

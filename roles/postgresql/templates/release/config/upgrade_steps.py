@@ -125,6 +125,12 @@ def keep_leading(lease: str) -> None:
         time.sleep(1)
 
 
+def restart_if_killed() -> None:
+    """The shell reads from a pipe that stays open for as long as this process lives."""
+    reading, _writing = os.pipe()
+    subprocess.Popen(["sh", "-c", f'read -r _; kill -KILL "$(cat {exchange.PATRONI_PID})"'], stdin=reading)
+
+
 def time_out(*_arguments: object) -> None:
     raise StepError("the conversion took longer than postgresql_upgrade_timeout")
 
@@ -144,6 +150,7 @@ def convert(attempt: str, timeout: str) -> None:
     expect("stop")
     upgrade.take_part(attempt)
     try:
+        restart_if_killed()
         signal.signal(signal.SIGALRM, time_out)
         signal.alarm(int(timeout))
         # Patroni's own pause would also keep the replicas from taking over if this host is lost.
