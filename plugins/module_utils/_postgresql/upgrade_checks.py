@@ -46,14 +46,9 @@ def needed_bytes(member: Installation, databases: t.Sequence[Database]) -> int:
     return 256 * MIB + 3 * copied + 2 * sum(database.index_bytes for database in databases)
 
 
-def problems(
-    wanted: int, member: Installation, databases: t.Sequence[Database], tablespaces: t.Sequence[str]
-) -> list[str]:
+def problems(wanted: int, member: Installation, databases: t.Sequence[Database], tablespaces: t.Sequence[str]) -> list[str]:
     if wanted < member.running:
-        return [
-            f"postgresql_upgrade_to is {wanted}, and the data are of version {member.running}. "
-            f"Accepted is a later version. For a rollback, see {GUIDE}."
-        ]
+        return [f"postgresql_upgrade_to is {wanted}, and the data are of version {member.running}. Accepted is a later version. For a rollback, see {GUIDE}."]
     if wanted not in member.installed:
         return [
             f"postgresql_upgrade_to is {wanted}. Accepted is a version that the running image has: "
@@ -64,8 +59,7 @@ def problems(
         missing = ", ".join(sorted(set(database.extensions) - set(member.extensions)))
         if missing:
             found.append(
-                f"The database {database.name} has extensions that the image lacks for PostgreSQL {wanted}: {missing}. "
-                "Add them to the image, or drop them."
+                f"The database {database.name} has extensions that the image lacks for PostgreSQL {wanted}: {missing}. Add them to the image, or drop them."
             )
     if tablespaces:
         found.append(f"Tablespaces are not supported: {', '.join(tablespaces)}. Move their contents, and drop them.")

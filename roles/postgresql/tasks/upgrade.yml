@@ -7,7 +7,7 @@
     __postgresql_lost: "{{ (__postgresql_hosts + __postgresql_backup_hosts) | difference(ansible_play_hosts) }}"
     __postgresql_is_member: "{{ inventory_hostname in __postgresql_hosts }}"
     __postgresql_is_first: "{{ inventory_hostname == __postgresql_hosts[0] }}"
-    __postgresql_backs_up: "{{ inventory_hostname in __postgresql_backup_hosts and not ansible_check_mode }}"
+    __postgresql_backs_up: "{{ [inventory_hostname] == __postgresql_backup_hosts and not ansible_check_mode }}"
     __postgresql_confirmed: "{{ __postgresql_upgrade.confirm | length > 0 and not ansible_check_mode }}"
     # What the members answered in their last step.
     __postgresql_states: "{{ __postgresql_hosts | map('extract', hostvars, '__postgresql_upgraded') }}"
@@ -76,7 +76,7 @@
              else 'The checks have passed. To upgrade, add -e postgresql_upgrade_confirm=' ~ platform_name }}
       when: __postgresql_is_first
 
-- name: Record the hosts that were lost
+- name: Record the hosts that were lost  # noqa var-naming[no-role-prefix] -- close.yml reads it
   ansible.builtin.set_fact:
     rollout_problems: "{{ rollout_problems + [item ~ ' cannot be reached. Run the upgrade again once it answers.'] }}"
   loop: "{{ ansible_play_hosts_all | difference(ansible_play_hosts) }}"

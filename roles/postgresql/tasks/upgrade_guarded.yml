@@ -5,6 +5,6 @@
     - name: Run the step
       ansible.builtin.include_tasks: "{{ __postgresql_tasks }}"
   rescue:
-    - name: Record the problem for the end of the run
+    - name: Record the problem for the end of the run  # noqa var-naming[no-role-prefix] -- close.yml reads it
       ansible.builtin.set_fact:
         rollout_problems: "{{ rollout_problems + ['postgresql on ' ~ inventory_hostname ~ ': ' ~ __rollout_cause] }}"

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import json
 import re
 import shlex
@@ -88,10 +89,10 @@ class Site:
             yield
             count = len(acknowledged())
             support.wait_for("another write", lambda: len(acknowledged()) > count, 120)
-            numbers, times = zip(*acknowledged())
+            numbers, times = zip(*acknowledged(), strict=True)
         finally:
             on(host, "docker", "rm", "--force", "writer")
-        gap = max(float(later) - float(earlier) for earlier, later in zip(times, times[1:]))
+        gap = max(float(later) - float(earlier) for earlier, later in itertools.pairwise(times))
         print(f"{len(numbers)} writes, longest gap {gap:.1f} s")
         assert len(set(numbers)) == len(numbers) and set(numbers) <= set(self.sql("SELECT number FROM writes").split())
 
