@@ -30,7 +30,7 @@ END $$
 """
 
 
-class Copy:
+class Conversion:
     """A stopped data directory `old`, and a container in which the new version's programs work on it."""
 
     def __init__(self, scratch: Scratch, config: Json, old: pathlib.Path, major: int) -> None:
@@ -96,7 +96,7 @@ def dry_run(settings: Settings, major: int | None) -> Json:
             raise Failure("WRONG", f"The restored data are damaged before the upgrade: {'; '.join(findings)}")
         (running,) = restored.home.glob("base-*/postmaster.pid")
         scratch.stop(TIER, SHUTDOWN_TIMEOUT)
-        copy = Copy(scratch, settings.tiers[TIER], running.parent, major)
-        seconds = copy.convert()
-        copy.check()
+        conversion = Conversion(scratch, settings.tiers[TIER], running.parent, major)
+        seconds = conversion.convert()
+        conversion.check()
         return {"snapshot": restored.report["snapshot"], "version": major, "seconds": seconds}

@@ -26,7 +26,6 @@ from exchange import LIVE
 from upgrade import ARCHIVE, NEW, WORK
 
 VERSIONS = pathlib.Path("/usr/lib/postgresql")
-BASE_SETTINGS = "postgresql.base.conf"
 # pg_upgrade's own server has no replicas, and during the check it shares the memory with the live one.
 NEW_OPTIONS = "-c synchronous_standby_names= -c shared_buffers=32MB"
 
@@ -61,9 +60,8 @@ def control_data(directory: pathlib.Path) -> dict[str, str]:
 
 
 def copy_settings() -> None:
-    """The base file is initdb's, and differs between versions."""
     for name in exchange.SETTINGS:
-        if name != BASE_SETTINGS and (LIVE / name).exists():
+        if (LIVE / name).exists():
             shutil.copy(LIVE / name, NEW / name)
 
 
@@ -113,7 +111,7 @@ def prepare(major: str) -> None:
     WORK.mkdir(mode=0o700)
     # pg_upgrade takes the encoding and the locale from the old cluster.
     run(programs(major) / "initdb", "--username=postgres", "--data-checksums", "--no-sync", NEW)
-    (NEW / "postgresql.conf").rename(NEW / BASE_SETTINGS)
+    (NEW / "postgresql.conf").rename(NEW / "postgresql.base.conf")
     copy_settings()
     pg_upgrade("--check", f"--old-port={member.cluster()['ports']['server']}")
 
