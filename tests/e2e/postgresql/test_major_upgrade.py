@@ -77,7 +77,8 @@ class Site:
         app = next(each for each in others if each["Config"]["Labels"]["com.docker.compose.service"] != "proxy")
         options = ["--detach", "--name=writer", f"--network=container:{app['Id']}", "--env=DATABASE_URL"]
         start = shlex.join(["docker", "run", *options, server["Image"], "python3", "-c", WRITER])
-        on(host, "bash", "-c", f'export "$(grep -z ^DATABASE_URL= /proc/{app["State"]["Pid"]}/environ)"; {start}')
+        process = on(host, "pgrep", "--oldest", f"--parent={app['State']['Pid']}")
+        on(host, "bash", "-c", f'export "$(grep -z ^DATABASE_URL= /proc/{process}/environ)"; {start}')
 
         def acknowledged():
             said = on(host, "sh", "-c", "docker logs writer 2>&1")
