@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """MongoDB: a dump as the base, and every few minutes the oplog since, without a hole, so that any second can be restored.
 
-A set holds the last two base-TIME/ (mongodump --oplog), slices/TIME-ORDINAL.bson (entries of the oplog, committed by a majority) and the manifest. Each slice
-begins after the entry at which the one before it ended, and a member must still have that entry when it is read: otherwise the oplog rolled over or was rolled
-back, and all begins anew. Slices go on over a new base: a set reaches back without a gap to the end of the older one, and a dump that fails costs nothing.
+A set holds the last two base-TIME/ (a dump with the oplog of its duration), slices/TIME-ORDINAL.bson (entries of the
+oplog, committed by a majority) and the manifest. Each slice begins after the entry at which the one before it ended, and
+a member must still have that entry when it is read: otherwise the oplog rolled over or was rolled back, and all begins
+again. Slices go on over a new base: a set reaches back without a gap to the end of the older one, and a dump that fails
+costs nothing.
 
 The daily base is dumped beside the set (jobs.renew), which may take hours, and the next backup after it takes it in. It ends in the middle of a slice: a replay
 leaves out what it has. Only where no base leads to the present does the backup itself wait for a dump: until then there is nothing that could be restored.
@@ -17,36 +19,34 @@ import json
 import mmap
 import os
 import pathlib
-import re
 import shutil
 import struct
+import threading
 import time
 import typing as t
 
 import bson
 import pymongo
-from bson.codec_options import CodecOptions
-from bson.raw_bson import RawBSONDocument
 from bson.timestamp import Timestamp
 
-from . import ledger, mongodb_counts
-from .containers import NETWORK, Revived, Scratch, client, wait
+from . import ledger, mongodb_copy, mongodb_counts, mongodb_replay
+from .containers import Revived, Scratch, client, wait
+from .mongodb_copy import RAW, STAGING, UNCHECKED
 from .repository import iso
-from .settings import Failure, Json, read, secret_file, size
+from .resources import demand_engine_space
+from .settings import Failure, Json, read, secret_file, size, write
 
 PORT = 27017
-RAW: CodecOptions[RawBSONDocument] = CodecOptions(document_class=RawBSONDocument)
 # After these the oplog cannot be replayed from an earlier base (https://docs.percona.com/percona-backup-mongodb/features/known-limitations.html).
 BREAKING = {"renameCollection", "importCollection"}
 FEATURES = "admin.system.version"  # written to where another feature compatibility version is set, which a replay cannot do
-# A validator may be younger than documents that it would refuse.
-UNCHECKED = "--bypassDocumentValidation"
-BESIDE = "restored."  # begins the names of collections that are to take the places of others
+FOLLOW = 3.0  # seconds between two reads of the oplog during a dump or a restore
 LOGIN = pathlib.Path("/run/platform-backup-login.yml")  # in memory, and gone with the next start of the host at the latest
 # Any second of a set can be restored, not only its end.
 REPLAYS = True
 # As whom members log in at each other: it is there before the platform's users are restored, and whatever their passwords were.
 SYSTEM = "__system"
+DRILL_USER = "platform-restore-drill"
 # How a person reaches a restored server that stays.
 REACHED = "mongosh '{address}'"
 
@@ -78,24 +78,18 @@ def position(value: t.Any) -> tuple[int, int]:
     return (value.time, value.inc) if isinstance(value, Timestamp) else (int(value[0]), int(value[1]))
 
 
-def documents(path: pathlib.Path) -> tuple[int, int]:
-    """How many documents a file of BSON holds, and where the last one begins. Raises Failure where it does not end with a whole one."""
+def documents(path: pathlib.Path) -> int:
+    """How many documents a file of BSON holds. Raises Failure where it does not end with a whole one."""
     if not path.stat().st_size:
-        return 0, 0
+        return 0
     with path.open("rb") as stream, mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as data:
-        count, at, last, size = 0, 0, 0, len(data)
+        count, at, size = 0, 0, len(data)
         while at < size:
             length = struct.unpack_from("<i", data, at)[0] if at + 4 <= size else 0
             if length < 5 or at + length > size or data[at + length - 1]:
                 raise Failure("TRUNCATED", f"{path.name} ends in the middle of document {count + 1}, at byte {at} of {size}.")
-            count, last, at = count + 1, at, at + length
-    return count, last
-
-
-def last_position(path: pathlib.Path) -> tuple[int, int]:
-    with path.open("rb") as stream:
-        stream.seek(documents(path)[1])
-        return position(bson.decode(stream.read())["ts"])
+            count, at = count + 1, at + length
+    return count
 
 
 def has(member: pymongo.MongoClient[t.Any], place: tuple[int, int]) -> bool:
@@ -118,34 +112,74 @@ def source(config: Json, ca_file: str, after: tuple[int, int] | None = None) -> 
     return names[0]
 
 
-def mark(config: Json, ca_file: str, name: str) -> None:
-    """Have that member's oplog end with an entry that does nothing.
+def mark(config: Json, ca_file: str, member: pymongo.MongoClient[t.Any]) -> tuple[int, int]:
+    """A committed position in the member's oplog that follows all it has now. Raises Failure."""
+    try:
+        # An entry of its own is in the middle of no transaction.
+        with connect(config, ca_file) as cluster:
+            answer = cluster.admin.command("appendOplogNote", data={"msg": "backup"}, writeConcern={"w": 1})
+        place = position(answer["operationTime"])
+    except pymongo.errors.PyMongoError:  # an election is no reason to lose a dump
+        place = position(member.admin.command("replSetGetStatus")["optimes"]["appliedOpTime"]["ts"])
+    settled(member, place)
+    if not has(member, place):
+        raise Failure("CHAIN_BROKEN", "Writes that the dump may hold were rolled back.")
+    return place
 
-    mongodump begins with the newest entry and fails where that is a rename, as it is after each restore. An election is no reason to leave the dump out.
-    """
-    with contextlib.suppress(pymongo.errors.PyMongoError), connect(config, ca_file) as cluster, connect(config, ca_file, name) as member:
-        answer = cluster.admin.command("appendOplogNote", data={"msg": "a base of the backup begins"}, writeConcern={"w": 1})
-        settled(member, position(answer["operationTime"]))
+
+@contextlib.contextmanager
+def following(read_oplog: t.Callable[[], None]) -> t.Iterator[None]:
+    """Read the oplog again and again while the block runs, so that it may roll over."""
+    ended = threading.Event()
+
+    def repeat() -> None:
+        while not ended.wait(FOLLOW):
+            # The next read starts at the same entry, and the first one after the block reports a lasting error.
+            with contextlib.suppress(Failure, OSError, pymongo.errors.PyMongoError):
+                read_oplog()
+
+    thread = threading.Thread(target=repeat)
+    thread.start()
+    try:
+        yield
+    finally:
+        ended.set()
+        thread.join()
 
 
-def new_base(config: Json, ca_file: str, home: pathlib.Path) -> Json:
-    """Dump all that a member holds into a directory in `home`."""
-    name, chosen, began = f"base-{time.time_ns() // 1000000}", source(config, ca_file), time.monotonic()
-    mark(config, ca_file, chosen)
-    uri = f"mongodb://{config['username']}@{chosen}/?directConnection=true&tls=true&tlsCAFile=/ca.crt&authSource=admin"
-    command = ["mongodump", "--config=/secret.yml", "--oplog", f"--out=/set/{name}", "--numParallelCollections=1"]
+def dump(config: Json, ca_file: str, member: str, folder: pathlib.Path) -> None:
+    home = folder.parent
+    uri = f"mongodb://{config['username']}@{member}/?directConnection=true&tls=true&tlsCAFile=/ca.crt&authSource=admin"
+    command = ["mongodump", "--config=/secret.yml", f"--out=/set/{folder.name}", "--numParallelCollections=1"]
     with secret_file(home.with_name(f"{home.name}-dump.yml"), json.dumps({"uri": uri, "password": config["password"]})) as secret:  # JSON is YAML
         # Two may run at a time, beside the set and in it.
         client(f"mongodump-{home.name}", config["image"], command, {str(home): "/set", str(secret): "/secret.yml:ro", ca_file: "/ca.crt:ro"})
-    seconds = round(time.monotonic() - began, 1)
-    counts = {str(path.relative_to(home / name).with_suffix("")): documents(path)[0] for path in sorted((home / name).rglob("*/*.bson"))}
-    end = last_position(home / name / "oplog.bson")
+
+
+def new_base(config: Json, ca_file: str, home: pathlib.Path) -> Json:
+    """Dump all that a member holds into a directory in `home`.
+
+    mongodump --oplog would read the oplog only at its end, and fail if it has rolled over by then.
+    """
+    name, chosen, began = f"base-{time.time_ns() // 1000000}", source(config, ca_file), time.monotonic()
+    log = home / f"{name}-oplog"
+    log.mkdir()
+    pieces: list[Json] = []
     with connect(config, ca_file, chosen) as member:
-        # The dump may end with what no majority has yet, and which may still be rolled back.
-        settled(member, end)
-        if not has(member, end):
-            raise Failure("CHAIN_BROKEN", "What the dump ended with is not in the oplog: it was rolled back, or the oplog is too small.")
+        start = [{"to": mark(config, ca_file, member)}]
+        with following(lambda: pieces.extend(new_slice(member, log, end_of(start, pieces), committed(member)))):
+            dump(config, ca_file, chosen, home / name)
+        pieces += new_slice(member, log, end_of(start, pieces), mark(config, ca_file, member))
         version = member.server_info()["version"]
+    with open(home / name / "oplog.bson", "wb") as joined:
+        for piece in pieces:
+            if piece["breaking"]:
+                raise Failure("FAILED", f"{piece['breaking']} during the dump has made it unusable.")
+            with open(log / piece["file"], "rb") as part:
+                shutil.copyfileobj(part, joined, 1 << 20)
+    shutil.rmtree(log)
+    seconds, end = round(time.monotonic() - began, 1), end_of(start, pieces)
+    counts = {str(path.relative_to(home / name).with_suffix("")): documents(path) for path in sorted((home / name).rglob("*/*.bson"))}
     return {"name": name, "to": end, "counts": counts, "bytes": size(home / name), "version": version, "seconds": seconds}
 
 
@@ -234,8 +268,13 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
         bases, slices = [], []
         notes.append("TRUNCATED: files of the set are not as they were written. All starts again.")
     with connect(config, ca_file, source(config, ca_file, end_of(bases, slices) if bases else None)) as member:
+
+        def read_oplog() -> None:
+            if bases:
+                slices.extend(new_slice(member, home, end_of(bases, slices), committed(member)))
+
         try:
-            slices += new_slice(member, home, end_of(bases, slices), committed(member)) if bases else []
+            read_oplog()
         except Failure as exc:
             if exc.code != "CHAIN_BROKEN":
                 raise
@@ -248,7 +287,8 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
             bases.append(made)
         if is_cut_off(bases, slices):
             try:
-                base = new_base(config, ca_file, home)
+                with following(read_oplog):
+                    base = new_base(config, ca_file, home)
                 slices += new_slice(member, home, end_of(bases or [base], slices), settled(member, position(base["to"])))
                 bases.append(base)
             except Failure as exc:
@@ -268,6 +308,22 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
         measured["gap"] = bases[0]["to"][0]
         notes.append(f"What was between {iso(reached[0])} and {iso(measured['gap'])} can never be restored.")
     return {"bases": bases, "slices": slices, "notes": notes, "failed": failed, "due": due, **span, **measured}
+
+
+def extend(config: Json, ca_file: str, home: pathlib.Path) -> None:
+    """Add the newest entries of the oplog to the set, without a snapshot. The caller holds the set's lock."""
+    manifest = read(home / "manifest.json")
+    if manifest:
+        end = end_of(manifest["bases"], manifest["slices"])
+        with connect(config, ca_file, source(config, ca_file, end)) as member:
+            manifest["slices"] += new_slice(member, home, end, committed(member))
+        manifest.update(to=end_of(manifest["bases"], manifest["slices"])[0], extended=True)
+        write(home / "manifest.json", json.dumps(manifest))
+
+
+def collect_rest(_config: Json, _ca_file: str, home: pathlib.Path, previous: Json) -> Json | None:
+    """What a restore has added to the set is stored first, in case the oplog no longer continues it."""
+    return previous if previous.get("extended") and whole(home, previous) else None
 
 
 def committed(member: pymongo.MongoClient[t.Any]) -> tuple[int, int]:
@@ -294,7 +350,7 @@ def tidy(home: pathlib.Path, manifest: Json | None) -> None:
 
 
 def check(home: pathlib.Path, manifest: Json) -> None:
-    """Is all there that the manifest names, whole and without a hole? Raises Failure."""
+    """Are the slices whole and without a hole? Raises Failure. For the dumps, see damaged_files()."""
     # The first slice may have begun before the base ended.
     end = min(position(found) for found in [manifest["bases"][0]["to"], *(piece["after"] for piece in manifest["slices"][:1])])
     for piece in manifest["slices"]:
@@ -306,14 +362,20 @@ def check(home: pathlib.Path, manifest: Json) -> None:
         with path.open("rb") as stream:
             digest = hashlib.file_digest(stream, "sha256").hexdigest()
         # Older slices have none.
-        if path.stat().st_size != piece["bytes"] or documents(path)[0] != piece["entries"] or digest != piece.get("sha256", digest):
+        if path.stat().st_size != piece["bytes"] or documents(path) != piece["entries"] or digest != piece.get("sha256", digest):
             raise Failure("TRUNCATED", f"{piece['file']} is not as it was written.")
         end = position(piece["to"])
-    for base in manifest["bases"]:
-        for name, count in base["counts"].items():
-            path = home / base["name"] / f"{name}.bson"
-            if not path.is_file() or documents(path)[0] != count:
-                raise Failure("TRUNCATED", f"{name} of {base['name']} does not hold its {count} documents.")
+
+
+def damaged_files(home: pathlib.Path, base: Json) -> dict[str, str]:
+    """A finding for each file of the dump that is not as it was written."""
+    found = {}
+    for name, count in base["counts"].items():
+        with contextlib.suppress(Failure, FileNotFoundError):
+            if documents(home / base["name"] / f"{name}.bson") == count:
+                continue
+        found[name] = f"TRUNCATED: {name} of {base['name']} does not hold its {count} documents"
+    return found
 
 
 def parts(manifest: Json, moment: float | None) -> tuple[Json, list[Json]]:
@@ -335,10 +397,11 @@ def write_replay(home: pathlib.Path, base: Json, slices: list[Json]) -> None:
                 shutil.copyfileobj(part, whole_log, 1 << 20)
 
 
-def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, moment: float | None) -> Revived:
-    """A server of its own that holds the set as it was just before `moment` (seconds since the epoch), or at the set's end."""
+def start_server(scratch: Scratch, config: Json) -> tuple[str, pymongo.MongoClient[t.Any]]:
+    """An empty throw-away server: its URI, and a connection."""
     # What the TTL monitor would remove was there at that moment.
     arguments = ["--replSet=restored", "--bind_ip_all", "--setParameter=ttlMonitorEnabled=false", "--keyFile=/key"]
+    arguments += ["--oplogSize=128"]  # by default it would hold all data a second time
     address = scratch.start("mongodb", config["image"], *arguments, options=["--memory=2g"], entrypoint="mongod")
     uri = f"mongodb://{SYSTEM}@{address}:{PORT}/?directConnection=true&authSource=local&authMechanism=SCRAM-SHA-256"
     server: pymongo.MongoClient[t.Any] = pymongo.MongoClient(uri, password=scratch.password, serverSelectionTimeoutMS=60000)
@@ -349,22 +412,56 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, m
         server.admin.command("setDefaultRWConcern", defaultWriteConcern={"w": 1})
     except pymongo.errors.PyMongoError as exc:
         raise Failure("NO_START", f"The throw-away server does not answer: {exc}. It said: {scratch.said('mongodb')}") from exc
+    return uri, server
+
+
+def skip_documents(home: pathlib.Path, base: Json, changes: mongodb_counts.Changes, damaged: t.Iterable[str]) -> set[str]:
+    """Empty damaged collections, and those of an unfinished restore, in the dump and the replay. Returns their names."""
+    folder = home / base["name"]
+    files = {mongodb_counts.described(folder, file)[0]: file for file in base["counts"]}
+    staged = {name for name in (*files, *changes.inserted) if name.partition(".")[2].startswith(STAGING)}
+    skipped = (staged - changes.renamed) | set(damaged)
+    for name in skipped & files.keys():
+        write(folder / f"{files[name]}.bson", "")
+    if skipped:
+        mongodb_replay.leave_out(home / "replay.bson", skipped)
+    return skipped
+
+
+def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, moment: float | None) -> Revived:
+    """A server of its own that holds the set as it was just before `moment` (seconds since the epoch), or at the set's end."""
+    uri, server = start_server(scratch, config)
     base, slices = parts(manifest, moment)
+    folder = home / base["name"]
+    unreadable = {mongodb_counts.described(folder, file)[0]: why for file, why in damaged_files(home, base).items()}
+    unused: list[str] = []
+    for other in manifest["bases"]:
+        if other is not base:
+            unused += damaged_files(home, other).values()
+            shutil.rmtree(home / other["name"], ignore_errors=True)
+    demand_engine_space(size(folder), "The throw-away MongoDB")
     write_replay(home, base, slices)
-    (home / base["name"] / "oplog.bson").unlink()  # mongorestore takes one of them only
+    (folder / "oplog.bson").unlink()  # mongorestore takes one of them only
+    with open(home / "replay.bson", "rb") as replay:
+        logged = bson.decode_file_iter(replay, RAW)
+        changes = mongodb_counts.changes(logged, moment)
+    skipped = skip_documents(home, base, changes, unreadable)
     limit = [f"--oplogLimit={int(moment)}:0"] if moment is not None else []
     command = ["mongorestore", "--config=/secret.yml", f"--dir=/set/{base['name']}", "--oplogReplay", "--oplogFile=/set/replay.bson", *limit, UNCHECKED]
     # Beside the data: a drill's service may write nowhere else.
     with secret_file(home.with_name("mongorestore.yml"), json.dumps({"uri": uri, "password": scratch.password})) as secret:
         client("mongorestore", config["image"], command, {str(home): "/set", str(secret): "/secret.yml:ro"}, scratch.network)
-    with open(home / "replay.bson", "rb") as replay:
-        logged = bson.decode_file_iter(replay, RAW)
-        changes = mongodb_counts.changes(logged, moment)
     (home / "replay.bson").unlink()
-    bounds = mongodb_counts.expected(home / base["name"], base["counts"], changes)
+    bounds = mongodb_counts.expected(folder, base["counts"], changes)
+    bounds = {name: span for name, span in bounds.items() if name not in skipped}
     wrong = mongodb_counts.miscounted(bounds, lambda database, collection: server[database][collection].count_documents({}))
+    damaged = {mongodb_counts.visible(name): why for name, why in {**wrong, **unreadable}.items()}
+    # Even if the damage is accepted, an emptied collection must not replace a live one.
+    emptied = set(map(mongodb_counts.visible, unreadable))
+    mongodb_copy.drop(server, [part for part in mongodb_copy.parts_of(server) if part.namespace in emptied])
+    moved = [why for name, why in unreadable.items() if name in changes.renamed]
     entries = [entry["entry"] for entry in server[ledger.DATABASE][ledger.COLLECTION].find()]
-    return Revived(uri, wrong, entries, scratch.password)
+    return Revived(uri, moved, entries, scratch.password, damaged=damaged, repaired=tuple(unused))
 
 
 def options_for_api(address: str, database: str) -> list[str]:
@@ -373,47 +470,73 @@ def options_for_api(address: str, database: str) -> list[str]:
     return [f"--env=MONGODB_{name}={value}" for name, value in values.items()]
 
 
-def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, login: Json, only: str) -> None:
-    """Replace the platform's collections by those of the throw-away server, all of them or those that `only` names (database.collection, with commas between).
+def lack_of_space(config: Json, ca_file: str, needed: int) -> list[str]:
+    """A finding for each member that answers and has no room for a second copy of the collections."""
+    found = []
+    for name in config["members"]:
+        with contextlib.suppress(pymongo.errors.PyMongoError), connect(config, ca_file, name, timeoutMS=5000) as member:
+            if (spare := mongodb_copy.spare_bytes(member)) < needed:
+                found.append(f"a restore needs {needed >> 20} MiB on {name}, which can spare {spare >> 20} MiB")
+    return found
 
-    They are written beside the old ones under another name, and take their places at once: clients go on meanwhile, and see one or the other. Views are
-    defined anew. Time series cannot be renamed: they are replaced where they are. Collections that the backup does not have stay. Users and roles are
-    settled by site.yml, which may know newer ones.
-    """
-    shutil.rmtree(home / "final", ignore_errors=True)
-    found: dict[str, list[tuple[str, str, Json]]] = {"collection": [], "view": [], "timeseries": []}
-    missed = {name for name in only.split(",") if name}
-    server: pymongo.MongoClient[t.Any]
-    with pymongo.MongoClient(revived.address, password=revived.password) as server:
-        for database in set(server.list_database_names()) - {"admin", "config", "local"}:
-            for entry in server[database].list_collections():
-                name = entry["name"]
-                if name.startswith(BESIDE):
-                    server[database].drop_collection(name)  # an earlier restore was interrupted, and a backup has what it left
-                elif (not only or f"{database}.{name}" in missed) and not name.startswith("system."):
-                    found[entry.get("type", "collection")].append((database, name, entry.get("options", {})))
-                    missed.discard(f"{database}.{name}")
-        if missed or not any(found.values()):
-            raise Failure("NOT_THERE", f"The backup has no collection {', '.join(sorted(missed))}.")
-        for database, name, _options in found["collection"]:
-            server.admin.command("renameCollection", f"{database}.{name}", to=f"{database}.{BESIDE}{name}")
-    with secret_file(home.with_name("mongodump.yml"), json.dumps({"uri": revived.address, "password": revived.password})) as secret:
-        command = ["mongodump", "--config=/secret.yml", "--out=/set/final"]
-        client("mongodump", config["image"], command, {str(home): "/set", str(secret): "/secret.yml:ro"}, NETWORK)
+
+def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, login: Json, only: str) -> None:
+    """Replace the platform's collections: all, or those that `only` names (database.collection, with commas between)."""
     uri = f"mongodb://{login['username']}@{','.join(config['members'])}/?replicaSet={config['replica_set']}&tls=true&tlsCAFile=/ca.crt&authSource=admin"
-    with connect({**config, **login}, ca_file) as cluster:
-        for database in cluster.list_database_names():
-            for name in cluster[database].list_collection_names(filter={"name": {"$regex": f"^{re.escape(BESIDE)}"}}):
-                cluster[database].drop_collection(name)  # of a restore that was interrupted
-        included = [f"--nsInclude={database}.{BESIDE}*" for database in sorted({database for database, *_rest in found["collection"]})]
-        included += [f"--nsInclude={database}.{name}" for database, name, _options in found["timeseries"]]
-        if included:
-            # Not beside the data: after a kill it would lie there until the next restore.
-            with secret_file(LOGIN, json.dumps({"uri": uri, "password": login["password"]})) as secret:
-                command = ["mongorestore", "--config=/secret.yml", "--dir=/set/final", "--drop", "--stopOnError", UNCHECKED, *included]
-                client("mongorestore", config["image"], command, {str(home): "/set", str(secret): "/secret.yml:ro", ca_file: "/ca.crt:ro"})
-        for database, name, _options in found["collection"]:
-            cluster.admin.command("renameCollection", f"{database}.{BESIDE}{name}", to=f"{database}.{name}", dropTarget=True)
-        for database, name, options in found["view"]:
-            cluster[database].drop_collection(name)
-            cluster[database].create_collection(name, **options)
+
+    def read_oplog() -> None:
+        # The copy itself goes through the oplog, and would push out what clients write meanwhile.
+        if not config["recovery"]:
+            extend(config, ca_file, config["lock"].with_suffix(""))
+
+    server: pymongo.MongoClient[t.Any] = pymongo.MongoClient(revived.address, password=revived.password)
+    with server, connect({**config, **login}, ca_file) as cluster:
+        # The login is not stored beside the data, where it would outlast a kill.
+        target = mongodb_copy.Target(cluster, uri, login["password"], LOGIN, "host", {ca_file: "/ca.crt:ro"})
+        with following(read_oplog):
+            chosen = mongodb_copy.select(server, only)
+            needed = mongodb_copy.measure(server, chosen)
+            mongodb_copy.drop_staged(cluster)
+            if lack := lack_of_space(config, ca_file, needed.disk):
+                advice = "Free space, or restore fewer collections at a time with restore_only."
+                raise Failure("NO_ROOM", f"MongoDB was not changed: {'; '.join(lack)}. {advice}")
+            mongodb_copy.make_room(home, needed.data * (1 if config["recovery"] else 2))  # the export and its oplog
+            mongodb_copy.export(config["image"], home, server, revived, chosen)
+            try:
+                mongodb_copy.load(config["image"], home, target, chosen)
+            except Failure:
+                with contextlib.suppress(pymongo.errors.PyMongoError):
+                    mongodb_copy.drop_staged(cluster)
+                raise
+        mongodb_copy.exchange(cluster, chosen)
+
+
+def shrink_cache(config: Json, ca_file: str, server: pymongo.MongoClient[t.Any]) -> None:
+    """Give a throw-away server no more cache than the platform has, if that answers. The cache limits a write's size."""
+
+    def cache(of: pymongo.MongoClient[t.Any]) -> int:
+        return int(of.admin.command("serverStatus")["wiredTiger"]["cache"]["maximum bytes configured"])
+
+    limit = cache(server)
+    with contextlib.suppress(pymongo.errors.PyMongoError), connect(config, ca_file, timeoutMS=5000) as cluster:
+        limit = min(limit, cache(cluster))
+    server.admin.command("setParameter", wiredTigerEngineRuntimeConfig=f"cache_size={limit >> 20}M")
+
+
+def dry_run(scratch: Scratch, config: Json, ca_file: str, home: pathlib.Path, revived: Revived) -> list[str]:
+    """The throw-away server is also the target, through a user with the rights of the platform's administrator."""
+    server: pymongo.MongoClient[t.Any] = pymongo.MongoClient(revived.address, password=revived.password)
+    uri = revived.address.replace(SYSTEM, DRILL_USER).replace("authSource=local", "authSource=admin")
+    administrator: pymongo.MongoClient[t.Any] = pymongo.MongoClient(uri, password=revived.password)
+    with server, administrator:
+        server.admin.command("createUser", DRILL_USER, pwd=revived.password, roles=["root"])
+        target = mongodb_copy.Target(administrator, uri, revived.password, home / "login.yml", scratch.network, {})
+        chosen = mongodb_copy.select(server, "")
+        needed = mongodb_copy.measure(server, chosen)
+        mongodb_copy.make_room(home, needed.data)
+        mongodb_copy.export(config["image"], home, server, revived, chosen)
+        mongodb_copy.drop_staged(administrator)
+        shrink_cache(config, ca_file, server)
+        mongodb_copy.load(config["image"], home, target, chosen)
+        mongodb_copy.exchange(administrator, chosen)
+    return lack_of_space(config, ca_file, needed.disk)

@@ -24,6 +24,7 @@ class Changes:
     inserted: collections.Counter[str] = dataclasses.field(default_factory=collections.Counter)
     deleted: collections.Counter[str] = dataclasses.field(default_factory=collections.Counter)
     replaced: set[str] = dataclasses.field(default_factory=set)
+    renamed: set[str] = dataclasses.field(default_factory=set)
 
     def add(self, entry: t.Mapping[str, t.Any]) -> None:
         if entry["op"] == "i":
@@ -39,6 +40,7 @@ class Changes:
                 self.replaced.add(database)
             if "renameCollection" in command:
                 self.replaced |= {command["renameCollection"], command["to"]}
+                self.renamed.add(command["renameCollection"])
             self.replaced |= {f"{database}.{command[verb]}" for verb in ("drop", "convertToCapped") if verb in command}
 
 
@@ -61,6 +63,12 @@ def described(base: pathlib.Path, path: str) -> tuple[str, Json]:
     return f"{database}.{prefix}{metadata.get('collectionName') or urllib.parse.unquote_plus(file)}", metadata.get("options") or {}
 
 
+def visible(namespace: str) -> str:
+    """The name that users know: that of the time series for its buckets."""
+    database, _, collection = namespace.partition(".")
+    return f"{database}.{collection.removeprefix(BUCKETS)}"
+
+
 def expected(base: pathlib.Path, counts: t.Mapping[str, int], replay: Changes) -> dict[str, tuple[int, int]]:
     """The fewest and the most documents of each collection in the dump, except those that the replay drops or renames."""
     found = {}
@@ -74,11 +82,11 @@ def expected(base: pathlib.Path, counts: t.Mapping[str, int], replay: Changes) -
     return found
 
 
-def miscounted(bounds: t.Mapping[str, tuple[int, int]], count: t.Callable[[str, str], int]) -> list[str]:
-    """What is wrong, in words. `count` asks the restored server, by database and collection."""
-    wrong = []
+def miscounted(bounds: t.Mapping[str, tuple[int, int]], count: t.Callable[[str, str], int]) -> dict[str, str]:
+    """What is wrong with each collection, in words. `count` asks the restored server, by database and collection."""
+    wrong = {}
     for name, (fewest, most) in bounds.items():
         database, _, collection = name.partition(".")
         if not fewest <= (found := count(database, collection)) <= most:
-            wrong.append(f"{name}: {found} of {most if fewest == most else f'{fewest} to {most}'} documents were restored")
+            wrong[name] = f"{name}: {found} of {most if fewest == most else f'{fewest} to {most}'} documents were restored"
     return wrong

@@ -56,11 +56,13 @@ def test_a_hole_in_the_manifest_is_named(chain: tuple[pathlib.Path, dict[str, t.
     assert code(lambda: part("mongodb").check(home, manifest)) == "SLICE_MISSING"
 
 
-@pytest.mark.parametrize("name", ["base-1/a/b.bson", "slices/20.bson"])
 @pytest.mark.parametrize("cut", [1, 30])
-def test_a_truncated_file_is_named(chain: tuple[pathlib.Path, dict[str, t.Any]], name: str, cut: int) -> None:
+def test_a_truncated_file_is_named(chain: tuple[pathlib.Path, dict[str, t.Any]], cut: int) -> None:
     home, manifest = chain
-    (home / name).write_bytes((home / name).read_bytes()[:-cut])
+    assert part("mongodb").damaged_files(home, manifest["bases"][0]) == {}
+    for name in ("base-1/a/b.bson", "slices/20.bson"):
+        (home / name).write_bytes((home / name).read_bytes()[:-cut])
+    assert list(part("mongodb").damaged_files(home, manifest["bases"][0])) == ["a/b"]
     assert code(lambda: part("mongodb").check(home, manifest)) == "TRUNCATED"
 
 
@@ -165,7 +167,6 @@ class Cluster:
         (out / "a").mkdir(parents=True)
         (out / "a" / "b.bson").write_bytes(entry(1))
         self.meanwhile()
-        (out / "oplog.bson").write_bytes(entry(self.now))
 
     def back_up(self, seconds: int = 60) -> t.Any:
         """Another backup, so many seconds later: what it says, and the set, in which nothing is missing."""
@@ -185,7 +186,7 @@ def cluster(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
     monkeypatch.setattr(system, "source", lambda *_given: "data1")
     monkeypatch.setattr(system, "committed", lambda _member: (found.now, 1))
     monkeypatch.setattr(system, "clock", lambda *_given: found.now)
-    monkeypatch.setattr(system, "mark", lambda *_given: None)
+    monkeypatch.setattr(system, "mark", lambda *_given: (found.now, 1))
     monkeypatch.setattr(system, "client", found.dump)
     assert (found.back_up()[1]["due"], found.dumps) == (False, 1)  # a new platform has its first base at once
     assert (found.back_up()[1]["due"], found.dumps) == (True, 1)
@@ -207,7 +208,8 @@ def test_slices_go_on_while_a_new_base_is_dumped(cluster: Cluster) -> None:
     manifest = cluster.back_up(5)[1]
     assert f'backup_oplog_seconds{{tier="mongodb"}} {cluster.now - int(NOW)}\n' in (cluster.settings.metrics / "backup.prom").read_text()
     assert (cluster.dumps, manifest["due"], [base["to"][0] for base in manifest["bases"]]) == (2, False, [int(NOW) + 60, ended])
-    for moment, expected in ((None, range(ended, cluster.now + 1)), (ended, range(int(NOW) + 60, cluster.now + 1))):
+    # A replay starts after the entry at which its dump began.
+    for moment, expected in ((None, range(ended - 11, cluster.now + 1)), (ended, range(int(NOW) + 61, cluster.now + 1))):
         part("mongodb").write_replay(cluster.home, *part("mongodb").parts(manifest, moment))
         assert [one["ts"].time for one in bson.decode_all((cluster.home / "replay.bson").read_bytes())] == list(expected)
     assert "deferred" in part("jobs").renew(cluster.settings)
@@ -337,3 +339,21 @@ def test_the_oplog_is_read_from_a_member_that_has_all_of_it(monkeypatch: pytest.
 
     monkeypatch.setattr(system, "connect", connect)
     assert (system.source({"max_lag": 60}, "", (10, 1)), system.source({"max_lag": 60}, "")) == (expected, "fresh")
+
+
+def test_a_rename_during_a_dump_makes_it_unusable(cluster: Cluster) -> None:
+    def rename() -> None:
+        cluster.now = cluster.renamed = cluster.now + 1
+
+    cluster.meanwhile = rename
+    assert "renameCollection during the dump" in part("jobs").renew(cluster.settings)["problem"]
+
+
+def test_what_a_restore_has_added_to_the_set_is_offered_for_a_snapshot(cluster: Cluster) -> None:
+    def rest() -> t.Any:
+        return part("mongodb").collect_rest({}, "", cluster.home, json.loads((cluster.home / "manifest.json").read_text()))
+
+    assert rest() is None
+    cluster.now += 9
+    part("mongodb").extend({}, "", cluster.home)
+    assert rest()["to"] == cluster.now and code(lambda: part("mongodb").check(cluster.home, rest())) == ""

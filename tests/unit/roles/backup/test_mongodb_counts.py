@@ -53,7 +53,7 @@ def test_collections_with_another_number_in_the_restored_server_are_named():
     server = {("a", "b"): 3, ("a", "c.d"): 2, ("a", "e"): 0}
 
     def wrong(bounds):
-        return mongodb_counts.miscounted(bounds, lambda *name: server[name])
+        return list(mongodb_counts.miscounted(bounds, lambda *name: server[name]).values())
 
     assert wrong({"a.b": (3, 3), "a.c.d": (1, 2)}) == []
     assert wrong({"a.b": (4, 4), "a.e": (1, 2)}) == ["a.b: 3 of 4 documents were restored", "a.e: 0 of 1 to 2 documents were restored"]
