@@ -6,11 +6,14 @@ A set holds them in data/, laid out as in a server's data directory. A restore f
 
 from __future__ import annotations
 
+import concurrent.futures
 import http.client
 import pathlib
+import shutil
+import socket
 
-from platform_neo4j import cypher
-from platform_neo4j.transfer import PARTS, Problem, listing, receive, remove_others
+from platform_neo4j import cypher, replace
+from platform_neo4j.transfer import PARTS, Problem, listing, receive, remove_others, send
 
 from . import neo4j, neo4j_member
 from .containers import Revived, Scratch, client, wait
@@ -33,7 +36,15 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, _previous: Json | No
     with neo4j_member.asked(config, ca_file, {"do": "copy"}) as (stream, answer):
         files = {name: size for name, (size, _stamp) in receive(stream, home / DATA).items()}
     moment = int(answer["moment"])
-    return {"files": files, "transaction": int(answer["transaction"]), "pause": float(answer["pause"]), "image": config["image"], "from": moment, "to": moment}
+    found = {"files": files, "transaction": int(answer["transaction"]), "pause": float(answer["pause"])}
+    return {**found, "replaced": answer.get("replaced", []), "image": config["image"], "from": moment, "to": moment}
+
+
+def after_backup(config: Json, ca_file: str, manifest: Json) -> None:
+    """Let the member remove the graphs that restores had replaced before this backup."""
+    if manifest["replaced"]:
+        with neo4j_member.asked(config, ca_file, {"do": "release", "replaced": manifest["replaced"]}):
+            pass
 
 
 def tidy(_home: pathlib.Path, _manifest: Json | None) -> None:
@@ -80,15 +91,21 @@ def lost_transactions(committed: int, recovered: int) -> list[str]:
     return [f"the graph ends with transaction {recovered}, and {committed} was committed before the backup"] if 0 < recovered < committed else []
 
 
-def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _moment: float | None) -> Revived:
-    """Recover the graph in a server, ask that what it holds, stop it, and have the vendor's checker read every record."""
-    address = serve(scratch, config, home, f"/set/{DATA}")
+def summary(scratch: Scratch, address: str) -> tuple[str, int]:
+    """What the graph holds, in words, and the number of its last transaction."""
     try:
         nodes = ask(scratch, address, "MATCH (n) RETURN count(n)")
         ((relationships,),) = ask(scratch, address, "MATCH ()-[r]->() RETURN count(r)").rows
     except Problem as exc:
         raise Failure(exc.code, exc.message) from exc
-    wrong = lost_transactions(manifest["transaction"], nodes.transaction)
+    return f"{nodes.rows[0][0]} nodes and {relationships} relationships", nodes.transaction
+
+
+def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _moment: float | None) -> Revived:
+    """Recover the graph in a server, ask that what it holds, stop it, and have the vendor's checker read every record."""
+    address = serve(scratch, config, home, f"/set/{DATA}")
+    content, transaction = summary(scratch, address)
+    wrong = lost_transactions(manifest["transaction"], transaction)
     scratch.stop("neo4j", PATIENCE)
     command = ["env", "NEO4J_CONF=/graph", "HEAP_SIZE=512m", "neo4j-admin", "database", "check", "--report-path=/tmp", "--max-off-heap-memory=256m", "neo4j"]
     try:
@@ -100,10 +117,42 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _
     if scratch.stays:
         # The restored files are removed when the command ends.
         address = serve(scratch, config, home, "/data", f"cp -R /set/{DATA}/. /data")
-    reached = f", up to transaction {nodes.transaction}" if nodes.transaction else ""
-    return Revived(address, wrong, [], scratch.password, (f"{nodes.rows[0][0]} nodes and {relationships} relationships{reached}",))
+    reached = f", up to transaction {transaction}" if transaction else ""
+    return Revived(address, wrong, [], scratch.password, (content + reached,))
 
 
-def bring(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, _only: str) -> None:
+def bring(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, _only: str) -> list[str]:
     """Replace the whole graph by the recovered one. The member restarts."""
     neo4j_member.replace(config, ca_file, home / DATA, login)
+    return ["the replaced graph stays in data/.backup/replaced on the member until the next backup has succeeded"]
+
+
+def transfer(source: pathlib.Path, target: pathlib.Path) -> None:
+    """Run both sides of a transfer on this host. Raises Problem."""
+    near, far = socket.socketpair()
+
+    def offer() -> None:
+        with near, near.makefile("rwb") as stream:
+            send(stream, source)
+
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        sent = pool.submit(offer)
+        with far, far.makefile("rwb") as stream:
+            receive(stream, target)
+        sent.result()
+
+
+def dry_run(scratch: Scratch, config: Json, _ca_file: str, home: pathlib.Path, revived: Revived) -> None:
+    """Receive the graph and put it into a data directory with the member's code, and start a server on it."""
+    work = home / "member/.backup"
+    try:
+        transfer(home / DATA, work / replace.INCOMING)
+        replace.demand_whole(work, "community")
+    except Problem as exc:
+        raise Failure(exc.code, exc.message) from exc
+    shutil.rmtree(home / DATA)
+    replace.swap(work.parent, work)
+    content, _transaction = summary(scratch, serve(scratch, config, home, "/set/member"))
+    scratch.stop("neo4j", 0)
+    if not revived.notes[0].startswith(content):
+        raise Failure("DIFFERENT", f"The graph in place has {content}. The backup has {revived.notes[0]}.")

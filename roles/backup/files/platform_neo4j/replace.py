@@ -42,12 +42,28 @@ def move(source: pathlib.Path, target: pathlib.Path) -> None:
     sync_one(source.parent)
 
 
+def demand_whole(work: pathlib.Path, edition: str) -> None:
+    needed = [SEED] if edition == "enterprise" else PARTS
+    if not all((work / INCOMING / name).exists() for name in needed):
+        raise Problem("NOT_THERE", f"Nothing was changed. A restore of this member needs {' and '.join(needed)}.")
+
+
+def kept(work: pathlib.Path) -> list[str]:
+    """The names of the graphs that restores have replaced."""
+    return sorted(path.name for path in (work / REPLACED).glob("*"))
+
+
+def release(work: pathlib.Path, names: list[str]) -> None:
+    """Remove these replaced graphs. Their successor is backed up."""
+    for name in kept(work):
+        if name in names:
+            shutil.rmtree(work / REPLACED / name)
+
+
 def order(member: Member) -> None:
     """Have the graph in `incoming` put into place, and wait until it answers. Raises Problem."""
     work = member.work
-    needed = [SEED] if member.edition == "enterprise" else PARTS
-    if not all((work / INCOMING / name).exists() for name in needed):
-        raise Problem("NOT_THERE", f"Nothing was changed. A restore of this member needs {' and '.join(needed)}.")
+    demand_whole(work, member.edition)
     (work / FAILED).unlink(missing_ok=True)
     sync(work / INCOMING)
     (work / ORDER).touch()
@@ -64,8 +80,7 @@ def order(member: Member) -> None:
         except Problem as exc:
             why = f"{exc.message} What it replaced is in {work / REPLACED}."
         else:
-            for name in (INCOMING, REPLACED):
-                shutil.rmtree(work / name, ignore_errors=True)
+            shutil.rmtree(work / INCOMING, ignore_errors=True)
             return
     raise Problem("NO_START", f"The restored graph does not answer after {ONLINE:.0f} s. {why}")
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import hmac
+import shutil
 import socket
 import ssl
 import time
@@ -35,8 +36,10 @@ def give(member: Member, stream: Stream) -> None:
         raise Problem("GONE", "Neo4j does not run. The next backup tries again.")
     # A database that has failed must not become the newest backup.
     transaction = member.query("MATCH (n) RETURN 1 LIMIT 1").transaction
+    # What a killed restore has sent could take the room that the copy needs.
+    shutil.rmtree(member.work / replace.INCOMING, ignore_errors=True)
     moment, pause = snapshot.take(member.data, member.work / "copy", pid, member.max_pause)
-    say(stream, {"moment": moment, "pause": pause, "transaction": transaction})
+    say(stream, {"moment": moment, "pause": pause, "transaction": transaction, "replaced": replace.kept(member.work)})
     send(stream, member.work / "copy")
 
 
@@ -48,7 +51,7 @@ def answer(member: Member, stream: Stream, request: Json) -> None:
     restores = request.get("do") == "restore"
     if restores and not hmac.compare_digest(str(request.get("password")).encode(), member.password.encode()):
         raise Problem("REFUSED", "Nothing was changed. A restore needs neo4j_password as this host has it: run playbooks/backup_host.yml after a change.")
-    if not restores and (request.get("do"), member.edition) != ("copy", "community"):
+    if not restores and (request.get("do") not in ("copy", "release") or member.edition != "community"):
         raise Problem("REFUSED", f"A member of the edition {member.edition} has no command {request.get('do')!r}.")
     with alone(member):
         if (member.work / replace.ORDER).exists():
@@ -57,6 +60,9 @@ def answer(member: Member, stream: Stream, request: Json) -> None:
             say(stream, {})
             receive(stream, member.work / replace.INCOMING)
             replace.order(member)
+            say(stream, {})
+        elif request["do"] == "release":
+            replace.release(member.work, request["replaced"])
             say(stream, {})
         else:
             give(member, stream)

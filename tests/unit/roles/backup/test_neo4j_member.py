@@ -227,6 +227,13 @@ def test_requests_that_a_member_refuses(member, asked, waiting, code):
     assert problem(lambda: session.answer(member, io.BytesIO(), asked)) == code
 
 
+def test_only_the_replaced_graphs_that_a_backup_has_seen_are_removed(member):
+    for name in ("1", "2"):
+        graph(member.work / replace.REPLACED / name, "old")
+    session.answer(member, io.BytesIO(), {"do": "release", "replaced": ["1", "../../databases"]})
+    assert (replace.kept(member.work), content(member.data)) == (["2"], ["0", "0"])
+
+
 def test_half_a_graph_is_not_put_into_place(member):
     (member.work / replace.INCOMING / PARTS[0]).mkdir(parents=True)
     assert (problem(lambda: replace.order(member)), (member.work / replace.ORDER).exists()) == ("NOT_THERE", False)
