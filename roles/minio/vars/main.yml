@@ -55,7 +55,7 @@ __minio_policies:
   - name: backup
     statements:
       - Effect: Allow
-        Action: [s3:ListBucket, s3:ListBucketVersions, s3:GetBucketLocation, s3:GetObject, s3:GetObjectVersion]
+        Action: [s3:ListBucket, s3:ListBucketVersions, s3:GetBucketLocation, s3:GetObject, s3:GetObjectVersion, s3:GetObjectTagging, s3:GetObjectVersionTagging]
         Resource: ["arn:aws:s3:::*"]
       - Effect: Allow
         Action: [s3:PutObject]

@@ -1,23 +1,32 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""MinIO: the buckets as they were at one moment, by rclone. Only what changed is fetched; the snapshots keep the older states.
+"""MinIO: the buckets as they were at one moment (minio_index.py has the layout). Only what changed is fetched; the snapshots keep the older states.
 
-A table of several Parquet files, or of Delta, is consistent: all buckets are listed as of the same moment (`--s3-version-at`), whatever is written meanwhile.
+A table of several Parquet files, or of Delta, is consistent: all buckets are listed as of the same moment, whatever is written meanwhile.
 A bucket without versions is taken as it is when its turn comes.
+
+A backup whose manifest lacks `indexed` was made with rclone, and is restored with it.
 """
 
 from __future__ import annotations
 
+import contextlib
 import email.utils
+import io
+import math
 import os
 import pathlib
 import random
+import sqlite3
 import ssl
 import subprocess
-import time
 import urllib.request
 
+from . import minio_fetch, minio_index, s3
 from .containers import Revived, Scratch, answers, wait
-from .settings import Failure, Json
+from .minio_copy import Copy
+from .minio_index import Index
+from .resources import demand_engine_space
+from .settings import Failure, Json, read
 
 # Seconds for writes that began before the moment and end after it.
 SETTLED = 2.0
@@ -26,7 +35,7 @@ USER = "restored"  # at the throw-away server
 REACHED = f"http://{{address}}:9000, access key {USER}"
 
 
-def rclone(config: Json, ca_file: str, *arguments: str, text: str | None = None) -> str:
+def rclone(config: Json, ca_file: str, *arguments: str) -> str:
     """The remote `p:` is the platform's S3. Secrets go by the environment."""
     values = {
         "TYPE": "s3", "PROVIDER": "Minio", "ENDPOINT": config["endpoint"], "REGION": config["region"],
@@ -38,7 +47,7 @@ def rclone(config: Json, ca_file: str, *arguments: str, text: str | None = None)
     options = ["--metadata", "--use-server-modtime", "--retries=2", "--low-level-retries=5", "--contimeout=10s", "--buffer-size=0", "--stats=0"]
     options += ["--no-unicode-normalization"]  # an accent has two forms, which are two objects
     options += [f"--ca-cert={ca_file}"] if config["endpoint"].startswith("https") else []
-    done = subprocess.run(["rclone", *arguments, *options], env=environment, input=text, capture_output=True, text=True, check=False)
+    done = subprocess.run(["rclone", *arguments, *options], env=environment, capture_output=True, text=True, check=False)
     if done.returncode:
         raise Failure("FAILED", f"rclone {arguments[0]}: {' '.join(done.stderr.strip().splitlines()[-3:])[-600:]}")
     return done.stdout
@@ -76,61 +85,119 @@ def clock(config: Json, ca_file: str) -> float:
     return reach(config, ca_file)[1]
 
 
+def connect(config: Json, ca_file: str) -> s3.Client:
+    return s3.Client(reach(config, ca_file)[0], ca_file)
+
+
 def enter(config: Json, ca_file: str, number: int, entry: str) -> None:
-    rclone(reach(config, ca_file)[0], ca_file, "rcat", f"p:{config['ledger']}/{number}", text=entry)
+    headers, body = {"content-length": str(len(entry))}, io.BytesIO(entry.encode())
+    connect(config, ca_file).read(s3.Request("PUT", f"{config['ledger']}/{number}", headers=headers, body=body))
 
 
 def collect(config: Json, ca_file: str, home: pathlib.Path, _previous: Json | None, now: float) -> Json:
-    moment = now - SETTLED
-    at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment))
+    """`unreadable` has, by bucket, the keys that the server would not give. They do not stop the backup of the others."""
+    moment = int(now - SETTLED)
+    manifest: Json = {"indexed": True, "buckets": {}, "unreadable": {}, "from": moment, "to": moment}
     for bucket in [*config["buckets"], config["ledger"]]:
-        (home / bucket).mkdir(exist_ok=True)
-        # Without versions, an object that was overwritten since would be in no listing of that moment. Names as they are, as rclone sorts versions and what
-        # marks them as deleted by what it is told: encoded, a name with an accent is sorted wrong, and what was deleted is listed.
-        versions = [] if bucket in config["unversioned"] else [f"--s3-version-at={at}", "--s3-list-url-encode=false"]
-        server, _time = reach(config, ca_file)
-        # MinIO compares what it reads with its hashes, and TLS what is sent: a third time, by rclone, would take a fifth more time.
-        options = ["--fast-list", "--transfers=2", "--checkers=4", "--ignore-checksum", *versions]
-        rclone(server, ca_file, "sync", f"p:{bucket}", str(home / bucket), *options)
-    return {"buckets": {bucket: sizes(home / bucket) for bucket in [*config["buckets"], config["ledger"]]}, "from": int(moment), "to": int(moment)}
+        # Without versions, an object that was overwritten since would be in no listing of that moment.
+        until = math.inf if bucket in config["unversioned"] else moment
+        try:
+            with contextlib.closing(Index(home, bucket)) as index:
+                unreadable = minio_fetch.fetch(connect(config, ca_file), index, until)
+        except sqlite3.DatabaseError as exc:
+            if isinstance(exc, sqlite3.OperationalError):  # such as a full disk
+                raise
+            minio_index.file_of(home, bucket).unlink()
+            raise Failure("TRUNCATED", f"The index of {bucket}: {exc}. The next backup reads the bucket again.") from exc
+        manifest["buckets"][bucket] = sizes(home / bucket)
+        if unreadable:
+            manifest["unreadable"][bucket] = list(unreadable)
+            first = next(iter(unreadable.values()))
+            manifest["failed"] = f"SKIPPED: {len(unreadable)} objects of {bucket} were left out. The first: {first}"
+    return manifest
 
 
 def tidy(_home: pathlib.Path, _manifest: Json | None) -> None:
-    """rclone has removed what is no longer in a bucket. A bucket that is no longer backed up stays until a person removes it."""
+    """A backup removes what is no longer in a bucket. A bucket that is no longer backed up stays until a person removes it."""
 
 
 def check(home: pathlib.Path, manifest: Json) -> None:
-    for bucket, wanted in manifest["buckets"].items():
-        if (found := sizes(home / bucket)) != wanted:
-            raise Failure(
-                "TRUNCATED", f"Bucket {bucket} has {found['objects']} objects of {found['bytes']} bytes, not {wanted['objects']} of {wanted['bytes']}."
-            )
+    """Without its index, a bucket would seem to be empty. The objects are checked as they are copied."""
+    for bucket in manifest["buckets"] if manifest.get("indexed") else ():
+        file = minio_index.file_of(home, bucket)
+        if not file.is_file() or not file.stat().st_size:
+            raise Failure("TRUNCATED", f"The index of the bucket {bucket} is not there.")
+
+
+def copy_files(config: Json, ca_file: str, home: pathlib.Path, manifest: Json, bucket: str) -> list[str]:
+    """Restore a bucket that has no index. Returns the damage."""
+    found, wanted = sizes(home / bucket), manifest["buckets"][bucket]
+    verb = "sync" if found == wanted else "copy"  # a lost file must not delete its object
+    rclone(config, ca_file, verb, str(home / bucket), f"p:{bucket}", "--fast-list", "--transfers=4")
+    if found == wanted:
+        return []
+    return [f"TRUNCATED: {found['objects']} objects of {found['bytes']} bytes, not {wanted['objects']} of {wanted['bytes']}"]
+
+
+def copy_buckets(config: Json, ca_file: str, home: pathlib.Path, buckets: list[str]) -> tuple[dict[str, str], list[str]]:
+    """Make the buckets at `endpoint` what they were. Returns a finding for each damaged one, and notes. Raises Failure."""
+    manifest, server = read(home / "manifest.json") or {}, s3.Client(config, ca_file)
+    if not manifest.get("indexed"):
+        return findings({bucket: copy_files(config, ca_file, home, manifest, bucket) for bucket in buckets}), []
+    with contextlib.ExitStack() as stack:
+        copies, needed, notes = {}, 0, []
+        for bucket in buckets:
+            index, versioned = stack.enter_context(contextlib.closing(Index(home, bucket))), bucket not in config["unversioned"]
+            index.read_listing(server)
+            # Without versions, what clients write during the restore would be in no backup.
+            copies[bucket] = Copy(server, index, math.inf if versioned else config.get("began", math.inf))
+            needed += copies[bucket].growth(versioned)
+        if needed > (free := server.free_bytes()):
+            raise Failure("NO_ROOM", f"MinIO was not changed. The restore needs {needed >> 20} MiB, and {free >> 20} MiB are free.")
+        for bucket, copy in copies.items():
+            copy.put_all()
+            if bucket != config["ledger"]:  # its entries expire by themselves
+                copy.delete_others(manifest["unreadable"].get(bucket, ()))
+            if copy.kept:
+                notes.append(f"{len(copy.kept)} objects of {bucket} were written during the restore and stay, such as {copy.kept[0]!r}")
+    return findings({bucket: copy.damaged for bucket, copy in copies.items()}), notes
+
+
+def findings(damage: dict[str, list[str]]) -> dict[str, str]:
+    return {bucket: f"bucket {bucket}: {found[0]} (1 of {len(found)} findings)" for bucket, found in damage.items() if found}
 
 
 def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _moment: float | None) -> Revived:
-    """A server of its own with all buckets."""
+    """A server of its own with all buckets. It is filled by the code of `bring`, so a drill needs no further dry run."""
     options = [f"--env=MINIO_ROOT_USER={USER}", "--env=MINIO_ROOT_PASSWORD_FILE=/key", "--volume=/data", "--memory=1g"]
     address = scratch.start("minio", config["image"], "server", "/data", options=options, entrypoint="minio")
-    server = {**config, "endpoint": f"http://{address}:9000", "access_key": USER, "secret_key": scratch.password, "may_create": True}
-    wait("the throw-away MinIO answers", lambda: answers(f"http://{address}:9000/minio/health/ready"))
-    wrong = []
+    server = {**config, "endpoint": f"http://{address}:9000", "access_key": USER, "secret_key": scratch.password}
+    wait("the throw-away MinIO answers", lambda: answers(f"http://{address}:9000/minio/health/cluster"))
+    demand_engine_space(sum(bucket["bytes"] for bucket in manifest["buckets"].values()), "The throw-away MinIO")
+    damaged = {}
     for bucket in manifest["buckets"]:
-        rclone(server, "", "mkdir", f"p:{bucket}")
-        rclone(server, "", "copy", str(home / bucket), f"p:{bucket}", "--transfers=4")
+        s3.Client(server, "").read(s3.Request("PUT", bucket))
         try:
-            rclone(server, "", "check", str(home / bucket), f"p:{bucket}", "--one-way")  # sizes and hashes
-        except Failure as exc:
-            wrong.append(f"bucket {bucket}: {exc}")
-    return Revived(address, wrong, [path.read_text(encoding="utf-8") for path in (home / config["ledger"]).iterdir()])
+            damaged.update(copy_buckets(server, "", home, [bucket])[0])
+            if not manifest.get("indexed"):
+                rclone(server, "", "check", str(home / bucket), f"p:{bucket}", "--one-way")  # sizes and hashes
+        except (Failure, sqlite3.DatabaseError) as exc:
+            damaged[bucket] = f"bucket {bucket}: {exc}"
+    entries = [path.read_text(encoding="utf-8", errors="replace") for path in (home / config["ledger"]).iterdir()]
+    return Revived(address, [], entries, damaged=damaged, repaired=(manifest["failed"],) if "failed" in manifest else ())
 
 
-def bring(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, only: str) -> None:
+def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, login: Json, only: str) -> list[str]:
     """Make the buckets what they were, the ledger's too, or the one that `only` names. With versioning, what is replaced or removed stays as an older version.
 
     A bucket that is younger than the backup stays as it is.
     """
-    there = [bucket for bucket in config["buckets"] if (home / bucket).is_dir()]
+    backed_up = (read(home / "manifest.json") or {})["buckets"]
+    there = [bucket for bucket in config["buckets"] if bucket in backed_up]
     if only and only not in there:
         raise Failure("NOT_THERE", f"The backup has no bucket {only!r}; it has {', '.join(there)}.")
-    for bucket in [only] if only else [*there, config["ledger"]]:
-        rclone({**reach(config, ca_file)[0], **login}, ca_file, "sync", str(home / bucket), f"p:{bucket}", "--fast-list", "--transfers=4")
+    target = {**reach(config, ca_file)[0], **login}
+    damaged, notes = copy_buckets(target, ca_file, home, [only] if only else [*there, config["ledger"]])
+    if unexpected := [finding for bucket, finding in damaged.items() if bucket not in revived.damaged]:
+        raise Failure("FAILED", f"MinIO is partly restored. {'; '.join(unexpected)}")
+    return notes

@@ -12,13 +12,15 @@ import typing as t
 from redis import Redis, RedisError
 from redis.sentinel import Sentinel
 
-from . import ledger
+from . import ledger, redis_copy
 from .containers import Revived, Scratch, client, wait
+from .resources import demand_memory
 from .settings import Failure, Json, secret_file, write
 
 FILE = "dump.rdb"
 DATABASES = 1000  # as the role redis has them
 PATIENCE = 10.0  # seconds for a replica to catch up
+SLOW = 3600.0  # seconds to load a dump, or to copy one large key
 REPLAYS = False
 REACHED = "redis-cli -h {address} --askpass"
 
@@ -57,8 +59,8 @@ def source(config: Json, ca_file: str) -> tuple[str, int]:
         time.sleep(0.5)
 
 
-def connect(config: Json, ca_file: str, address: tuple[str, int], database: int = 0) -> Redis:
-    return Redis(*address, db=database, username=config["username"], password=config["password"], ssl=True, ssl_ca_certs=ca_file, socket_timeout=10)
+def connect(config: Json, ca_file: str, address: tuple[str, int], database: int = 0, timeout: float = 10) -> Redis:
+    return Redis(*address, db=database, username=config["username"], password=config["password"], ssl=True, ssl_ca_certs=ca_file, socket_timeout=timeout)
 
 
 def clock(config: Json, ca_file: str) -> float:
@@ -86,10 +88,30 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, _previous: Json | No
     return {"keys": keys, "from": int(now), "to": int(now)}
 
 
+def used_memory(dump: pathlib.Path) -> int:
+    """Bytes that the server used when it wrote the dump, from the field used-mem of its header; 0 if it has none."""
+    value = b""
+    with contextlib.suppress(FileNotFoundError), dump.open("rb") as stream:  # examine() reports a missing one
+        value = stream.read(512).partition(b"\xfa\x08used-mem")[2]
+    if not value:
+        return 0
+    # Up to 32 bits it is stored as an integer, and above that as text.
+    if width := {0xC0: 1, 0xC1: 2, 0xC2: 4}.get(value[0]):
+        return int.from_bytes(value[1 : 1 + width], "little")
+    text = value[1 : 1 + value[0]]
+    return int(text) if text.isdigit() else 0
+
+
+def memory_limit(dump: pathlib.Path) -> str:
+    """For a container that holds these data, and two more copies of a key while it is sent."""
+    return str((1 << 30) + 3 * used_memory(dump))
+
+
 def examine(config: Json, home: pathlib.Path, name: str) -> int:
     """How many keys the file holds. Raises Failure where it is not whole (redis-check-rdb compares its checksum)."""
+    limit = memory_limit(home / name)
     try:
-        said = client(f"redis-check-{home.parent.name}", config["image"], ["redis-check-rdb", f"/set/{name}"], {str(home): "/set:ro"}, "none")
+        said = client(f"redis-check-{home.parent.name}", config["image"], ["redis-check-rdb", f"/set/{name}"], {str(home): "/set:ro"}, "none", limit)
     except Failure as exc:
         raise Failure("TRUNCATED", f"{name} is no whole dump: {exc}") from exc
     found = re.search(r"(\d+) keys read", said)
@@ -111,33 +133,53 @@ def scratch_settings(config: Json, password: str) -> str:
     return f"requirepass {password}\ndatabases {DATABASES}\n" + "".join(f"loadmodule {module}\n" for module in config.get("modules", ()))
 
 
-def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _moment: float | None) -> Revived:
-    keys = examine(config, home, FILE)
+def throw_away(address: str, password: str) -> redis_copy.Server:
+    return lambda number: Redis(address, password=password, db=number, socket_timeout=SLOW, socket_connect_timeout=5)
+
+
+def start(scratch: Scratch, config: Json, home: pathlib.Path, name: str, file: str) -> str:
+    """Start a server with room for the set's data. Returns its address once it has loaded the file, if that exists."""
+    demand_memory(used_memory(home / FILE), "The throw-away Redis")
     write(home / "redis.conf", scratch_settings(config, scratch.password))
-    arguments = ["/set/redis.conf", "--dir", "/set", "--dbfilename", FILE, "--save", ""]
-    address = scratch.start("redis", config["image"], *arguments, options=[f"--volume={home}:/set", "--memory=1g"], entrypoint="redis-server")
-    server = Redis(address, password=scratch.password, socket_timeout=10)
+    arguments = ["/set/redis.conf", "--dir", "/set", "--dbfilename", file, "--save", ""]
+    options = [f"--volume={home}:/set", f"--memory={memory_limit(home / FILE)}"]
+    address = scratch.start(name, config["image"], *arguments, options=options, entrypoint="redis-server")
 
     def loaded() -> bool:
+        scratch.demand_running(name)
         try:
-            return bool(server.ping())
+            return bool(Redis(address, password=scratch.password, socket_timeout=10).ping())
         except RedisError:
             return False
 
-    wait("the throw-away Redis has loaded its data", loaded)
+    wait("the throw-away Redis has loaded its data", loaded, SLOW)
+    return address
+
+
+def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _moment: float | None) -> Revived:
+    keys = examine(config, home, FILE)
+    address = start(scratch, config, home, "redis", FILE)
+    server = throw_away(address, scratch.password)(0)
     wrong = [] if keys == manifest["keys"] else [f"the queue has {keys} keys, {manifest['keys']} were written down"]
     entries = [entry.decode() for entry in t.cast(list[bytes], server.lrange(ledger.KEY, 0, -1))]
     return Revived(address, wrong, entries, scratch.password)
 
 
-def bring(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, login: Json, only: str) -> None:
+def bring(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, login: Json, only: str) -> list[str]:
     """Copy the keys of every database, all or those of the pattern `only`, to the present master. Others that are there stay."""
     master = members(config, ca_file)[0]
-    for name in Redis(revived.address, password=revived.password).info("keyspace"):
-        number = int(name.removeprefix("db"))
-        source, target = Redis(revived.address, password=revived.password, db=number), connect({**config, **login}, ca_file, master, number)
-        for key in source.scan_iter(match=only or None, count=1000):
-            value = source.dump(key)
-            if value is not None:
-                left = source.pttl(key)
-                target.restore(key, max(left, 0), value, replace=True)
+
+    def target(number: int) -> Redis:
+        return connect({**config, **login}, ca_file, master, number, SLOW)
+
+    return [f"{redis_copy.copy(throw_away(revived.address, revived.password), target, only)} keys were restored"]
+
+
+def dry_run(scratch: Scratch, config: Json, ca_file: str, home: pathlib.Path, revived: Revived) -> None:
+    """Copy all into an empty server. It gets the memory limit of the platform's master, if that answers."""
+    target = throw_away(start(scratch, config, home, "redis-target", "none.rdb"), scratch.password)
+    with contextlib.suppress(Failure, RedisError):
+        master = connect(config, ca_file, members(config, ca_file)[0])
+        target(0).config_set("maxmemory", master.info("memory")["maxmemory"])
+    redis_copy.copy(throw_away(revived.address, revived.password), target, "")
+    scratch.stop("redis-target", 0)

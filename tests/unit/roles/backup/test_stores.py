@@ -8,6 +8,7 @@ import io
 import pathlib
 import typing as t
 import urllib.error
+from unittest import mock
 
 import pytest
 from backup_program import NOW, Failure, code, part
@@ -16,17 +17,16 @@ from templates import render
 
 def test_a_bucket_that_is_younger_than_the_backup_is_left_as_it_is(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     system, synced = part("minio"), []
-    for name in ("old", "ledger"):
-        (tmp_path / name).mkdir()
+    (tmp_path / "manifest.json").write_text('{"buckets": {"old": {}, "ledger": {}}}')
     monkeypatch.setattr(system, "reach", lambda config, _ca_file: (config, NOW))
-    monkeypatch.setattr(system, "rclone", lambda _config, _ca_file, _verb, _source, target, *_options: synced.append(target))
+    monkeypatch.setattr(system, "copy_buckets", lambda *given: synced.extend(given[-1]) or ({}, []))
 
     def bring(only: str) -> None:
         system.bring({"buckets": ["old", "young"], "ledger": "ledger"}, "", tmp_path, None, {}, only)
 
     bring("")
     # In a new MinIO a drill would miss the ledger's entries.
-    assert synced == ["p:old", "p:ledger"]
+    assert synced == ["old", "ledger"]
     assert code(lambda: bring("young")) == "NOT_THERE"
 
 
@@ -86,3 +86,22 @@ def test_a_restored_redis_loads_the_modules_of_the_servers():
     assert "loadmodule" not in render("redis", "config/data.conf") + part("redis").scratch_settings({}, "x")
     for text in (render("redis", "config/data.conf", redis_modules=modules), part("redis").scratch_settings({"modules": modules}, "x")):
         assert "loadmodule /modules/rejson.so" in text.splitlines()
+
+
+@pytest.mark.parametrize(("left", "sent"), [(-1, [0]), (500, [500]), (0, []), (-2, [])])
+def test_a_key_that_expires_during_the_copy_does_not_become_permanent(left, sent):
+    reader, writer = mock.Mock(), mock.Mock()
+    reader.pipeline().execute.return_value = [b"value", left]
+    writer.pipeline().execute.return_value = [b"OK"] * len(sent)
+    part("redis_copy").copy_batch(reader, writer, [b"lock"])
+    assert [call.args[1] for call in writer.pipeline().restore.call_args_list] == sent
+
+
+@pytest.mark.parametrize(("value", "used"), [(b"\xc2\x00\x00\x10\x00", 2**20), (b"\x0a5000000000", 5 * 10**9), (b"", 0)])
+def test_the_memory_that_a_dump_of_redis_needs(tmp_path, value, used):
+    (tmp_path / "dump").write_bytes(b"REDIS0012\xfa\x08used-mem" + value + b"\xfa\x08aof-base")
+    assert part("redis").used_memory(tmp_path / "dump") == used
+
+
+def test_no_server_is_started_that_the_memory_cannot_hold():
+    assert [code(lambda size=size: part("resources").demand_memory(size, "It")) for size in (1, 2**60)] == ["", "NO_MEMORY"]
