@@ -1,0 +1,174 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Backups, drills and restores of a real MongoDB: unusual collections, an oplog that rolls over, and damage."""
+
+from __future__ import annotations
+
+import datetime
+import json
+import os
+import time
+
+import bson
+import pytest
+from backup_host import backed_up
+from platform_backup.mongodb_copy import RAW
+from platform_backup.repository import iso
+from store_servers import MongoDB
+
+pytestmark = [pytest.mark.servers, pytest.mark.long]
+
+NOW = datetime.datetime.now(datetime.UTC)
+
+
+@pytest.fixture
+def host(tmp_path):
+    with backed_up(MongoDB(tmp_path)) as found:
+        yield found
+
+
+def content(server):
+    shop, found = server.client.get_database("shop", RAW), {}
+    for entry in shop.cursor_command("listCollections", codec_options=RAW, filter={"name": {"$not": {"$regex": r"^system\."}}}):
+        collection = shop[entry["name"]]
+        indexes = entry["type"] == "view" or server.client.shop[entry["name"]].index_information()
+        rows = [hash(bytes(row.raw)) for row in collection.find()]
+        found[entry["name"]] = (entry["options"].raw, indexes, rows if entry["options"].get("capped") else sorted(rows))
+    return found
+
+
+def options_and_indexes(shop):
+    shop.rules.insert_many({"_id": number, "rank": number, "at": NOW, "$a.b": "word"} for number in range(50))
+    shop.rules.create_index("rank", unique=True, partialFilterExpression={"rank": {"$gt": 3}})
+    shop.rules.create_index("at", expireAfterSeconds=86400)
+    shop.rules.create_index([("title", "text")], hidden=True)
+    shop.command("collMod", "rules", validator={"rank": {"$gt": 100}})
+    shop.create_collection("capped", capped=True, size=4096, max=5).insert_many({"_id": -n} for n in range(20))
+    shop.create_collection("clustered", clusteredIndex={"key": {"_id": 1}, "unique": True}).insert_one({"_id": 1})
+    shop.create_collection("empty", collation={"locale": "pt"}, changeStreamPreAndPostImages={"enabled": True})
+
+
+def large_documents(shop):
+    for number in range(16):
+        shop[f"large{number % 4}"].insert_one({"data": bytes(16 * 2**20 - 100)})
+        shop.client.admin.command("fsync")  # the role's default cache takes them only one at a time
+
+
+def longest_name(shop):
+    shop["x" * 250].insert_one({"_id": 1})
+
+
+def name_like_a_leftover(shop):
+    shop["restored.orders"].insert_one({"_id": 1})
+
+
+def time_series(shop):
+    for name in ("a*b", "c\\d"):
+        shop.create_collection(name, timeseries={"timeField": "at"}, expireAfterSeconds=86400).insert_one({"at": NOW})
+
+
+def views(shop):
+    shop.create_collection("ever", viewOn="plain", pipeline=[{"$set": {"until": bson.DatetimeMS(2**60)}}])
+    shop.create_collection("again", viewOn="ever", pipeline=[])
+
+
+@pytest.mark.parametrize("fill", [options_and_indexes, large_documents, longest_name, name_like_a_leftover, time_series, views])
+def test_what_passes_the_drill_is_restored(host, fill):
+    host.server.write("plain")
+    fill(host.server.client.shop)
+    wanted = content(host.server)
+    host.back_up()
+    drilled = host.succeed("drill")["systems"]["mongodb"]
+    host.recover()
+    assert content(host.server) == wanted
+    print(drilled["phases"])
+
+
+def test_a_name_that_has_become_another_kind_of_collection_is_restored(host):
+    shop = host.server.client.shop
+    for name in ("one", "two"):
+        host.server.write(name)
+    time_series(shop)
+    shop.create_collection("view", viewOn="one", pipeline=[])
+    wanted = content(host.server)
+    host.back_up()
+    host.server.client.drop_database(shop)
+    shop.create_collection("one", viewOn="view", pipeline=[])
+    shop.create_collection("two", timeseries={"timeField": "at"})
+    for name in ("view", "a*b"):
+        host.server.write(name)
+    host.restore()
+    assert content(host.server) == wanted
+
+
+def roll_over(server):
+    """Write until the oplog has lost all that it has now."""
+    oplog = server.client.local["oplog.rs"]
+    newest = oplog.find_one(sort=[("$natural", -1)])["ts"]
+    for _ in range(400):
+        server.client.ballast.rows.replace_one({"_id": 1}, {"data": os.urandom(2**20)}, upsert=True)
+        time.sleep(0.2)
+        if oplog.find_one()["ts"] > newest:
+            return
+    pytest.fail("the oplog has not rolled over")
+
+
+def next_second():
+    time.sleep(1)
+    moment = iso(int(time.time()))
+    time.sleep(1)
+    return moment
+
+
+def test_a_write_during_a_restore_is_in_a_backup_although_the_oplog_rolls_over(host):
+    host.server.write("orders", "old")
+    host.back_up()
+    with host.paused("subprocess:run:--dir=/set/final", "restore", "--into-place"):
+        host.server.write("orders", "during")
+        moment = next_second()
+        roll_over(host.server)
+    assert host.server.read() == {"orders": "old"}
+    assert "gap" not in host.succeed("run")["mongodb"]
+    host.restore(f"--to={moment}")
+    assert host.server.read() == {"orders": "during"}
+
+
+def test_a_dump_may_take_longer_than_the_oplog_lasts(host):
+    admin = host.server.client.admin
+    host.server.write("first", "old")
+    host.back_up()
+    host.server.client.shop.first.rename("orders")  # the next backup needs a dump
+    point, hold = "failCommand", {"blockConnection": True, "blockTimeMS": 75000}
+    hold.update(failCommands=["find"], namespace="shop.orders")
+    hits = admin.command("configureFailPoint", point, mode={"times": 1}, data=hold)["count"]
+    with host.start("run") as backup:
+        admin.command("waitForFailPoint", point, timesEntered=hits + 1, maxTimeMS=120000)
+        host.server.write("late", "during")
+        roll_over(host.server)
+        output, errors = backup.communicate(timeout=300)
+    assert backup.returncode == 0, errors
+    assert "gap" not in json.loads(output)["mongodb"]
+    host.recover()
+    assert host.server.read() == {"orders": "old", "late": "during"}
+
+
+def test_a_damaged_collection_stops_only_its_own_restore(host):
+    server = host.server
+    for name in ("good", "bad"):
+        server.write(name, "old")
+    host.back_up()
+    with next(host.set.glob("base-*/shop/bad.bson")).open("r+b") as file:
+        file.write(b"\xff")
+    with server.client.start_session() as session, session.start_transaction():
+        for name in ("good", "bad"):
+            server.client.shop[name].update_one({}, {"$set": {"value": "saved"}}, session=session)
+    moment = f"--to={host.back_up()}"
+    for name in ("good", "bad"):
+        server.write(name, "live")
+    for command in (["drill"], ["restore", "--into-place", moment]):
+        done = host.run(*command)
+        assert done.code == 1 and "TRUNCATED: shop/bad" in done.errors
+    host.restore(moment, "--only=shop.good")
+    assert server.read() == {"good": "saved", "bad": "live"}
+    server.write("good", "live")
+    host.restore(moment, "--accept-damage")
+    assert server.read() == {"good": "saved", "bad": "live"}
