@@ -5,6 +5,8 @@ backup_programs_image: "{{ platform_images.restic | default('') }}"
 backup_extra_repositories: []
 backup_s3_access_key: ""
 backup_s3_secret_key: ""
+backup_s3_region: ""
+backup_s3_prune: false
 backup_buckets: "{{ __backup_minio_buckets | map(attribute='name') | reject('in', ['probe', 'ledger']) | list }}"
 backup_neo4j_max_pause: 5
 backup_schedules: {}

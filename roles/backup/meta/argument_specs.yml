@@ -28,7 +28,7 @@ argument_specs:
           - Further repositories that get each snapshot, in restic's words, such as C(rest:https://backup.example.org:8440/backup) at another site.
           - A server there knows the user C(backup) with O(backup_server_password), and shows a certificate of the private CA.
           - Any endpoint of S3 is one too, as C(s3:https://s3.example.org/bucket/path), with O(backup_s3_access_key) and O(backup_s3_secret_key). Its
-            certificate is of the private CA or of one that the host trusts. See "A repository in S3" above.
+            certificate is of the private CA or of one that the host trusts. See C(docs/guides/off-site-backups.md).
       backup_s3_access_key:
         type: str
         default: ""
@@ -38,6 +38,16 @@ argument_specs:
         default: ""
         no_log: true
         description: Secret key for repositories in S3.
+      backup_s3_region:
+        type: str
+        default: ""
+        description: Region of the repositories in S3. Needed only if the endpoint does not report it.
+      backup_s3_prune:
+        type: bool
+        default: false
+        description:
+          - Whether the first backup host applies O(backup_keep) to the repositories in S3. Otherwise they only grow.
+          - Its key must then be allowed to delete objects. C(init) sets this to true.
       backup_buckets:
         type: list
         elements: str
@@ -103,7 +113,15 @@ argument_specs:
           weekly_days:
             type: int
             default: 90
-            description: Days for which one a week is kept. Older ones are removed.
+            description: Days for which one a week is kept.
+          monthly_days:
+            type: int
+            description: Days for which one a month is kept. By default 365, or 0 if you set C(weekly_days).
+          yearly_days:
+            type: int
+            description:
+              - Days for which one a year is kept.
+              - By default 1095, or 0 if you set C(weekly_days) or C(monthly_days).
       backup_memory_max:
         type: str
         default: 1G

@@ -279,7 +279,7 @@ def test_only_the_host_that_fetches_from_neo4j_enterprise_has_a_key_for_it() -> 
 
 
 def test_what_is_said_of_keeping_backups_leaves_the_rest_as_it_was() -> None:
-    assert settings(inventory()[0], backup_keep={"all_hours": 24})["keep"] == {"all_hours": 24, "hourly_days": 7, "daily_days": 30, "weekly_days": 90}
+    assert settings(inventory()[0], backup_keep={"all_hours": 24})["keep"] == {"all_hours": 24, "in_s3": False}
 
 
 RULES, PLATFORM_RULES = "etc/prometheus/platform/rules/backup.yml", "etc/prometheus/platform/rules/platform.yml"

@@ -19,6 +19,22 @@ from .settings import Failure, Json, Settings, locked, read, write
 FUTURE = 300.0  # seconds by which a snapshot may lie ahead of now
 FORGED = 3600.0  # seconds by which a snapshot's time may differ from its file's
 MOST_REMOVED = 0.6  # part of all snapshots that one run may remove
+AT_ONCE = 5000  # snapshots in one argument list; a bucket that was never pruned has 100,000 for each year
+KEEP = {"all_hours": 48, "hourly_days": 7, "daily_days": 30, "weekly_days": 90, "monthly_days": 365, "yearly_days": 1095}
+
+
+def rules_of(given: t.Mapping[str, int]) -> list[str]:
+    """restic's options for backup_keep. A limit that the user has set may be a promise to delete: no default extends it."""
+    keep = dict(KEEP)
+    if "weekly_days" in given:
+        keep.update(monthly_days=0, yearly_days=0)
+    if "monthly_days" in given:
+        keep.update(yearly_days=0)
+    keep.update(given)
+    rules = [f"--keep-within={keep['all_hours']}h"]
+    for period in ("hourly", "daily", "weekly", "monthly", "yearly"):
+        rules.append(f"--keep-within-{period}={keep[period + '_days']}d")
+    return rules
 
 
 def may_trust(snapshots: t.Collection[Snapshot], folder: pathlib.Path) -> None:
@@ -61,7 +77,7 @@ def take_out_lost(repository: Repository, folder: pathlib.Path) -> None:
 
 
 def prune(settings: Settings, tier: str, sure: bool = False, repair: bool = False) -> Json:
-    """Remove old snapshots of the repository on this host, read what is left, and write down how it is. Raises Failure."""
+    """Remove old snapshots on this host and in S3, read what is left, and write down how it is. Raises Failure."""
     file = settings.set_of(tier).with_suffix(".kept.json")
     # What one removes would be damage to another one that reads, which nothing else keeps from it.
     with locked(file.with_suffix(".lock")):
@@ -75,19 +91,46 @@ def prune(settings: Settings, tier: str, sure: bool = False, repair: bool = Fals
                 write(file, json.dumps({**before, "damaged": 1}))
                 tell(settings)
             raise
+        failures = prune_s3(settings, tier, sure) if settings.keep.get("in_s3") else []
+        state["prune_problem"] = "; ".join(map(str, failures))
         write(file, json.dumps(state))
         tell(settings)
+        if failures:
+            raise failures[0]
         return state
+
+
+def prune_s3(settings: Settings, tier: str, sure: bool) -> list[Failure]:
+    """Apply the same rules to each repository in S3. Returns what went wrong.
+
+    It does not look for forged times: whoever can add a snapshot there has the key that deletes them.
+    """
+    failures = []
+    for path in settings.repositories:
+        if not path.startswith("s3:"):
+            continue
+        repository = Repository(settings, tier, path)
+        try:
+            removed = repository.outdated(*rules_of(settings.keep))
+            may_remove([snapshot.time for snapshot in repository.snapshots()], len(removed), time.time(), sure)
+            for first in range(0, len(removed), AT_ONCE):
+                repository.restic("forget", *removed[first : first + AT_ONCE])
+            # restic 0.18 ends with 0 even if it could not delete them.
+            if set(removed) & {snapshot.id for snapshot in repository.snapshots()}:
+                raise Failure("NOT_REMOVED", "Allow the key to delete objects, or set backup_s3_prune to false.")
+            repository.restic("prune")
+            # This finds missing objects. It reads no data, since providers charge for downloads.
+            repository.restic("check", "--with-cache", "--no-lock")
+        except Failure as exc:
+            failures.append(Failure(exc.code, f"Pruning {path} failed. {str(exc).partition(': ')[2]}"))
+    return failures
 
 
 def remove_old(settings: Settings, tier: str, sure: bool, reading: str, repair: bool) -> Json:
     """Remove old snapshots, however many where a person is `sure`, then read as much as `reading` says in restic's words. Raises Failure."""
-    keep = settings.keep
     repository = Repository(settings, tier, str(settings.directory / "repositories" / settings.username))
     if repository.owner is None:
         raise Failure("NO_REPOSITORY", f"{repository.where} does not exist yet.")
-    rules = [f"--keep-within={keep['all_hours']}h", f"--keep-within-hourly={keep['hourly_days']}d"]
-    rules += [f"--keep-within-daily={keep['daily_days']}d", f"--keep-within-weekly={keep['weekly_days']}d"]
     # Locks of processes that are gone. restic takes any process of this host for gone that it may not signal, such as root's: none of them may be at work.
     # A dump or a backup may take hours, in which no restore is to wait for this.
     home = settings.set_of(tier)
@@ -100,7 +143,7 @@ def remove_old(settings: Settings, tier: str, sure: bool, reading: str, repair: 
     if repair:
         take_out_lost(repository, folder)
     # The plan first: it waits for a backup that is at work, whose snapshot is to be judged as the others.
-    removed = repository.outdated(*rules)
+    removed = repository.outdated(*rules_of(settings.keep))
     found = repository.snapshots()
     may_trust(found, folder)
     may_remove([snapshot.time for snapshot in found], len(removed), time.time(), sure)
