@@ -41,5 +41,11 @@
       default: ""
       private: false
       unsafe: true
+  # These questions depend on other answers, which vars_prompt cannot express.
+  pre_tasks:
+    - name: Ask where to copy the backups
+      ansible.builtin.import_role:
+        name: novacorrente.platform.init
+        tasks_from: ask_backup.yml
   roles:
     - role: novacorrente.platform.init

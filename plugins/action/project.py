@@ -47,6 +47,12 @@ def new_secrets() -> dict[str, str]:
     return {name: secret_files.random_secret() for name in sorted(names)}
 
 
+def backup_keys(answers: Answers) -> dict[str, str]:
+    if not answers.backup_url:
+        return {}
+    return {"backup_s3_access_key": answers.backup_access_key, "backup_s3_secret_key": answers.backup_secret_key}
+
+
 def password_file(answers: Answers) -> str:
     """The same as in the project's tools/vault-password. Outside the project, so that no commit and no image can have it."""
     return os.environ.get("PLATFORM_VAULT_PASSWORD_FILE") or os.path.expanduser(f"~/.config/novacorrente/{answers.name}/vault-password")
@@ -160,14 +166,15 @@ class ActionModule(ActionBase):
         """The password comes before the vault, so that no interruption leaves a vault that nothing opens."""
         if any(os.path.lexists(os.path.join(self._root, inventory, name)) for name in (secret_files.VAULT_FILE, secret_files.SOPS_FILE)):
             return []
+        values = {**new_secrets(), **backup_keys(answers)}
         if answers.secret_store == "sops":
-            return [TreeFile(f"{inventory}/{secret_files.SOPS_FILE}", secret_files.new_sops(new_secrets(), answers.age_recipient), "0600")]
+            return [TreeFile(f"{inventory}/{secret_files.SOPS_FILE}", secret_files.new_sops(values, answers.age_recipient), "0600")]
         path = os.path.abspath(password_file(answers))
         there = read_file(path)
         password = secret_files.random_secret().encode() if there is None else there.strip()
         if len(password) < SHORTEST_PASSWORD:
             raise AnsibleActionFail(f"Nothing was written. The password in {path} has {len(password)} characters. Accepted are {SHORTEST_PASSWORD} or more.")
-        vault = TreeFile(f"{inventory}/{secret_files.VAULT_FILE}", secret_files.new_vault(new_secrets(), password), "0600")
+        vault = TreeFile(f"{inventory}/{secret_files.VAULT_FILE}", secret_files.new_vault(values, password), "0600")
         return [TreeFile(path, password + b"\n", "0600"), vault] if there is None else [vault]
 
     def _lock(self, answers: Answers, inventory: str, entries: list[dict[str, str | int]], choices: list[str]) -> None:

@@ -35,6 +35,7 @@ TEXTS = {
     "acme_email": (r"([\w.+-]+@[\w.-]+)?", "an e-mail address, or nothing"),
     "acme_ca_path": (r"(/[\w@+./ -]+)?", "the absolute path of a file with certificates, or nothing"),
     "inspect_hosts": (r"(?i)(auto|true|false|yes|no)?", "true, false or auto"),
+    "backup_region": (r"[\w-]*", "a region, such as eu-central-1, or nothing"),
 }
 READERS: dict[str, t.Callable[[t.Any], t.Any]] = {
     "hosts": typed.logins,
@@ -43,7 +44,9 @@ READERS: dict[str, t.Callable[[t.Any], t.Any]] = {
     "port": typed.port,
     "services": typed.services,
     "operations_networks": typed.networks,
+    "backup_url": typed.bucket_url,
 }
+BACKUP_KEYS = ("backup_access_key", "backup_secret_key")
 LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory"
 # No public authority issues for these: RFC 2606, 6761, 6762 and 8375.
 PRIVATE_DOMAIN = re.compile(r"(^|\.)(test|example|invalid|localhost|local|internal|home\.arpa|example\.(com|net|org))$")
@@ -79,6 +82,10 @@ class Answers:
     image: str
     port: int
     sources: dict[str, str]
+    backup_url: str
+    backup_region: str
+    backup_access_key: str = dataclasses.field(repr=False)
+    backup_secret_key: str = dataclasses.field(repr=False)
 
 
 class Refused(Exception):
@@ -97,7 +104,7 @@ class Reading:
             self.demand(re.fullmatch(pattern, self.values[key], re.ASCII), key, accepted)
         for key, reader in READERS.items():
             try:
-                self.values[key] = reader(given[key])
+                self.values[key] = reader(given.get(key))
             except ValueError as error:
                 self.demand(False, key, str(error))
 
@@ -107,7 +114,9 @@ class Reading:
     def demand(self, holds: object, key: str, accepted: str) -> None:
         if not holds:
             value = self.given.get(key, "")
-            hidden = key == "collection_url" or str(value).upper().startswith("AGE-SECRET")
+            hidden = key in ("collection_url", *BACKUP_KEYS) or str(value).upper().startswith("AGE-SECRET")
+            # A URL can have keys before its host or in its query.
+            hidden = hidden or (key == "backup_url" and bool(re.search("[@?]", str(value))))
             self.problems.append(f"init_{key} is {'not accepted' if hidden else repr(value)}. Accepted is {accepted}.")
 
 
@@ -144,6 +153,17 @@ def read_layout(reading: Reading) -> None:
     reading.demand(usable or (not vip and profile != "production"), "vip", "a free IPv4 address in the network of the hosts")
 
 
+def read_backup_keys(reading: Reading) -> None:
+    for key in BACKUP_KEYS:
+        value = reading.values[key] = reading.text(key)
+        if not reading.values.get("backup_url"):
+            continue
+        if not value:
+            reading.problems.append(f"init_{key} is missing, and init_backup_url needs it. Set PLATFORM_{key.upper()}.")
+        # Ansible would take a brace for the start of a template.
+        reading.demand(re.fullmatch(r"[!-z|~]*", value), key, "a key of ASCII characters without spaces and braces")
+
+
 def read(given: t.Mapping[str, t.Any], taken: t.Container[str] = ()) -> Answers:
     """``taken`` has the names of the collection's tiers. Raises Refused with all problems at once."""
     reading = Reading(given)
@@ -152,6 +172,7 @@ def read(given: t.Mapping[str, t.Any], taken: t.Container[str] = ()) -> Answers:
     demand(values["app"] not in taken and values["app"] not in (*RESERVED, *images.DEFAULT_SOURCES), "app", "a name that the platform does not use itself")
     demand(values["secret_store"] != "sops" or values["age_recipient"], "age_recipient", "a public key from age-keygen, which SOPS encrypts to")
     demand(not images.source_problems(values["sources"], "init_sources"), "sources", f"a dictionary of image names, each with {images.SOURCE_FORMS}")
+    read_backup_keys(reading)
     if "hosts" in values:
         read_login(reading)
         if "services" in values:

@@ -92,7 +92,8 @@ def lay_out(profile: str, addresses: t.Sequence[str], services: t.Collection[str
         **{name: members[name] for name in services if name in members},
         "registry": ops if registry else [],
         "prometheus": [] if profile == "one_host" else ops,
-        "backup": ops if services else [],
+        # Also without a data service, for the volumes of applications.
+        "backup": ops,
         "ops": ops,
     }
     return Layout(dict(zip(names, addresses, strict=True)), {group: hosts for group, hosts in groups.items() if hosts})

@@ -26,4 +26,8 @@ def notes_of(answers: Answers, is_new: bool, inspected: bool) -> list[str]:
         notes.append("site.yml orders certificates from Let's Encrypt, and so agrees to its terms. To decline, remove tls_acme_directory from main.yml.")
     elif not answers.acme_directory:
         notes.append(f"No public certificate is ordered for {answers.domain}. Browsers need inventories/{answers.environment}/.platform/pki/ca.crt.")
+    if answers.backup_url:
+        notes.append(f"Backups are copied to {answers.backup_url}. Test that with playbooks/backup.yml after site.yml.")
+    else:
+        notes.append("Backups stay on one host and are lost with it. main.yml shows how to add a copy in S3.")
     return notes

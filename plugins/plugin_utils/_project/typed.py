@@ -21,6 +21,10 @@ DOMAIN = rf"({LABEL}\.)+[a-z]([a-z0-9-]{{0,61}}[a-z0-9])?"
 USER = r"[A-Za-z_][A-Za-z0-9_.-]{0,31}"
 LOGIN = re.compile(rf"(?:ssh://)?(?:(?P<user>{USER})@)?(?P<host>[A-Za-z0-9.-]+?)\.?(?::(?P<port>[0-9]{{1,5}}))?/?")
 SERVICE_NAMES = {"postgres": "postgresql", "pg": "postgresql", "pgsql": "postgresql", "psql": "postgresql", "mongo": "mongodb", "s3": "minio"}
+BUCKET_URL = re.compile(
+    rf"(?:s3:)?(?P<scheme>https?://)?(?P<host>{LABEL}(\.{LABEL})*(:(?P<port>[0-9]{{1,5}}))?)(?P<path>(/\w[\w.-]*)+)/?",
+    re.ASCII | re.IGNORECASE,
+)
 CONTAINER_POOL = ipaddress.IPv4Network(shared_defaults()["platform_container_networks"])
 
 
@@ -126,3 +130,14 @@ def networks(value: t.Any) -> list[str]:
             )
         found.append(str(network))
     return found
+
+
+def bucket_url(value: t.Any) -> str:
+    """Empty for none. A URL without a scheme gets https."""
+    text = str(value or "").strip()
+    if text.lower() in ("", "none", "no"):
+        return ""
+    match = BUCKET_URL.fullmatch(text)
+    if not match or not (match["scheme"] or "." in match["host"]) or not 0 < int(match["port"] or 443) < 65536:
+        raise ValueError("an S3 endpoint and a bucket without keys, such as https://s3.example.org/bucket, or nothing")
+    return f"{match['scheme'] or 'https://'}{match['host']}".lower() + match["path"]

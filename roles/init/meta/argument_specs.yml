@@ -33,6 +33,24 @@ argument_specs:
         type: raw
         default: ""
         description: Data services that the application uses, any of C(postgresql), C(mongodb), C(redis), C(neo4j) and C(minio).
+      init_backup_url:
+        type: str
+        default: ""
+        description:
+          - An S3 endpoint and a bucket for a copy of the backups, such as C(https://s3.example.org/bucket).
+          - The platform's name is added as a directory, so environments can share a bucket.
+      init_backup_access_key:
+        type: str
+        no_log: true
+        description: That bucket's access key. By default the environment variable C(PLATFORM_BACKUP_ACCESS_KEY).
+      init_backup_secret_key:
+        type: str
+        no_log: true
+        description: Its secret key. By default the environment variable C(PLATFORM_BACKUP_SECRET_KEY).
+      init_backup_region:
+        type: str
+        default: ""
+        description: Becomes C(backup_s3_region).
       init_vip:
         type: str
         default: ""

@@ -35,6 +35,12 @@ DIGEST = "sha256:" + "a" * 64
         ("image", "shop'}}"),
         ("image", "build:{{ x }}"),
         ("port", "0"),
+        ("backup_url", "s3://bucket"),
+        ("backup_url", "bucket/path"),
+        ("backup_url", "https://s3.example.org"),
+        ("backup_url", "https://s3.example.org:70000/bucket"),
+        ("backup_url", "https://s3.example.org/{{x}}"),
+        ("backup_region", 'eu"west'),
         ("port", "８０"),
         ("user", "de ploy"),
         ("hosts", "root@192.0.2.5:99999"),
@@ -116,9 +122,9 @@ def test_a_secret_in_the_wrong_place_is_not_repeated(key: str, value: str) -> No
 @pytest.mark.parametrize(
     ("profile", "count", "services", "sizes", "risks"),
     [
-        ("one_host", 1, [], {"edge": 1, "app": 1, "ops": 1}, ["EDGE_TOO_FEW_HOSTS"]),
+        ("one_host", 1, [], {"edge": 1, "app": 1, "backup": 1, "ops": 1}, ["EDGE_TOO_FEW_HOSTS"]),
         ("three_hosts", 3, ["mongodb"], {"edge": 2, "app": 3, "mongodb": 3, "prometheus": 1, "backup": 1, "ops": 1}, []),
-        ("production", 5, [], {"edge": 2, "app": 2, "prometheus": 1, "ops": 1}, []),
+        ("production", 5, [], {"edge": 2, "app": 2, "prometheus": 1, "backup": 1, "ops": 1}, []),
         ("production", 12, ["redis", "minio"], {"edge": 2, "app": 5, "redis": 3, "minio": 4, "prometheus": 1, "backup": 1, "ops": 1}, []),
     ],
 )
@@ -214,3 +220,31 @@ def test_an_agent_with_more_keys_than_tries_is_reported(keys, options, warns):
     variables = {"ansible_host": "127.0.0.1", "ansible_ssh_common_args": f"-F /dev/null {options}"}
     check_agent_keys(findings, {"a": 3}, keys, lambda _host: ssh.offers_all_keys(variables))
     assert findings.codes() == ["SSH_TOO_MANY_KEYS"] * warns
+
+
+BUCKET = {"backup_url": "https://s3.example.org/Copies", "backup_access_key": "who", "backup_secret_key": "a/b+c="}
+
+
+@pytest.mark.parametrize("url", ["s3.example.org/Copies", "s3:https://s3.example.org/Copies", " HTTPS://S3.example.org/Copies/"])
+def test_a_bucket_is_read_as_people_type_it(url):
+    assert answers.read({**GIVEN, **BUCKET, "backup_url": url}).backup_url == BUCKET["backup_url"]
+
+
+@pytest.mark.parametrize(
+    ("key", "value"),
+    [
+        ("backup_secret_key", ""),
+        ("backup_secret_key", "hunter2 x"),
+        ("backup_access_key", "{{hunter2}}"),
+        ("backup_url", "https://who:hunter2@s3.example.org/bucket"),
+    ],
+)
+def test_a_refusal_shows_no_key(key, value):
+    with pytest.raises(answers.Refused) as refused:
+        answers.read({**GIVEN, **BUCKET, key: value})
+    (problem,) = refused.value.args
+    assert problem.startswith(f"init_{key} is") and "hunter2" not in problem
+
+
+def test_the_module_takes_answers_without_a_bucket():
+    assert answers.read({key: value for key, value in GIVEN.items() if not key.startswith("backup_")}).backup_url == ""
