@@ -112,6 +112,7 @@ CODES: dict[str, Code] = {
     "APP_SCHEDULE": Code(WARNING, False, "A job is due at a time that daylight saving time leaves out."),
     "APP_IMAGE_VOLUME": Code(WARNING, False, "An image declares a volume, which each host has for itself, or which a pod does not keep."),
     "APP_VOLUME_APART": Code(WARNING, False, "What looks like one volume is several directories."),
+    "APP_VOLUME_NO_BACKUP": Code(WARNING, False, "An application has a volume, and the inventory has no group backup."),
     "APP_KEYS_SHARED": Code(WARNING, False, "Two applications share a numbered database, and do not say so."),
     "APP_KEYS_APART": Code(WARNING, False, "Two applications of one image have separate numbered databases, and do not say so."),
     "APP_CLUSTER": Code(ERROR, False, "An application's cluster is not in platform_kubernetes, or that entry is wrong or incomplete."),

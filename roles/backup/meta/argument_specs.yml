@@ -85,6 +85,10 @@ argument_specs:
             type: str
             default: "*:0/15"
             description: The graph. Neo4j Community behind the outbox has no backup, as its graph is rebuilt from MongoDB.
+          volumes:
+            type: str
+            default: "*:0/15"
+            description: The volumes of applications.
       backup_prune_schedule:
         type: str
         default: "*-*-* 03:30"

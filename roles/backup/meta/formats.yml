@@ -6,6 +6,7 @@ backup_schedules.mongodb: calendar
 backup_schedules.neo4j: calendar
 backup_schedules.postgresql: calendar
 backup_schedules.redis: calendar
+backup_schedules.volumes: calendar
 backup_prune_schedule: calendar
 backup_drill_schedule: calendar
 backup_memory_max: systemd_size
