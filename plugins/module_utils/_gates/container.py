@@ -13,6 +13,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import json
 import os
@@ -32,6 +33,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contr
     Question,
     Reason,
 )
+from ansible_collections.novacorrente.platform.plugins.module_utils._preflight import engine_directories
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import (
     LABEL_ONEOFF,
     LABEL_PROJECT,
@@ -47,6 +49,7 @@ DEFAULT_STOP_TIMEOUT = 10.0
 # Exit codes of containers whose command could not be run: https://docs.docker.com/engine/containers/run/#exit-status
 NOT_RUN = (125, 126, 127)
 # Seconds after which an engine that says nothing is taken for hanging.
+CONTAINERD_CONFIG = "/etc/containerd/config.toml"
 TIMEOUT = 15.0
 
 
@@ -375,16 +378,10 @@ class Fetcher:
         there = {digest for image in self.inspect(["image", "inspect"], self.images) for digest in (image["Id"], *(image.get("RepoDigests") or []))}
         code, out, _err = self.call("info", "--format", "{{json .}}")
         info = json.loads(out) if code == 0 and out.strip() else {}
-        disk = None
-        try:
-            stat = os.statvfs(info["DockerRootDir"])
-            disk = float(stat.f_bavail * stat.f_frsize)
-        except (OSError, KeyError):
-            pass
         known = {digest.rpartition("@")[2] for digest in there}
         return {
             "missing_images": tuple(image for image in self.images if image.rpartition("@")[2] not in known),
-            "disk_free": disk,
+            "disk_free": least_free(out),
             "live_restore": info.get("LiveRestoreEnabled"),
         }
 
@@ -397,6 +394,20 @@ class Fetcher:
         except OSError as exc:
             raise EngineError(f"docker cannot be run: {exc.strerror}") from exc
         return done.returncode, done.stdout.decode("utf-8", "replace"), done.stderr.decode("utf-8", "replace")
+
+
+def least_free(info: str) -> float | None:
+    """Free bytes on the fullest disk that the engine writes to, from what `docker info` prints."""
+    config = b""
+    with contextlib.suppress(OSError):
+        config = read_file(CONTAINERD_CONFIG) or b""
+    free = []
+    for directory in engine_directories(info, config.decode("utf-8", "replace")):
+        # A containerd that the engine starts itself has no directory outside the engine's.
+        with contextlib.suppress(OSError):
+            stat = os.statvfs(directory)
+            free.append(float(stat.f_bavail * stat.f_frsize))
+    return min(free, default=None)
 
 
 def first_line(text: str) -> str:

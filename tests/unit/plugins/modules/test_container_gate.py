@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import stat
 import sys
+import types
 
 import pytest
 
@@ -186,3 +187,26 @@ def test_a_one_off_container_does_not_count(ask, engine):
 def test_an_image_without_digest_is_refused(ask):
     result = ask(images={"cache": "redis:7"})
     assert result["failed"] and "digest" in result["msg"]
+
+
+@pytest.mark.parametrize(
+    ("driver", "docker_mib", "containerd_mib", "free"),
+    [
+        ("io.containerd.snapshotter.v1", 9000, 100, 100),
+        ("io.containerd.snapshotter.v1", 100, 9000, 100),
+        ("io.containerd.snapshotter.v1", 9000, None, 9000),
+        ("overlay2", 9000, 100, 9000),
+    ],
+)
+def test_the_disk_of_containerds_images_counts(ask, engine, monkeypatch, driver, docker_mib, containerd_mib, free):
+    def statvfs(path):
+        mib = docker_mib if path == "/mnt/docker" else containerd_mib
+        if mib is None:
+            raise FileNotFoundError(path)
+        return types.SimpleNamespace(f_bavail=mib, f_frsize=1024**2)
+
+    monkeypatch.setattr("os.statvfs", statvfs)
+    engine.says(document(), info={"DockerRootDir": "/mnt/docker", "DriverStatus": [["driver-type", driver]]})
+    result = ask(phase="preflight", min_disk_free_mib=2048)
+    assert result["observed"]["disk_free_mib"] == free
+    assert [reason["code"] for reason in result["reasons"]] == (["CONTAINER_DISK"] if free < 2048 else [])
