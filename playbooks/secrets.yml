@@ -10,7 +10,7 @@
 #   ansible-playbook playbooks/secrets.yml -i inventories/prod -e secrets_escrow=escrow-0123456789abcdef.age -e secrets_identity=~/age-key.txt
 # If the inventory is lost too, extract it from the same file first:
 #   age --decrypt --identity ~/age-key.txt escrow-0123456789abcdef.age | jq --raw-output .inventory | base64 --decode \
-#     | tar --extract --directory=inventories/prod --exclude=vault.yml
+#     | tar --extract --file=- --directory=inventories/prod --exclude=vault.yml
 # Options:
 # - `secrets_singly`: `true` encrypts each value separately, as AWX requires (docs/awx.md); an existing vault loses its comments. `false` converts it to
 #   one encrypted file, which `ansible-vault` needs to view, edit or rekey it.
@@ -57,7 +57,7 @@
     - name: Restore the CA and its certificates
       ansible.builtin.shell:
         cmd: >-
-          set -o pipefail; mkdir -p -m 0700 {{ __secrets_pki | quote }} && base64 --decode | tar --extract --directory={{ __secrets_pki | quote }}
+          set -o pipefail; mkdir -p -m 0700 {{ __secrets_pki | quote }} && base64 --decode | tar --extract --file=- --directory={{ __secrets_pki | quote }}
         executable: /bin/bash
         stdin: "{{ (__secrets_opened.stdout | from_json).pki }}"
       no_log: true

@@ -21,6 +21,7 @@ options:
       - V(begin) gives the pattern of the play that begins a run. It matches no host where that play has run, or has nothing to do.
       - V(kept) gives the pattern of the plays that load and save the state. It matches no host without C(platform_state_hosts).
       - V(fact cache) says whether facts can be left from an earlier run.
+      - V(archives) gives the directories C(pki) and C(inventory) for the escrow, each as a tar file in base64. They are secret.
     type: list
     elements: str
     required: true
@@ -34,7 +35,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _list:
-  description: A path, a pattern or a boolean.
+  description: A path, a pattern, a boolean or a dictionary.
   type: list
   elements: raw
 """
@@ -48,13 +49,20 @@ from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import with_hostvars
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import places, run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import escrow, places, run
 
-TERMS = (*places.NAMES, "inventory", "begin", "kept", "fact cache")
+TERMS = (*places.NAMES, "inventory", "archives", "begin", "kept", "fact cache")
 
 
 def has_fact_cache() -> bool:
     return str(vars(constants)["CACHE_PLUGIN"]).rpartition(".")[2] != "memory"
+
+
+def archives(pki: str, inventory: str) -> dict[str, str]:
+    try:
+        return {"pki": escrow.pki_archive(pki), "inventory": escrow.inventory_archive(inventory)}
+    except OSError as error:
+        raise AnsibleLookupError(f"The escrow needs {error.filename}, which cannot be read: {error.strerror}.") from None
 
 
 class LookupModule(LookupBase):
@@ -70,9 +78,12 @@ class LookupModule(LookupBase):
             return ["all" if self.is_needed(term, variables) else "nobody"]
         value = Inventory(variables, self._templar).value
         directory = str(value("inventory_dir", ""))
-        if term == "inventory":
+        if term in ("inventory", "archives"):
             source = os.path.abspath(value("platform_inventory_source", "") or directory)
-            return [source if os.path.isdir(source) else os.path.dirname(source)]
+            source = source if os.path.isdir(source) else os.path.dirname(source)
+            if term == "inventory":
+                return [source]
+            return [archives(value("platform_pki_dir", "") or self.run(["pki"], variables)[0], source)]
         if not directory:
             raise AnsibleLookupError("The inventory has no directory. Give a file or a directory after -i.")
         return [places.place(directory, term, vars(constants)["INVENTORY_IGNORE_PATTERNS"])]

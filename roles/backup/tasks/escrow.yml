@@ -2,9 +2,12 @@
 # The controller's secrets and its CA, encrypted to a key that is on none of the hosts, lie beside the repositories: whoever has that key, a repository and
 # the git checkout can build the platform anew (playbooks/secrets.yml opens it). The file is named by what is in it, so that nothing is written while
 # nothing has changed.
-- name: Check that age is there
+# The next task would hide the name of a file that cannot be read.
+- name: Check that age is installed and the files can be read
   ansible.builtin.assert:
-    that: lookup('ansible.builtin.pipe', 'command -v age || true') | length > 0
+    that:
+      - lookup('novacorrente.platform.state', 'archives') | length > 0
+      - lookup('ansible.builtin.pipe', 'command -v age || true') | length > 0
     fail_msg: The controller has no program age, which encrypts what goes into escrow. Install it, or rebuild the execution environment.
     quiet: true
   run_once: true

@@ -123,3 +123,28 @@ def test_a_rollout_leaves_the_records_of_all_hosts(site: Site) -> None:
     first, second = (site.opened(site.home / name / "escrow/records.age") for name in KEEPERS)
     assert first == second and sorted(first) == ["app1", "app2", "keeper1", "keeper2"] and not first["app2"]
     assert files(first["app1"]) == {"journal/journal.jsonl": "what happened", "api/releases/1/compose.yml": "image: a@sha256:1"}
+
+
+def test_a_controller_without_gnu_tar_makes_a_whole_escrow(tmp_path, monkeypatch):
+    site = Site(tmp_path)
+    role = {"name": "novacorrente.platform.backup", "tasks_from": "escrow.yml", "rolespec_validate": False}
+    play = {"hosts": "keeper1", "gather_facts": False, "tasks": [{"ansible.builtin.include_role": role}]}
+    write_files(tmp_path, {"play.json": [play], "bin/tar": "#!/bin/sh\necho 'Option is not supported' >&2\nexit 1\n"})
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=":")
+    site.play(tmp_path / "play.json", tmp_path / "inventory")
+    (kept,) = (tmp_path / "keeper1/escrow").glob("escrow-*.age")
+    opened = site.opened(kept)
+    assert opened["pki"] and files(opened["pki"]) == {"ca.crt": "the CA"}
+    assert "hosts.json" in files(opened["inventory"])
+
+
+def test_an_escrow_that_gnu_tar_packed_still_opens(site, tmp_path):
+    """As the releases b96ef1f and 4380a3c6 wrote it."""
+    pack = "tar --create --sort=name --mtime=@0 --exclude=./escrow-*.age . | base64 --wrap=0"
+    pki = subprocess.check_output(["sh", "-c", pack], cwd=site.home / "inventory/pki", text=True)
+    encrypt = ["age", "--encrypt", f"--identity={site.identity}", f"--output={tmp_path}/old.age"]
+    subprocess.run(encrypt, input=json.dumps({"secrets": SECRETS, "pki": pki}), text=True, check=True)
+    new = tmp_path / "new"
+    write_files(new, {"hosts.json": {"all": {"hosts": {"app1": {}}}}, "group_vars/all/main.json": {}})
+    site.play("playbooks/secrets.yml", new, secrets_escrow=f"{tmp_path}/old.age", secrets_identity=str(site.identity))
+    assert (new / "pki/ca.crt").read_text() == "the CA"
