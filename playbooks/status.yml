@@ -57,8 +57,12 @@
   tasks:
     - name: Put the report together
       ansible.builtin.set_fact:
-        status_report: "{{ status_members | novacorrente.platform.status_report(status_wanted, status_gates, status_backups) }}"
+        status_report: "{{ status_members | novacorrente.platform.status_report(status_wanted, status_gates, status_backups,
+          catalog=lookup('novacorrente.platform.catalog'),
+          repositories=hostvars[status_backup_host].backup_extra_repositories | default([], true),
+          backup_problems=hostvars[status_backup_host].platform_members.backup_problems | default([])) }}"
       vars:
+        status_backup_host: "{{ groups['backup'][0] | default('localhost') }}"
         status_backups: "{{ groups['backup'] | default([]) | map('extract', hostvars, ['platform_members', 'backups']) | select('defined') | combine }}"
         status_wanted: "{{ lookup('novacorrente.platform.rollout', 'members') }}"
         status_gates: "{{ lookup('novacorrente.platform.rollout', 'gates', observers=status_observers) }}"

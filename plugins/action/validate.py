@@ -35,6 +35,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.app_files import check_app_files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.apps import check_app_clusters, check_apps, check_same_apps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.architecture import Offered, built_for, check_architecture
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.backup import check_backup_place
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_clusters, check_groups, check_unused_groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import ERROR
@@ -205,8 +206,8 @@ class ActionModule(ActionBase):
         architectures: Offered = {}
         directories = sorted({str(values["inventory_dir"]) for values in raw.values() if values.get("inventory_dir")})
         check_app_files(findings, self._loader, inventory_files(directories), inventory.applications())
+        view = functools.cache(lambda host: self._app_view({**raw[host], "hostvars": task_vars["hostvars"]}))
         if inventory.applications() or misfits:
-            view = functools.cache(lambda host: self._app_view({**raw[host], "hostvars": task_vars["hostvars"]}))
             architectures = check_apps(findings, inventory.applications(), catalog, misfits, view, managed[0], online)
         if online and not asked and inventory.value("platform_kubernetes", {}):
             check_app_clusters(findings, inventory, inventory.value("rollout_only", ""))
@@ -229,6 +230,7 @@ class ActionModule(ActionBase):
         check_zones(findings, hosts)
         check_monitored_names(findings, {} if asked else hosts, catalog)
         check_clusters(findings, hosts, tiers)
+        check_backup_place(findings, catalog, hosts, view)
         check_ports(findings, hosts, tiers)
         locked = plain(inventory.value("registry_locked", {}))
         self._check_images(findings, hosts, tiers, online, bool(locked))

@@ -29,6 +29,20 @@ options:
     description: By tier the newest moment that its backups reach, as M(novacorrente.platform.status) tells it.
     type: dict
     default: {}
+  catalog:
+    description: The tiers, from P(novacorrente.platform.catalog#lookup). With it, backups that are only beside the data are a warning.
+    type: dict
+    default: {}
+  repositories:
+    description: The value of C(backup_extra_repositories).
+    type: list
+    elements: str
+    default: []
+  backup_problems:
+    description: Failures of backups, as M(novacorrente.platform.status) reports them.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -55,6 +69,10 @@ _value:
           images' labels, or the first 12 characters of an image's digest, after its name and tag where it has a tag.
       type: list
       elements: dict
+    warnings:
+      description: What is wrong with the backups. It does not change C(ok).
+      type: list
+      elements: str
     text:
       description: The same as a table.
       type: str
@@ -63,6 +81,8 @@ _value:
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import image_name
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import backup_place
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._tables import aligned
 
@@ -74,7 +94,13 @@ UNKNOWN = "-"
 
 
 def status_report(
-    hosts: t.Mapping[str, Values | None], wanted: t.Mapping[str, t.Sequence[str]], gates: t.Mapping[str, Values], backups: t.Mapping[str, str] | None = None
+    hosts: t.Mapping[str, Values | None],
+    wanted: t.Mapping[str, t.Sequence[str]],
+    gates: t.Mapping[str, Values],
+    backups: t.Mapping[str, str] | None = None,
+    catalog: Catalog | None = None,
+    repositories: t.Sequence[str] = (),
+    backup_problems: t.Sequence[str] = (),
 ) -> dict[str, t.Any]:
     clusters = {tier: clusters_of(tier, gates.get(tier) or {"msg": "no member of it could be asked"}) for tier in wanted}
     members = [
@@ -84,7 +110,20 @@ def status_report(
     ]
     tiers = {tier: {name: cluster(result) for name, result in found.items()} for tier, found in clusters.items()}
     ok = all(not item["faults"] for item in members) and all(gate["verdict"] == "pass" for found in tiers.values() for gate in found.values())
-    return {"ok": ok, "tiers": tiers, "members": members, "text": text_of(members, tiers, ok)}
+    warnings = list(backup_problems)
+    if catalog and (warning := backup_place.warning_of(catalog, repositories, with_volumes(catalog, hosts))):
+        warnings.append(f"{warning} {backup_place.FIX}")
+    text = text_of(members, tiers, warnings, ok)
+    return {"ok": ok, "tiers": tiers, "members": members, "warnings": warnings, "text": text}
+
+
+def with_volumes(catalog: Catalog, hosts: t.Mapping[str, Values | None]) -> set[str]:
+    found = set()
+    for status in hosts.values():
+        for name, seen in (status or {}).items():
+            if seen.get("has_data") and catalog[name]["kind"] == "application":
+                found.add(name)
+    return found
 
 
 def member(tier: str, host: str, status: Values | None, gates: Values) -> dict[str, t.Any]:
@@ -128,7 +167,7 @@ def cluster(result: Values) -> dict[str, t.Any]:
     return {"verdict": result.get("verdict", "unknown"), "margin": result.get("margin"), "reasons": reasons}
 
 
-def text_of(members: t.Sequence[Values], tiers: t.Mapping[str, t.Mapping[str, Values]], ok: bool) -> str:
+def text_of(members: t.Sequence[Values], tiers: t.Mapping[str, t.Mapping[str, Values]], warnings: list[str], ok: bool) -> str:
     lines = [*aligned([COLUMNS, *(row_of(item) for item in members)]), ""]
     for tier, clusters in tiers.items():
         for name, gate in clusters.items():
@@ -138,6 +177,8 @@ def text_of(members: t.Sequence[Values], tiers: t.Mapping[str, t.Mapping[str, Va
     faults = [f"    {item['tier']} {item['host']}: {fault}" for item in members for fault in item["faults"]]
     if faults:
         lines += ["", "Members that are not healthy:", *faults]
+    if warnings:
+        lines += ["", "Warnings:", *(f"    {warning}" for warning in warnings)]
     lines += ["", "Everything is healthy." if ok else "Not everything is healthy."]
     return "\n".join(lines)
 

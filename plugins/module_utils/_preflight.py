@@ -30,6 +30,7 @@ SUPPORTED = ({"id": "debian", "version": "13"},)
 ARCHITECTURES = ("x86_64", "aarch64")
 MINIMUM_PYTHON = (3, 9)
 DAEMON = "/etc/docker/daemon.json"
+CONTAINERD_CONFIG = "/etc/containerd/config.toml"
 
 
 def finding(code: str, message: str, variable: str, value: str, accepted: str, mend: str, level: str = ERROR) -> Finding:
@@ -731,7 +732,7 @@ def look(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
     taken = [listener for listener in listeners if listener.port in numbers]
     holders = find_holders(listener.inode for listener in taken) if taken else {}
     addresses = parse_local_addresses(_read("/proc/net/fib_trie"), _read("/proc/net/if_inet6"))
-    stores = engine_directories(engine_answer("/info"), _read("/etc/containerd/config.toml")) if wanted.directories and os.geteuid() == 0 else []
+    stores = engine_directories(engine_answer("/info"), _read(CONTAINERD_CONFIG)) if wanted.directories and os.geteuid() == 0 else []
     spaces = [space_of(path) for path in dict.fromkeys([*wanted.directories, *stores])]
     kernel = {"overlay": has_overlay(machine.release), "nf_tables": has_nf_tables()}
     init = _read("/proc/1/comm").strip()

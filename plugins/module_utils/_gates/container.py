@@ -33,7 +33,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contr
     Question,
     Reason,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._preflight import engine_directories
+from ansible_collections.novacorrente.platform.plugins.module_utils._preflight import CONTAINERD_CONFIG, engine_directories
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import (
     LABEL_ONEOFF,
     LABEL_PROJECT,
@@ -49,7 +49,6 @@ DEFAULT_STOP_TIMEOUT = 10.0
 # Exit codes of containers whose command could not be run: https://docs.docker.com/engine/containers/run/#exit-status
 NOT_RUN = (125, 126, 127)
 # Seconds after which an engine that says nothing is taken for hanging.
-CONTAINERD_CONFIG = "/etc/containerd/config.toml"
 TIMEOUT = 15.0
 
 

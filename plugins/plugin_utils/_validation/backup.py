@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Repositories in S3 and their keys, and the escrow.
+"""Repositories in S3 and their keys, the escrow, and where the backups are stored.
 
 Private to this collection.
 """
@@ -12,6 +12,11 @@ import re
 import shutil
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, spec, volumes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import backup_place
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts
@@ -44,6 +49,7 @@ def check_backup(findings: Findings, name: str, tier: Tier, members: t.Sequence[
                 accepted="a public key, and age on the controller",
                 mend="Install age on the controller. For AWX and ansible-navigator, rebuild the image: execution-environment.yml has it.",
             )
+        check_retention(findings, host, values.get("backup_keep"))
         places = [str(place) for place in values.get("backup_extra_repositories") or [] if str(place).startswith("s3:")]
         for place in places:
             if not PLACE.fullmatch(place):
@@ -67,3 +73,45 @@ def check_backup(findings: Findings, name: str, tier: Tier, members: t.Sequence[
                     accepted="the key of a user who may write to the bucket",
                     mend=f"Add {key} to group_vars/all/vault.yml (ansible-vault edit).",
                 )
+
+
+def check_retention(findings: Findings, host: str, keep: t.Any) -> None:
+    for key in ("monthly_days", "yearly_days"):
+        if isinstance(keep, t.Mapping) and str(keep.get(key)).startswith("-"):
+            findings.add(
+                "BACKUP_KEEP",
+                f"backup_keep.{key} is negative.",
+                host,
+                variable=f"backup_keep.{key}",
+                value=show(keep[key]),
+                accepted="a number of days, or 0 for none",
+                mend="To keep backups without a limit, set a large number such as 36500.",
+            )
+
+
+def has_backed_up_volume(name: str, inventory: Inventory) -> bool:
+    """The image's own volumes count if validation has asked its registry."""
+    app, _problems = spec.parse(name, inventory.application(name, spec.KEYS))
+    if app["kubernetes"]:
+        return False
+    config = image.resolved(app["image"], run_directory()) if app["image"] else None
+    found = {**volumes.of_image(app, config.volumes if config else ()), **app["volumes"]}
+    return any(volume.get("backup", True) and volume["from"] in ("", name) for volume in found.values())
+
+
+def check_backup_place(findings: Findings, catalog: Catalog, hosts: Hosts, view: t.Callable[[str], Inventory]) -> None:
+    if "backup" not in catalog:
+        return
+    host = catalog["backup"]["hosts"][0]
+    repositories = hosts[host].get("backup_extra_repositories") or []
+    with_volumes = [name for name in view(host).applications() if has_backed_up_volume(name, view(host))]
+    if isinstance(repositories, list) and (warning := backup_place.warning_of(catalog, repositories, with_volumes)):
+        findings.add(
+            "BACKUP_SAME_HOST",
+            warning,
+            host,
+            variable="backup_extra_repositories",
+            value=show(repositories),
+            accepted="a repository outside the platform, or another host in the group backup",
+            mend=backup_place.FIX,
+        )

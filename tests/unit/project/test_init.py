@@ -59,7 +59,7 @@ def test_an_installed_collection_writes_a_project_for_one_host(machine: Machine,
     assert code == 0 and "ansible-playbook site.yml -i inventories/prod" in shown, shown
     assert sorted(locked(machine)) == ["haproxy", "keepalived", "nginx"]
     assert f"{machine.collections}/ansible_collections/novacorrente/platform/images/keepalived" in (machine.home / "docker.log").read_text()
-    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS"}
+    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "BACKUP_NO_ESCROW"}
     machine.succeed("ansible-playbook", "site.yml", "-i", "inventories/prod", "--syntax-check")
     # The CA and its certificates are on the controller now, and are no hosts.
     local = (
@@ -86,7 +86,17 @@ def test_each_profile_validates(machine: Machine, count: int, more: dict[str, st
     write_files(machine.home, {"built/Dockerfile": "FROM scratch\n"})
     code, shown = machine.init(**{**ONE, **more, "hosts": [f"192.0.2.{number + 1}" for number in range(count)]})
     assert code == 0, shown
-    assert found(machine.succeed(*VALIDATE)) == {*warnings, "BACKUP_NO_ESCROW"}
+    # With two hosts, and in production, the backup host has no database.
+    same_host = {"BACKUP_SAME_HOST"} if count in (1, 3, 4) else set()
+    assert found(machine.succeed(*VALIDATE)) == {*warnings, *same_host, "BACKUP_NO_ESCROW"}
+
+
+@pytest.mark.parametrize("url", ["", "https://s3.example.org/copies"])
+def test_a_volume_whose_only_backup_is_on_its_host_is_a_warning(machine: Machine, url: str) -> None:
+    assert machine.init(**ONE, backup_url=url, backup_access_key="an-access-key", backup_secret_key="a-secret-key")[0] == 0
+    apps = machine.project / "inventories/prod/group_vars/all/apps.yml"
+    apps.write_text(apps.read_text().replace("# volumes:", "volumes:"))
+    assert ("BACKUP_SAME_HOST" in found(machine.succeed(*VALIDATE))) == (not url)
 
 
 def test_nothing_is_overwritten(machine: Machine) -> None:
@@ -112,7 +122,7 @@ def test_a_repository_keeps_its_files_and_learns_what_they_lack(machine: Machine
     advised = re.findall(r"  (\w+ = [^\"']+)", shown)
     assert "remote_user = deploy" in advised, shown
     write_files(machine.project, {"ansible.cfg": own["ansible.cfg"] + "\n".join(advised)})
-    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS"}
+    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "BACKUP_NO_ESCROW"}
 
 
 def test_validation_of_an_unlocked_project_names_the_playbook_that_helps(machine: Machine) -> None:

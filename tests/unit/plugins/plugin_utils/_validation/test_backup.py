@@ -45,3 +45,9 @@ def test_an_escrow_needs_its_program_before_anything_is_changed(monkeypatch: pyt
     groups["backup"] = ["ops1"]
     found = judge(hosts, groups).sorted()
     assert [(finding.code, finding.level) for finding in found] == [("BACKUP_NO_AGE", "error")], report(found)
+
+
+@pytest.mark.parametrize(("days", "codes"), [(0, []), (3650, []), (-1, ["BACKUP_KEEP"])])
+def test_a_period_is_not_negative(days, codes):
+    hosts, groups = platform(ops1={"backup_escrow_recipient": "age1example", "backup_keep": {"yearly_days": days}})
+    assert judge(hosts, {**groups, "backup": ["ops1"]}).codes() == codes
