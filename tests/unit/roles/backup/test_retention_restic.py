@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Years of snapshots in real repositories, on this host and in S3."""
+
+from __future__ import annotations
+
+import dataclasses
+import datetime
+import os
+import shutil
+
+import pytest
+import s3_server
+from authority import Authority
+from backup_program import code, part, settings_in
+
+pytestmark = [pytest.mark.servers, pytest.mark.skipif(not shutil.which("restic"), reason="needs restic")]
+
+# Ages count from the newest snapshot.
+RECENT, MONTHLY, YEARLY = ["2025-10-01", "2025-11-20"], ["2025-02-25", "2025-06-28"], ["2023-12-30", "2024-09-01"]
+ALL = sorted([*RECENT, *MONTHLY, *YEARLY, "2021-12-31", "2023-03-01", "2025-06-03"])
+
+
+def local(settings):
+    return part("repository").Repository(settings, "redis", f"{settings.directory}/repositories/backup")
+
+
+def days(repository):
+    return sorted(str(datetime.date.fromtimestamp(snapshot.time)) for snapshot in repository.snapshots())
+
+
+@pytest.fixture(scope="module")
+def history(tmp_path_factory):
+    home, data = tmp_path_factory.mktemp("history"), tmp_path_factory.mktemp("data")
+    authority = Authority(tmp_path_factory.mktemp("authority"))
+    repository = local(settings_in(home, ca_file=str(authority.file)))
+    repository.restic("init")
+    for day in ALL:
+        (data / "day").write_text(day)
+        repository.restic("backup", ".", f"--time={day} 12:00:00", directory=data)
+    for snapshot in repository.snapshots():
+        os.utime(f"{repository.where}/snapshots/{snapshot.id}", (snapshot.time, snapshot.time))
+    return home, authority
+
+
+@pytest.fixture
+def settings(history, tmp_path):
+    home, authority = history
+    keys = {"AWS_ACCESS_KEY_ID": s3_server.ACCESS_KEY, "AWS_SECRET_ACCESS_KEY": s3_server.SECRET_KEY}
+    return settings_in(shutil.copytree(home, tmp_path / "home"), ca_file=str(authority.file), s3=keys, keep={})
+
+
+@pytest.mark.parametrize(
+    ("keep", "kept"),
+    [
+        ({"all_hours": 24}, YEARLY + MONTHLY + RECENT),
+        ({"weekly_days": 90}, RECENT),
+        ({"monthly_days": 365}, MONTHLY + RECENT),
+        ({"weekly_days": 90, "yearly_days": 3650}, ["2021-12-31", *YEARLY, *RECENT]),
+    ],
+)
+def test_what_is_kept(settings, keep, kept):
+    part("retention").prune(dataclasses.replace(settings, keep=keep), "redis", sure=True)
+    assert days(local(settings)) == kept
+
+
+def test_the_copy_in_s3_is_pruned_only_on_request(settings, history, tmp_path):
+    def prune(**keep):
+        return code(lambda: part("retention").prune(dataclasses.replace(settings, keep=keep), "redis"))
+
+    with s3_server.on_loopback(tmp_path, history[1].leaf("127.0.0.1")) as url:
+        settings = dataclasses.replace(settings, repositories=(f"s3:{url}/copies/shop",))
+        copy = part("repository").Repository(settings, "redis", settings.repositories[0])
+        copy.environment["RESTIC_FROM_PASSWORD"] = settings.secret("redis")
+        copy.restic("init")
+        copy.restic("copy", f"--from-repo={local(settings).where}")
+        blobs = len(copy.restic("list", "blobs").splitlines())
+
+        assert (prune(monthly_days=365), days(copy)) == ("", ALL)
+        assert (prune(in_s3=True, weekly_days=90), days(copy)) == ("TOO_MANY", ALL)
+        assert url in part("jobs").state_of(settings, "redis")["prune_problem"]
+        assert (prune(in_s3=True), days(copy)) == ("", YEARLY + MONTHLY + RECENT)
+        assert part("jobs").state_of(settings, "redis")["prune_problem"] == ""
+        assert len(copy.restic("list", "blobs").splitlines()) < blobs
+        copy.restore(min(copy.snapshots(), key=lambda snapshot: snapshot.time), tmp_path / "restored")
+        assert (tmp_path / "restored/day").read_text() == YEARLY[0]
