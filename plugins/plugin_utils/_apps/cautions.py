@@ -32,6 +32,10 @@ def cautions(app: App, given: t.Mapping[str, t.Any], time_zone: str, today: date
             problem = f"has {doubt}, which the program gets as it is, because no shell runs the command"
             fix = 'Write [sh, -c, "..."] if a shell is meant. Otherwise put that word into single quotes in a text.'
             yield Problem(name, key, None, problem, words.WITH_SHELL, "APP_COMMAND", fix=fix)
+    for service, connection in app["external"].items():
+        if fix := connection.tls_fix:
+            problem = "has no TLS, or does not check the server's certificate"
+            yield Problem(name, f"uses.{service}.url", None, problem, "verified TLS", "APP_EXTERNAL_TLS", fix=fix)
     if app["schedule"] and (skipped := skipped_run(cron.parse(app["schedule"]), time_zone, today)):
         problem = f"is due on {skipped:%Y-%m-%d at %H:%M}, a time that {time_zone} leaves out, so that run does not take place"
         yield Problem(name, "schedule", app["schedule"], problem, "a time that exists on every day", "APP_SCHEDULE", fix="Choose another hour.")

@@ -22,7 +22,7 @@ import yaml
 from ansible_collections.novacorrente.platform.plugins.module_utils._assets import image_id
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import LABEL_APP, LABEL_RELEASE, LABEL_TIER
 from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import FROM_IMAGE, MOUNTED
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import references, services, volumes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, references, services, volumes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import PROXY_MEMORY_MIB
@@ -94,7 +94,8 @@ class Member:
         """What each reference stands for."""
         own = {"domain": self.domain, "host": self.host}
         templates = references.templates_of(self.app["uses"], self.providers)
-        return {name: services.fill(template, self.uses.get(name.partition(".")[0], own)) for name, template in templates.items()}
+        found = {name: services.fill(template, self.uses.get(name.partition(".")[0], own)) for name, template in templates.items()}
+        return {**found, **external.values_of(self.app["external"])}
 
 
 def names_of(app: App) -> list[str]:
@@ -109,11 +110,11 @@ def literal(value: t.Any) -> t.Any:
 
 def environment_of(member: Member) -> tuple[dict[str, str], dict[str, str]]:
     """The plain and the secret variables."""
-    templates, values = references.templates_of(member.app["uses"], member.providers), member.values
+    hidden, values = references.secret_names(member.app, member.providers), member.values
     plain: dict[str, str] = {}
     secret = filled_in(member, member.app["secrets"])
     for name, value in member.app["env"].items():
-        (secret if references.is_secret(value, templates) else plain)[name] = references.expand(value, values)
+        (secret if references.is_secret(value, hidden) else plain)[name] = references.expand(value, values)
     return plain, secret
 
 
@@ -287,4 +288,5 @@ def files_of(member: Member) -> dict[str, str]:
     files.update({f"secrets/proxy/PLATFORM_TOKEN_{number}": token for number, token in enumerate(member.tokens, 1)})
     # Each password by itself too, so that it is known and taken out of logs.
     files.update({f"secrets/proxy/{services.password_variable(name)}": fields["password"] for name, fields in member.uses.items()})
+    files.update({f"secrets/external/{name}": each.password for name, each in app["external"].items() if each.password})
     return {f"release/{path}": content for path, content in files.items()}

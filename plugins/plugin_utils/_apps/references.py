@@ -11,8 +11,9 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, services
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.protocols import PROTOCOLS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import COMMANDS, VARIABLE, App, Problem
 
 # Values that every application has.
@@ -36,8 +37,16 @@ def names_in(text: str, pattern: re.Pattern[str] = REFERENCE) -> list[str]:
     return [name for escaped, name in pattern.findall(text) if not escaped]
 
 
-def is_secret(text: str, templates: t.Mapping[str, str]) -> bool:
-    return any("{password}" in templates.get(name, "") for name in names_in(text))
+def secret_names(app: App, providers: services.Providers) -> set[str]:
+    """The references whose values hold a password."""
+    found = {name for name, template in templates_of(app["uses"], providers).items() if "{password}" in template}
+    for name, service in app["external"].items():
+        found.update(f"{name}.{key}" for key in service.secret)
+    return found
+
+
+def is_secret(text: str, secret: t.Container[str]) -> bool:
+    return any(name in secret for name in names_in(text))
 
 
 def expand(text: str, values: t.Mapping[str, str]) -> str:
@@ -65,7 +74,7 @@ def written(app: App, providers: services.Providers) -> t.Iterator[tuple[str, st
     texts.update({f"files.{path}": file["content"] for path, file in app["files"].items()})
     for key, text in texts.items():
         for name in names_in(text, NAMED):
-            if name in offered:
+            if name in offered or name.partition(".")[0] in app["external"]:
                 yield key, name
 
 
@@ -79,25 +88,27 @@ def unset_option(app: App, providers: services.Providers, name: str) -> str:
 
 def problems(app: App, providers: services.Providers) -> t.Iterator[Problem]:
     """What is wrong with an application's references. Those to a service that has a problem of its own are left alone."""
-    name, templates = app["name"], templates_of(app["uses"], providers)
+    name, secret = app["name"], secret_names(app, providers)
+    known = [*templates_of(app["uses"], providers), *external.values_of(app["external"])]
+    possible = [*providers, *PROTOCOLS]
     absent = [service for service in app["uses"] if service not in providers]
-    excused = {*absent, *(v.meant(service, providers) for service in absent), *(providers if "uses" in app["unread"] else ())}
+    excused = {*absent, *(v.meant(service, possible) for service in absent), *(possible if "uses" in app["unread"] else ())}
     for key, reference in written(app, providers):
         service = reference.partition(".")[0]
-        if reference not in templates and service not in excused:
-            accepted = f"{', '.join(f'${{{each}}}' for each in templates)}; other services need an entry in uses, and $${{ stands for ${{"
-            yield Problem(name, key, f"${{{reference}}}", f"is not a known value{v.suggestion(reference, templates)}", accepted, "APP_REFERENCE")
-        elif reference in templates and (option := unset_option(app, providers, reference)):
+        if reference not in known and service not in excused:
+            accepted = f"{', '.join(f'${{{each}}}' for each in known)}; other services need an entry in uses, and $${{ stands for ${{"
+            yield Problem(name, key, f"${{{reference}}}", f"is not a known value{v.suggestion(reference, known)}", accepted, "APP_REFERENCE")
+        elif reference in known and (option := unset_option(app, providers, reference)):
             accepted = f"uses.{service}.{option} with a host name that points at the edge"
             yield Problem(name, key, f"${{{reference}}}", "needs a public name", accepted, "APP_REFERENCE")
     for variable, text in app["env"].items():
-        if is_secret(text, templates):
+        if is_secret(text, secret):
             try:
                 VARIABLE(variable)
             except v.Refused as refused:
                 yield Problem(name, f"env.{variable}", None, "holds a secret, and its name does not fit one", refused.accepted)
     for key in COMMANDS:
         for reference in names_in(" ".join(app[key] or ())):
-            if reference.partition(".")[0] in (*providers, "platform") and "." in reference:
+            if reference.partition(".")[0] in (*providers, *app["external"], "platform") and "." in reference:
                 accepted = "a command that reads the value from its environment"
                 yield Problem(name, key, f"${{{reference}}}", "is only filled in in env, secrets and files", accepted, "APP_REFERENCE")

@@ -15,7 +15,7 @@ import hashlib
 import hmac
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import numbered
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, numbered
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, Problem
 
@@ -123,6 +123,7 @@ def problems(app: App, providers: Providers) -> t.Iterator[Problem]:
     for service, given in app["uses"].items():
         if service not in providers:
             accepted = f"a service whose tier has hosts in the inventory, or an application on hosts with a port: {', '.join(providers) or 'there is none'}"
+            accepted += f"; or {external.ACCEPTED}"
             yield Problem(name, f"uses.{service}", None, f"names a service that no tier offers{v.suggestion(service, providers)}", accepted, "APP_USES")
             continue
         try:

@@ -14,7 +14,7 @@ import re
 import typing as t
 import zlib
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import routes, target, volumes, words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, routes, target, volumes, words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
 
 App = dict[str, t.Any]
@@ -60,7 +60,7 @@ KEYS: dict[str, Key] = {
     "secrets": Key(v.dict_of(VARIABLE, v.argument), {}, secret=True),
     "secret_files": Key(v.dict_of(v.file_name, v.text), {}, secret=True),
     "files": Key(v.dict_of(v.container_path, v.mounted_file), {}, secret=True),
-    "uses": Key(v.uses, {}, shapes=True),
+    "uses": Key(external.own_uses, {}, shapes=True),
     "before_deploy": Key(words.command),
     "before_deploy_seconds": Key(v.number(1, DAY), 1800),
     "schedule": Key(v.schedule, "", shapes=True),
@@ -129,7 +129,7 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
 
     The application's ``unread`` has the keys with a problem.
     """
-    app: App = {"name": name, "unread": list(KEYS), **{key: copy.copy(each.default) for key, each in KEYS.items()}}
+    app: App = {"name": name, "unread": list(KEYS), "external": {}, **{key: copy.copy(each.default) for key, each in KEYS.items()}}
     if not NAME.fullmatch(name) or name.endswith(("-b", "_b", "-job", "-once")):
         accepted = "at most 32 small letters, digits, - and _, beginning with a letter and not ending in -b, _b, -job or -once"
         return app, [Problem(name, "", None, "has a name that cannot be used", accepted)]
@@ -151,6 +151,8 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
                 app[key] = KEYS[key].read(given[key])
             except v.Refused as refused:
                 problems += [Problem(name, key + each.below, None if key in HIDDEN else each.value, each.problem, each.accepted) for each in refused.each()]
+    if "secrets" in only:
+        problems += add_external(app, given.get("uses"))
     app["unread"] = sorted({key for key in intended if key and key not in stated} | {re.split(r"[.[]", each.key)[0] for each in problems})
     if app["kubernetes"]:
         app.update(target.completed(app, stated))
@@ -159,6 +161,18 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
     problems += contradictions(app, intended)
     app["follows_host"] = "memory_mib" not in stated and not app["kubernetes"]
     return {**app, **derived(app, stated)}, problems
+
+
+def add_external(app: App, uses: t.Any) -> list[Problem]:
+    """Gives the application its services outside the platform, and their files."""
+    try:
+        app["external"] = external.services_in(uses)
+    except v.Refused as refused:
+        name = app["name"]
+        return [Problem(name, f"uses{one.below}", None, one.problem, one.accepted, "APP_USES") for one in refused.each()]
+    for service in app["external"].values():
+        app["files"].update({path: v.mounted_file(content) for path, content in service.files.items()})
+    return []
 
 
 def contradictions(app: App, stated: t.Sequence[str]) -> t.Iterator[Problem]:

@@ -20,6 +20,7 @@ from ansible import constants as C
 from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.calls import with_named
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, Problem, Unresolved
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.target import cluster_of
@@ -151,6 +152,8 @@ class Inventory:
         entry = self.outer(applications[name])
         if not isinstance(entry, t.Mapping):
             return entry
+        if "uses" in entry and "secrets" not in keys:
+            entry = {**entry, "uses": external.left_out(entry["uses"])}
         found = dict(entry)
         for key, value in entry.items():
             if key in keys and value is not None:

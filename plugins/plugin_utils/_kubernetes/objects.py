@@ -95,6 +95,7 @@ class Builder:
             **{f"file.{name}": value for name, value in compose.filled_in(self.member, self.app["secret_files"]).items()},
             **{f"mounted.{name}": content for name, (_path, content) in compose.mounted_files(self.member).items()},
             **{f"password.{name}": fields["password"] for name, fields in self.member.uses.items()},
+            **{f"password.{name}": each.password for name, each in self.app["external"].items() if each.password},
             **(self.proxy_files if self.member.proxy_image else {}),
         }
         return make("Secret", f"{self.name}-config-{digest(data)}", labels_of(self.cluster, self.name, CONFIG), immutable=True, data=encoded(data))

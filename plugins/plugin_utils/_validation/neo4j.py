@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import risks_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
@@ -75,14 +76,15 @@ def _check_direct_writers(findings: Findings, members: t.Sequence[str], hosts: H
         steps.append("set neo4j_applier: false, after which the example API no longer uses the graph")
     apps = hosts[members[0]].get("platform_apps")
     for app, entry in apps.items() if problems and isinstance(apps, t.Mapping) else ():
-        uses = entry.get("uses") if isinstance(entry, t.Mapping) else None
+        uses = external.left_out(entry.get("uses")) if isinstance(entry, t.Mapping) else None
         if isinstance(uses, t.Mapping) and "neo4j" in uses:
             findings.add(
                 "NEO4J_DIRECT_WRITER",
                 f"The application {app} writes to Neo4j directly, but {', and '.join(problems)}.",
                 members,
                 variable=f"platform_apps.{app}.uses.neo4j",
-                value=show(uses["neo4j"]),
+                # The tier has no options, so any are meant for a server outside and may hold its password.
+                value=show(uses["neo4j"], bool(uses["neo4j"])),
                 accepted="Neo4j without the outbox: one Community member, or an Enterprise cluster",
                 mend=f"Give Neo4j one writer: {'; '.join(steps)}. The steps are in roles/neo4j/README.md.",
             )
