@@ -97,7 +97,6 @@ __backup_repositories: >-
 __backup_scheduled: "{{ __backup_tiers | dict2items | selectattr('value.scheduled') }}"
 __backup_schedules: "{{ dict(__backup_scheduled | map(attribute='key') | zip(__backup_scheduled | map(attribute='value.schedule')))
   | combine(backup_schedules) }}"
-__backup_keep: "{{ {'all_hours': 48, 'hourly_days': 7, 'daily_days': 30, 'weekly_days': 90} | combine(backup_keep) }}"
 
 # Old snapshots are removed by each host, as nobody else may.
 __backup_timers: >-
@@ -162,16 +161,7 @@ __backup_escrow: >-
   {%- set found.secrets = dict(found.secrets, **{name: hostvars[host][name]}) -%}
   {%- endfor -%}
   {%- endfor -%}
-  {{ {'secrets': found.secrets,
-      'pki': lookup('ansible.builtin.pipe', __backup_escrow_pki), 'inventory': lookup('ansible.builtin.pipe', __backup_escrow_inventory)}
-     | to_json(sort_keys=true) }}
+  {{ lookup('novacorrente.platform.state', 'archives') | combine({'secrets': found.secrets}) | to_json(sort_keys=true) }}
 __backup_inventory: "{{ lookup('novacorrente.platform.state', 'inventory') }}"
 __backup_vault: "{{ __backup_inventory }}/group_vars/all/vault.yml"
-__backup_escrow_pki: >-
-  tar --create --sort=name --mtime=@0 --exclude=./escrow-*.age --directory={{ platform_pki_dir | quote }} . | base64 --wrap=0
-# Without what a run writes beside it, and what is too large to be an inventory.
-__backup_escrow_inventory: >-
-  cd {{ __backup_inventory | quote }} && find . -path ./pki -prune -o -path ./reports -prune -o -name '.?*' -prune -o -type f -size -1024k
-  ! -name '*.age' ! -name verified_backup.json -print0 | sort --zero-terminated
-  | tar --create --mtime=@0 --owner=0 --group=0 --null --files-from=- | base64 --wrap=0
 __backup_escrow_local: "{{ platform_pki_dir }}/escrow-{{ (__backup_escrow | hash('sha256'))[:16] }}.age"
