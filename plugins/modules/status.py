@@ -79,6 +79,9 @@ tiers:
       type: list
       elements: str
       sample: ["sentinel is restarting"]
+    has_data:
+      description: Whether its directory C(data), where an application has its volumes, holds anything.
+      type: bool
     certificate_days:
       description: Whole days until the first of its certificates expires; none where it has no certificate or it cannot be read.
       type: int
@@ -92,6 +95,11 @@ backups:
   returned: success
   type: dict
   sample: {mongodb: "2026-12-17T06:00:00Z"}
+backup_problems:
+  description: What went wrong in the last backup of each tier, or when its copy in S3 was pruned.
+  returned: success
+  type: list
+  elements: str
 """
 
 import dataclasses
@@ -130,7 +138,20 @@ def main() -> t.NoReturn:
     if tiers:
         # The report has a row for each member and none for the host.
         list(tiers.values())[-1]["faults"] += recorded_problems(time.time())
-    module.exit_json(changed=False, tiers=tiers, backups=backups(module.params["backups"]))
+    directory = module.params["backups"]
+    module.exit_json(changed=False, tiers=tiers, backups=backups(directory), backup_problems=backup_problems(directory))
+
+
+def backup_problems(directory: str) -> list[str]:
+    """A backup that reached only this host has a recent time, so the time alone would hide a copy that fails."""
+    found = []
+    for path in sorted(glob.glob(f"{directory}/sets/*.json")):
+        tier, _, kind = os.path.basename(path).partition(".")
+        key = {"json": "problem", "kept.json": "prune_problem"}.get(kind)
+        problem = key and json.loads(read_file(path) or b"{}").get(key)
+        if problem:
+            found.append(f"Backup of {tier}: {problem}")
+    return found
 
 
 def backups(directory: str) -> dict[str, str]:
@@ -166,6 +187,7 @@ def member(module: AnsibleModule, releases: Releases, services: list[Service]) -
         "release": here.release,
         "previous": releases.link("previous"),
         "faults": faults(services, here.release, here.slot),
+        "has_data": bool(glob.glob(f"{glob.escape(releases.base)}/data/*")),
         "certificate_days": min(certificates(module, [f"{releases.base}/live", f"{releases.base}/current/"]), default=None),
         "services": [dataclasses.asdict(service) for service in services],
     }
