@@ -1,6 +1,7 @@
 ---
 minor_changes:
-  - init - asks for an S3 bucket for a copy of the backups (``init_backup_url``). Every new project has a backup host.
+  - init - asks for an S3 bucket for a copy of the backups (``init_backup_url``).
+    A project without a database also gets a backup host, if that has 2 GiB of memory.
   - Validation (``BACKUP_SAME_HOST``) and ``status.yml`` warn if the only backup is on the host that has the data. The status also shows a failed copy.
   - backup - keeps one snapshot a month for a year, and one a year for three years, unless the inventory sets ``backup_keep.weekly_days``.
     Set that to 90 to go on deleting all backups after 90 days.

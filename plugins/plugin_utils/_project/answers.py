@@ -86,6 +86,8 @@ class Answers:
     backup_region: str
     backup_access_key: str = dataclasses.field(repr=False)
     backup_secret_key: str = dataclasses.field(repr=False)
+    # Not an answer: it follows from the size of the hosts.
+    with_backups: bool = True
 
 
 class Refused(Exception):

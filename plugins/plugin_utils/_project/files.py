@@ -45,7 +45,10 @@ def sources_of(answers: Answers) -> dict[str, str]:
 
 
 def layout_of(answers: Answers) -> layout.Layout:
-    return layout.lay_out(answers.profile, [login.host for login in answers.hosts], answers.services, not answers.push_to, bool(answers.vip))
+    found = layout.lay_out(answers.profile, [login.host for login in answers.hosts], answers.services, not answers.push_to, bool(answers.vip))
+    if not answers.with_backups:
+        del found.groups["backup"]
+    return found
 
 
 def switches_of(answers: Answers) -> list[str]:

@@ -28,6 +28,8 @@ def notes_of(answers: Answers, is_new: bool, inspected: bool) -> list[str]:
         notes.append(f"No public certificate is ordered for {answers.domain}. Browsers need inventories/{answers.environment}/.platform/pki/ca.crt.")
     if answers.backup_url:
         notes.append(f"Backups are copied to {answers.backup_url}. Test that with playbooks/backup.yml after site.yml.")
+    elif not answers.with_backups:
+        notes.append("The host is too small for backups. Before you use volumes, give it 2 GiB and add the group backup.")
     else:
         notes.append("Backups stay on one host and are lost with it. main.yml shows how to add a copy in S3.")
     return notes

@@ -3,8 +3,10 @@
 
 from __future__ import annotations
 
+import dataclasses
 import pathlib
 import re
+import types
 import typing as t
 
 import pytest
@@ -248,3 +250,13 @@ def test_a_refusal_shows_no_key(key, value):
 
 def test_the_module_takes_answers_without_a_bucket():
     assert answers.read({key: value for key, value in GIVEN.items() if not key.startswith("backup_")}).backup_url == ""
+
+
+@pytest.mark.parametrize(
+    ("mib", "more", "expected"),
+    [(970, {}, False), (1950, {}, True), (970, BUCKET, True), (970, {"services": "redis"}, True)],
+)
+def test_a_host_of_one_gib_gets_backups_only_if_something_calls_for_them(mib, more, expected):
+    read = answers.read({**GIVEN, **more})
+    read = dataclasses.replace(read, with_backups=machines.gets_backups(read, [types.SimpleNamespace(memory_mib=mib)]))
+    assert ("backup" in files.layout_of(read).groups) == expected
