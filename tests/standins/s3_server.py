@@ -5,12 +5,15 @@ from __future__ import annotations
 
 import contextlib
 import json
+import pathlib
 import shutil
 import socket
 import subprocess
 import time
+import typing as t
 
 import pytest
+from authority import Leaf
 from plays import REPOSITORY
 from ports import free_ports
 
@@ -18,7 +21,7 @@ PACKAGE = "seaweedfs=4.18"
 ACCESS_KEY, SECRET_KEY = "outside-access-key", "Outside/secret+key=1"
 
 
-def weed():
+def weed() -> pathlib.Path:
     """The program, fetched once."""
     prefix = REPOSITORY / ".cache" / PACKAGE.replace("=", "-")
     if not (prefix / "whole").exists():
@@ -31,7 +34,7 @@ def weed():
     return prefix / "bin/weed"
 
 
-def arguments(folder, address, leaf=None):
+def arguments(folder: pathlib.Path, address: str, leaf: Leaf | None = None) -> list[str]:
     """For a server with its data in the folder. With a certificate it speaks only TLS."""
     keys = [{"accessKey": ACCESS_KEY, "secretKey": SECRET_KEY}]
     user = {"name": "user", "credentials": keys, "actions": ["Admin", "Read", "Write", "List", "Tagging"]}
@@ -42,7 +45,7 @@ def arguments(folder, address, leaf=None):
     return found + ([f"-s3.cert.file={leaf.certificate}", f"-s3.key.file={leaf.key}"] if leaf else [])
 
 
-def wait_for_port(address, port):
+def wait_for_port(address: str, port: int) -> None:
     deadline = time.monotonic() + 120
     while True:
         with contextlib.suppress(OSError), socket.create_connection((address, port), 2):
@@ -52,9 +55,9 @@ def wait_for_port(address, port):
 
 
 @contextlib.contextmanager
-def on_loopback(folder, leaf):
+def on_loopback(folder: pathlib.Path, leaf: Leaf) -> t.Iterator[str]:
     """Yields the endpoint's URL."""
-    command, ports = [weed(), *arguments(folder, "127.0.0.1", leaf)], list(free_ports(8))
+    command, ports = [str(weed()), *arguments(folder, "127.0.0.1", leaf)], list(free_ports(8))
     for number, part in enumerate(("s3", "master", "volume", "filer")):
         command += [f"-{part}.port={ports[number]}", f"-{part}.port.grpc={ports[number + 4]}"]
     with open(folder / "log", "wb") as log, subprocess.Popen(command, cwd=folder, stdout=log, stderr=log) as process:

@@ -41,12 +41,14 @@ argument_specs:
           - The platform's name is added as a directory, so environments can share a bucket.
       init_backup_access_key:
         type: str
+        default: ""
         no_log: true
-        description: That bucket's access key. By default the environment variable C(PLATFORM_BACKUP_ACCESS_KEY).
+        description: That bucket's access key. Empty takes the environment variable C(PLATFORM_BACKUP_ACCESS_KEY).
       init_backup_secret_key:
         type: str
+        default: ""
         no_log: true
-        description: Its secret key. By default the environment variable C(PLATFORM_BACKUP_SECRET_KEY).
+        description: Its secret key. Empty takes the environment variable C(PLATFORM_BACKUP_SECRET_KEY).
       init_backup_region:
         type: str
         default: ""

@@ -23,14 +23,14 @@
         prompt: Access key
         echo: false
       register: __init_access_key
-      when: not init_backup_access_key
+      when: not (init_backup_access_key or lookup('ansible.builtin.env', 'PLATFORM_BACKUP_ACCESS_KEY'))
 
     - name: Ask for the secret key
       ansible.builtin.pause:  # noqa no-prompting
         prompt: Secret key
         echo: false
       register: __init_secret_key
-      when: not init_backup_secret_key
+      when: not (init_backup_secret_key or lookup('ansible.builtin.env', 'PLATFORM_BACKUP_SECRET_KEY'))
 
     - name: Use the keys
       ansible.builtin.set_fact:
