@@ -149,3 +149,12 @@ def test_snapshots_without_what_was_lost_are_no_forged_ones(tmp_path: pathlib.Pa
     if not forged:
         del found["added"]
         assert code(lambda: retention.prune(settings_in(tmp_path), "redis")) == ""
+
+
+def test_a_key_that_cannot_delete_is_reported_for_each_bucket(tmp_path, monkeypatch):
+    retention, old = part("retention"), part("repository").Snapshot("old", 0, 0, 0)
+    monkeypatch.setattr(retention.Repository, "restic", lambda *_given: "")
+    monkeypatch.setattr(retention.Repository, "snapshots", lambda _repository: [old])
+    monkeypatch.setattr(retention.Repository, "outdated", lambda *_given: ["old"])
+    settings = settings_in(tmp_path, repositories=("rest:own", "s3:first", "s3:second"))
+    assert [failure.code for failure in retention.prune_s3(settings, "redis", False)] == ["NOT_REMOVED"] * 2
