@@ -4,7 +4,7 @@
 #   ansible-playbook playbooks/backup.yml -i inventories/prod
 #   ansible-playbook playbooks/backup.yml -i inventories/prod -e backup_tier=mongodb
 # Options:
-# - `backup_tier`: the tiers to back up, separated by commas. Default: all.
+# - `backup_tier`: the tiers to back up, separated by commas. `volumes` stands for those of all applications. Default: all.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 

@@ -11,7 +11,7 @@
 #
 # Options:
 # - `restore_confirm` (required): the value of `platform_name`.
-# - `restore_tier`: the tiers to restore, separated by commas. Default: all, including those that still serve.
+# - `restore_tier`: the tiers to restore, separated by commas. `volumes` is one of them. Default: all, including those that still serve.
 # - `restore_to`: a time in UTC, such as `2026-12-17T14:30:00Z`. Default: `newest`.
 - name: Check the inventory
   import_playbook: internal/inventory.yml

@@ -7,6 +7,7 @@
 #
 # Options:
 # - `restore_tier`: one or more of `mongodb`, `minio`, `postgresql` and `redis`, separated by commas. Also `neo4j`, if it has its own backup.
+#   `volumes` gives a directory with the files of all volumes.
 # - `restore_to`: a time in UTC. Default: `newest`.
 # - `restore_hours`: how long the servers stay. Default: 8.
 # - `restore_end`: `true` removes the servers now.

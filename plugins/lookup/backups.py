@@ -56,6 +56,7 @@ _list:
     - One dictionary.
     - Without a question, each tier has C(driver), C(schedule), C(warning_minutes), C(critical_minutes), C(hosts), C(scheduled) (whether backups are made) and
       C(follows) (the tier from which its data are rebuilt, or an empty text).
+    - The volumes of all applications count as the tier C(volumes). It also has C(applications), with the hosts of each.
     - For V(restore) it has C(problems), a list of messages, and C(after), the tiers whose task file C(restored.yml) must run.
   type: list
   elements: dict
@@ -86,6 +87,9 @@ class LookupModule(LookupBase):
             return bool(boolean(t.cast(t.Any, self._templar).template(known[name])))
 
         def variable(host: str, name: str) -> t.Any:
+            # A default of the role platform, which hostvars lacks.
+            if name.startswith("__platform_"):
+                return t.cast(t.Any, self._templar).template(known[name])
             return known["hostvars"][host].get(name) if name else None
 
         found = _backups.backups(catalog, holds, variable)

@@ -27,6 +27,9 @@ options:
     type: list
     elements: str
     required: true
+  role:
+    description: With V(names), only the hosts of the tiers that this role provides.
+    type: str
 """
 
 EXAMPLES = r"""
@@ -74,7 +77,10 @@ class LookupModule(LookupBase):
             file = routes_file(Inventory(variables, self._templar), catalog_of(variables, self._templar))
             return [file if terms[0] == "tunnel" else environment_of(file)]
         everybody = list(variables["groups"]["all"])
-        managed = managed_hosts(catalog_of(with_hostvars(variables, self._loader), self._templar) if everybody else {}, variables["groups"])
+        catalog = catalog_of(with_hostvars(variables, self._loader), self._templar) if everybody else {}
+        if terms[0] == "names" and (role := kwargs.get("role")):
+            return [sorted({host for entry in catalog.values() if entry["role"] == role for host in entry["hosts"]})]
+        managed = managed_hosts(catalog, variables["groups"])
         if terms[0] == "clusters":
             given = managed and Inventory(with_hostvars(variables, self._loader), self._templar).value("platform_kubernetes", {})
             return [managed[0] if given and not variables.get("ansible_limit") else "nobody"]

@@ -91,7 +91,7 @@ tiers:
       type: list
       elements: dict
 backups:
-  description: By tier the newest moment that can be restored from the backups on this host.
+  description: By tier the newest moment that can be restored from the backups on this host. For an application, that of its volumes.
   returned: success
   type: dict
   sample: {mongodb: "2026-12-17T06:00:00Z"}
@@ -159,9 +159,10 @@ def backups(directory: str) -> dict[str, str]:
     found = {}
     for path in glob.glob(f"{directory}/sets/*.json"):
         tier, _, other = os.path.basename(path)[: -len(".json")].partition(".")
-        moment = json.loads(read_file(path) or b"{}").get("recovery_point")
-        if moment and not other:
-            found[tier] = datetime.datetime.fromtimestamp(moment, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+        state = {} if other else json.loads(read_file(path) or b"{}")
+        for name, moment in {tier: state.get("recovery_point"), **state.get("applications", {})}.items():
+            if moment:
+                found[name] = datetime.datetime.fromtimestamp(moment, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
     return found
 
 

@@ -10,6 +10,8 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import volume_backup
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE as APP_ROLE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
 
 Backups = t.Mapping[str, t.Mapping[str, t.Any]]
@@ -17,13 +19,15 @@ Backups = t.Mapping[str, t.Mapping[str, t.Any]]
 Variable = t.Callable[[str, str], t.Any]
 
 
+def by_driver(catalog: t.Mapping[str, Entry]) -> dict[str, Entry]:
+    return {entry["backup"]["driver"]: entry for entry in catalog.values() if entry["backup"]["driver"]}
+
+
 def backups(catalog: t.Mapping[str, Entry], holds: t.Callable[[str], bool], variable: Variable) -> dict[str, dict[str, t.Any]]:
-    """The tiers that have a backup driver. `holds` tells the platform's variable of that name."""
+    """The tiers that have a backup driver, by its name. `holds` tells the platform's variable of that name."""
     found = {}
-    for name, entry in catalog.items():
+    for name, entry in by_driver(catalog).items():
         backup = entry["backup"]
-        if not backup["driver"]:
-            continue
         follows = backup["follows"] if backup["follows"] and holds(backup["follows"]["when"]) else None
         also = follows and follows["backed_up_with"] and all(variable(entry["hosts"][0], key) == value for key, value in follows["backed_up_with"].items())
         found[name] = {
@@ -34,14 +38,20 @@ def backups(catalog: t.Mapping[str, Entry], holds: t.Callable[[str], bool], vari
             "log": follows["log"] if follows else "",
             "together": follows["together"] if follows else [],
         }
+    if volume_backup.DRIVER in found:
+        hosted = {name: sorted(entry["hosts"]) for name, entry in catalog.items() if entry["role"] == APP_ROLE}
+        found[volume_backup.DRIVER]["applications"] = hosted
     return found
 
 
 def logins(catalog: t.Mapping[str, Entry], tiers: t.Iterable[str], variable: Variable) -> dict[str, dict[str, t.Any]]:
     """Who may write to each of these tiers. The backup host gets this for the time of a restore only."""
-    return {
-        name: {row["key"]: variable(catalog[name]["hosts"][0], row["variable"]) or row["default"] for row in catalog[name]["backup"]["login"]} for name in tiers
-    }
+    found = {}
+    for name in tiers:
+        entry = by_driver(catalog)[name]
+        first, rows = entry["hosts"][0], entry["backup"]["login"]
+        found[name] = {row["key"]: variable(first, row["variable"]) or row["default"] for row in rows}
+    return found
 
 
 def restorable(found: Backups) -> list[str]:
@@ -83,6 +93,13 @@ def after_restore(catalog: t.Mapping[str, Entry], found: Backups, tiers: t.Colle
     return [name for name, entry in catalog.items() if "restored" in entry["hooks"] and is_due(name, entry)]
 
 
+def has_data(name: str, backup: t.Mapping[str, t.Any], running: t.Mapping[str, t.Collection[str]]) -> bool:
+    """One member of a cluster has all of its data. Volumes are not replicated, so they need every host."""
+    if "applications" in backup:
+        return all(backup["applications"].keys() & running.get(host, ()) for host in backup["hosts"])
+    return any(name in running.get(host, ()) for host in backup["hosts"])
+
+
 def recovery(
     found: Backups, running: t.Mapping[str, t.Collection[str]], before: t.Mapping[str, t.Any], asked: t.Collection[str], now: float
 ) -> dict[str, t.Any]:
@@ -92,6 +109,5 @@ def recovery(
     """
     notes = {}
     for name in restorable(found):
-        has_members = any(name in running.get(host, ()) for host in found[name]["hosts"])
-        notes[name] = before.get(name, None if not asked or name in asked else now) if has_members else None
+        notes[name] = before.get(name, None if not asked or name in asked else now) if has_data(name, found[name], running) else None
     return notes

@@ -29,6 +29,8 @@ def stop(catalog: Tiers, asked: t.Sequence[str]) -> dict[str, list[str]]:
 
 def rebuild(catalog: Tiers, found: Backups, asked: t.Sequence[str]) -> dict[str, list[str]]:
     """The tiers whose data are set aside: those that were asked for, and those whose data follow from them."""
+    # Volumes are no tier that could be emptied.
+    found = {name: backup for name, backup in found.items() if "applications" not in backup}
     emptied = [name for name in reversed(list(catalog)) if name in found and {name, found[name]["follows"]} & set(asked)]
     return {"problems": restore_problems(found, asked, ""), "tiers": emptied}
 
@@ -38,7 +40,9 @@ def removal(known: Tiers, catalog: Tiers, groups: Groups, host: str, present: t.
 
     ``first`` are stopped before the others learn of the change. The rest has to run until its cluster lets it go.
     """
-    still = dict.fromkeys([*(entry["group"] for entry in on_host(catalog, host).values()), *(name for name in MANAGED_GROUPS if host in groups.get(name, ()))])
+    # A service without a group follows the applications.
+    placed = [entry for entry in on_host(catalog, host).values() if entry["kind"] != "service" or entry["group"] in groups]
+    still = dict.fromkeys([*(entry["group"] for entry in placed), *(name for name in MANAGED_GROUPS if host in groups.get(name, ()))])
     problems = [f"remove_host is {host}, which is still in the groups {', '.join(still)}. Take it out of them, and keep it in the inventory."] * bool(still)
     fixed = [name for name in present if name in known and name in catalog and known[name]["members"]["fixed"]]
     problems += [f"remove_host is {host}, a member of {name}. Those can be replaced, but not removed: see docs/runbooks/member-lost.md." for name in fixed]

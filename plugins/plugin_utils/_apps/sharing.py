@@ -12,7 +12,7 @@ import itertools
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import numbered, services, volumes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import numbered, services, volume_backup, volumes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import suggestion
 
@@ -35,6 +35,7 @@ def same_image(one: App, other: App) -> bool:
 def volume_problems(apps: Apps, hosts: Hosts) -> t.Iterator[Problem]:
     for app in apps.values():
         for name, volume in app["volumes"].items():
+            yield from backup_problems(app, name, volume_backup.NAME in hosts)
             if volume["from"] not in ("", app["name"]):
                 yield from borrowed(app, name, apps, hosts)
             elif len(hosts.get(app["name"], ())) > 1 and not volume["per_host"]:
@@ -62,6 +63,24 @@ def borrowed(app: App, name: str, apps: Apps, hosts: Hosts) -> t.Iterator[Proble
         yield Problem(app["name"], key, owner, f"has no volume {name}{suggestion(name, own)}", "the application that has the volume itself", "APP_VOLUME")
     elif missing := sorted(set(hosts.get(app["name"], ())) - set(hosts[owner])):
         yield Problem(app["name"], key, owner, f"does not run on {', '.join(missing)}", "an application on the same hosts", "APP_VOLUME")
+
+
+def backup_problems(app: App, name: str, has_backups: bool) -> t.Iterator[Problem]:
+    volume, key = app["volumes"][name], f"volumes.{name}"
+    command = volume["before_backup"]
+    if volume["from"] not in ("", app["name"]):
+        if command is not None or not volume["backup"]:
+            accepted = f"backup and before_backup in platform_apps.{volume['from']}.{key}"
+            yield Problem(app["name"], key, None, "sets the backup of another application's volume", accepted)
+    elif command == []:
+        yield Problem(app["name"], f"{key}.before_backup", None, "is empty", "a command")
+    elif command and not volume["backup"]:
+        accepted = "before_backup on the volume to which the command writes its copy"
+        yield Problem(app["name"], f"{key}.before_backup", None, "never runs with backup: false", accepted)
+    elif volume["backup"] and not has_backups and not app["kubernetes"]:
+        fix = f"Add the group backup, or write {name}: {{path: {volume['path']}, backup: false}}."
+        accepted = "a host in the group backup, or backup: false"
+        yield Problem(app["name"], key, None, "is not backed up", accepted, "APP_VOLUME_NO_BACKUP", fix=fix)
 
 
 def image_volume_problems(app: App, declared: t.Iterable[str], hosts: t.Sequence[str]) -> t.Iterator[Problem]:

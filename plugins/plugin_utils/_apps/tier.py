@@ -11,7 +11,7 @@ from __future__ import annotations
 import os
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import calls, exposure, services, target
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import calls, exposure, services, target, volume_backup
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.misfits import Clusters, cluster_misfits, misfits
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import KEYS, SHAPING, App, Problem, parse
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import OWN_PATH
@@ -64,7 +64,7 @@ def with_applications(
             own.append(source_of(app, path, groups, providers))
         elif app["kubernetes"]["cluster"] in clusters:
             own.append(remote_source(app, path, groups, others, providers, clusters[app["kubernetes"]["cluster"]]))
-    catalog = build([*kept, *own], groups, flags)
+    catalog = build([volume_backup.source_of(own, os.path.dirname(path), groups), *kept, *own], groups, flags)
     wrong = [problem for _app, problems in parsed for problem in problems]
     wrong += misfits(apps, groups, catalog, taken, domain, clusters, [problem.app for problem in wrong])
     wrong += cluster_misfits([app for app in apps if app["kubernetes"]], catalog, clusters)

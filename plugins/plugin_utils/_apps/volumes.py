@@ -14,9 +14,21 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import words
 
 # "from" is a keyword. It names the application that has the directory, and is empty where the entry does not say.
-Volume = t.TypedDict("Volume", {"path": str, "from": str, "read_only": bool, "per_host": bool})
+Volume = t.TypedDict(
+    "Volume",
+    {
+        "path": str,
+        "from": str,
+        "read_only": bool,
+        "per_host": bool,
+        "backup": bool,
+        "before_backup": list[str] | None,
+        "before_backup_seconds": int,
+    },
+)
 IMAGE_PREFIX = "image."
 KEYS = v.record(
     **{
@@ -24,6 +36,9 @@ KEYS = v.record(
         "from": (v.matching(r"[a-z][a-z0-9_-]*", "the name of an application"), ""),
         "read_only": (v.boolean, False),
         "per_host": (v.boolean, False),
+        "backup": (v.boolean, True),
+        "before_backup": (words.command, None),
+        "before_backup_seconds": (v.number(1, 86400), 600),
     }
 )
 

@@ -282,7 +282,7 @@ BACKUP: Spec = {
     "driver": text(
         "Driver of platform-backup. A driver reads the settings of the collection's tier of its name, so only that tier can name it. Backups wait while a "
         "rollout changes a tier that has one.",
-        choices=["", "minio", "mongodb", "neo4j", "postgresql", "redis"],
+        choices=["", "minio", "mongodb", "neo4j", "postgresql", "redis", "volumes"],
     ),
     "schedule": text("When backups are made, as a calendar event of systemd. backup_schedules replaces it.", "*:0/15"),
     "warning_minutes": whole("Age of the newest backup at which Prometheus warns.", 45),

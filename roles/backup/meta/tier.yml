@@ -11,7 +11,8 @@ ports:
   - {port: 8440, purpose: repository, from: [self, ops, operations], tls: true}
 # Members of Neo4j Enterprise give a backup to a client with a certificate.
 certificate: {usages: [serverAuth, clientAuth]}
-units: [restic-rest-server.service, platform-backup*.timer]
+# Those for volumes are on the hosts of applications.
+units: [restic-rest-server.service, platform-backup*.timer, platform-volumes.socket, platform-volumes-finish.path]
 validation:
   rule: backup
   variables:

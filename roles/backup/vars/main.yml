@@ -4,10 +4,12 @@ __backup_required_facts: [ansible_local]
 __backup_local: "{{ ansible_facts.ansible_local.platform | default({}) }}"
 __backup_packages: "{{ ([] if backup_programs_image else ['restic', 'restic-rest-server', 'rclone'])
   + ([] if host_pinned_clients | default(false) | bool else ['python3-pymongo', 'python3-redis'])
+  + (['rsync'] if 'volumes' in __backup_tiers else [])
   + (['python3-psycopg2'] if 'postgresql' in __backup_tiers else []) }}"
 
 # The packages in files/, as the module files takes them.
-__backup_sources: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/platform_backup/*.py', role_path ~ '/files/platform_neo4j/*.py') | sort }}"
+__backup_sources: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/platform_backup/*.py', role_path ~ '/files/platform_neo4j/*.py',
+  role_path ~ '/files/platform_volumes/*.py') | sort }}"
 __backup_program: >-
   {{ dict(__backup_sources | map('regex_replace', '^.*/files/', 'usr/local/lib/platform/') | zip(__backup_sources))
      | dict2items(key_name='path', value_name='src') }}
@@ -76,6 +78,12 @@ __backup_drivers:
     username: backup
     password: "{{ backup_postgresql_password }}"
     base_hours: 24
+  volumes:
+    apps: "{{ __backup_tiers.volumes.applications }}"
+    agents: "{{ dict(__backup_tiers.volumes.hosts | zip(__backup_tiers.volumes.hosts
+      | novacorrente.platform.members(hostvars, __platform_catalog.volume_backup.ports[0].port) | map(attribute='address'))) }}"
+    certificate: "{{ __backup_server_settings }}/tls.crt"
+    key: "{{ __backup_server_settings }}/tls.key"
 # A drill starts the example API on the restored data.
 __backup_example: "{{ {'api': {'image': platform_images.api}} if __platform_catalog.api.example | default(false) else {} }}"
 

@@ -48,6 +48,8 @@ __platform_edge_tls_name: >-
 platform_apps: {}
 platform_kubernetes: {}
 platform_app_secret: "{{ platform_ca_passphrase }}"
+# Allows a restore of volumes. Their hosts store its digest, and the backup host has it only during a restore.
+__platform_volume_password: "{{ ('restore of volumes/' ~ platform_app_secret) | hash('sha256') }}"
 platform_second_app_secret: ""
 platform_max_header_kib: 32
 platform_extra_tiers: {}

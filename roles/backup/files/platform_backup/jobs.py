@@ -11,7 +11,7 @@ import shutil
 import time
 import typing as t
 
-from . import ledger, minio, mongodb, neo4j_community, neo4j_enterprise, postgresql, redis
+from . import ledger, minio, mongodb, neo4j_community, neo4j_enterprise, postgresql, redis, volumes
 from .drivers import optional
 from .repository import Repository, iso
 from .settings import Failure, Json, Settings, locked, read, write
@@ -19,7 +19,14 @@ from .settings import Failure, Json, Settings, locked, read, write
 CLOCK = 60.0  # seconds by which this host's clock may differ from a system's
 
 # Each system is a module with the same functions. The graph has no `enter`: entries of the ledger would show in the applications' queries.
-SYSTEMS: dict[str, t.Any] = {"mongodb": mongodb, "minio": minio, "redis": redis, "neo4j": neo4j_enterprise, "postgresql": postgresql}
+SYSTEMS: dict[str, t.Any] = {
+    "mongodb": mongodb,
+    "minio": minio,
+    "redis": redis,
+    "neo4j": neo4j_enterprise,
+    "postgresql": postgresql,
+    "volumes": volumes,
+}
 
 
 def system_of(settings: Settings, tier: str) -> t.Any:
@@ -95,6 +102,8 @@ def back_up(settings: Settings, tier: str, defers: bool = False) -> Json:
             problems += store(settings, tier, manifest, state)
             if state["kept"]:
                 state.update(success=now, recovery_point=manifest["to"], notes=manifest.get("notes", []))
+                # A set can have parts that are older than its snapshot.
+                state.update({key: manifest[key] for key in ("recovery_point", "applications") if key in manifest})
             if state["kept"] and not problems:
                 optional(system, "after_backup", config, settings.ca_file, manifest)
         except Exception as exc:  # whatever a client raises is a backup that was not made, and has to be told

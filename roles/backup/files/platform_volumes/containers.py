@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The containers that use a volume, and the command that an application runs before a backup."""
+
+from __future__ import annotations
+
+import subprocess
+import typing as t
+
+from .host import Volume, run
+from .wire import Problem
+
+BUSYBOX = "/.platform/busybox"
+LABEL = "novacorrente.app"
+
+
+def running(*filters: str) -> list[str]:
+    """The newest first."""
+    return run("docker", "ps", "--quiet", "--no-trunc", *(f"--filter={each}" for each in filters)).split()
+
+
+def users_of(volumes: t.Iterable[Volume], members_only: bool = False) -> list[str]:
+    """The run of a job or a migration has no label, and is no member."""
+    paths = {path for volume in volumes for path in (volume.live, volume.live.resolve())}
+    return running(*(f"volume={path}" for path in paths), *([f"label={LABEL}"] if members_only else []))
+
+
+def stop(volumes: t.Sequence[Volume]) -> None:
+    # A job may start while the others stop.
+    while users := users_of(volumes):
+        run("docker", "stop", *users)
+
+
+def start(containers: t.Iterable[str]) -> None:
+    existing = run("docker", "ps", "--all", "--quiet", "--no-trunc").split()
+    wanted = [container for container in containers if container in existing]
+    if wanted:
+        run("docker", "start", *wanted)
+
+
+def before_backup(volume: Volume) -> None:
+    """Its output may have secrets, so it stays on this host. Raises Problem."""
+    words = volume.options["before_backup"]
+    seconds, log = volume.options["before_backup_seconds"], volume.work / "before_backup.log"
+    containers = running(f"label={LABEL}={volume.app}", "label=com.docker.compose.service=app")
+    if not containers:
+        raise Problem("COMMAND", f"before_backup cannot run, because {volume.app} is stopped.")
+    inside = [BUSYBOX, "timeout", "-s", "KILL", str(seconds), BUSYBOX, "sh", "/.platform/launch.sh", *words]
+    command = ["timeout", "--signal=KILL", str(seconds + 10), "docker", "exec", containers[0], *inside]
+    process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    with process, open(log, "wb") as file:
+        subprocess.run(["tail", "--bytes=64K"], stdin=process.stdout, stdout=file, check=False)
+    if process.returncode in (137, -9):
+        limits = f"before_backup_seconds ({seconds}) or memory_mib"
+        raise Problem("COMMAND", f"before_backup was killed: it may need more than {limits}. Its output is in {log}.")
+    if process.returncode:
+        raise Problem("COMMAND", f"before_backup ended with status {process.returncode}. Its output is in {log}.")
