@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import dataclasses
 import hashlib
+import math
 import os
 import pathlib
 import typing as t
@@ -71,7 +72,7 @@ def measured(entry: Entry, folder: pathlib.Path) -> Entry:
                 else:
                     status = item.stat(follow_symlinks=False)
                     files, length = files + 1, status.st_size
-                    size += status.st_blocks * 512 // status.st_nlink
+                    size += math.ceil(length / BLOCK) * BLOCK // status.st_nlink
                 owner = os.getxattr(item, ATTRIBUTE) if ATTRIBUTE in os.listxattr(item) else b""
                 line = b"%s\0%d\0%s" % (os.fsencode(item.path[prefix:]), length, owner)
                 digest ^= int.from_bytes(hashlib.sha256(line).digest(), "big")

@@ -24,6 +24,8 @@ HEADER = b"SQLite format 3\0"
 SMALLEST_PAGE = 512
 TICK = 0.05  # seconds within which two writes may give a file the same time
 ATTEMPTS = 4
+# A path that the backup host cannot handle would fail the backup of all volumes.
+DEEPEST, LONGEST_PATH = 200, 3000
 TREE = "sqlite"  # in the work directory: the copies, at their paths in the volume
 
 
@@ -70,9 +72,11 @@ class File:
 
 
 def files_in(folder: pathlib.Path) -> t.Iterator[tuple[str, File]]:
-    """The regular files, by relative path."""
+    """The regular files, by relative path. Raises Problem."""
     top = str(folder.resolve(strict=True))
     for parent, _folders, names, directory in os.fwalk(top):
+        if parent.count("/") > DEEPEST or len(os.fsencode(parent)) > LONGEST_PATH:
+            raise Problem("TOO_DEEP", f"The path that begins with {parent[:200]!r} is too long or has too many levels.")
         for name in names:
             try:
                 status = os.lstat(name, dir_fd=directory)
@@ -154,7 +158,7 @@ def survey(volume: Volume) -> Survey:
     empty(tree)
     cache.mkdir(0o700, exist_ok=True)
     for path, file in files_in(volume.live):
-        found.bytes += min(file.status.st_size, file.status.st_blocks * 512)
+        found.bytes += file.status.st_size // max(1, file.status.st_nlink)
         try:
             if file.is_database():
                 copy = cached_copy(path, file, cache)

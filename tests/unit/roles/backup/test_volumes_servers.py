@@ -26,6 +26,8 @@ from volume_hosts import CLIENT, PASSWORD, VolumeHost
 pytestmark = [pytest.mark.servers, pytest.mark.skipif(os.geteuid() != 0, reason="the agent needs root for chroot")]
 
 ODD = ["new\nline", "a[1]*?.db", "back\\slash ", "-rf", "ação", os.fsdecode(b"\xff\xfe"), "%41#?x=1", "x" * 255]
+# user:7:r-- beside the mode 644, in the kernel's form.
+ACL = bytes.fromhex("02000000 01000600ffffffff 0200040007000000 04000400ffffffff 10000400ffffffff 20000400ffffffff")
 # Each transaction changes pages all over the file, and keeps the sum at zero.
 WRITER = """
 import os, random, sqlite3, sys, time
@@ -161,6 +163,7 @@ def test_a_volume_comes_back_with_owners_modes_times_links_and_odd_names(host, b
     host.write("media/closed", "x").chmod(0)
     host.write("media/program", "x").chmod(0o6755)
     os.setxattr(host.write("media/typed", "x"), "user.type", b"image/png")
+    os.setxattr(media / "typed", "system.posix_acl_access", ACL)
     os.link(media / "typed", media / "second name")
     for name, target in {"relative": "typed", "dangling": "../../nothing", "absolute": host.home / "tls.pem"}.items():
         (media / name).symlink_to(target)
@@ -170,6 +173,10 @@ def test_a_volume_comes_back_with_owners_modes_times_links_and_odd_names(host, b
     backups.make()
     for path in backups.set.rglob("*"):
         assert not path.is_symlink() and not (path.is_file() and path.stat().st_mode & 0o6000), path
+    # The command of the role's README.
+    by_hand = ["rsync", "-aHAX", "--numeric-ids", "--fake-super", "-M--super", "shop/media/one/", host.home / "by hand"]
+    subprocess.run(by_hand, cwd=backups.set, check=True)
+    assert tree(host.home / "by hand") == before
     shutil.rmtree(media)
     host.write("media/later", "x")
     backups.restore()
@@ -332,6 +339,14 @@ def test_a_disk_that_is_not_mounted_is_not_backed_up_as_empty(host, backups):
     file.unlink()
     (host.data.parent / "mounts.json").write_text(json.dumps({str(file.parent): str(file.parent)}))
     assert backups.make("GONE")["volumes"]["shop/media/one"]["files"] == 1
+
+
+def test_a_volume_that_is_too_deep_or_too_large_does_not_stop_the_others(host, backups):
+    host.write("deep/" + "a/" * 200 + "file", "x")
+    os.truncate(host.write("large/file", ""), shutil.disk_usage(host.data).total)
+    host.write("media/file", "x")
+    manifest = backups.make("TOO_DEEP")
+    assert "FULL" in manifest["failed"] and list(manifest["volumes"]) == ["shop/media/one"]
 
 
 def test_a_drill_changes_nothing_and_fails_like_a_restore_without_space(host, backups):

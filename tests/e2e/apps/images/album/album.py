@@ -20,10 +20,8 @@ TABLE = "CREATE TABLE IF NOT EXISTS uploads(name text, hash text)"
 
 @contextlib.contextmanager
 def cursor(store):
-    if store in MODES:
-        connection = sqlite3.connect(f"/var/lib/album/{store}", timeout=30)
-    else:
-        connection = psycopg2.connect(os.environ["DATABASE_URL"])
+    path, url = f"/var/lib/album/{store}", os.environ["DATABASE_URL"]
+    connection = sqlite3.connect(path, timeout=30) if store in MODES else psycopg2.connect(url)
     with contextlib.closing(connection), connection:
         found = connection.cursor()
         found.execute(TABLE)

@@ -82,7 +82,7 @@ def test_a_worker_of_the_same_image_is_told_that_it_has_other_keys():
 )
 def test_volumes(volume, hosts, expected):
     apps = read({"shop": {"volumes": {"uploads": "/up"}}, "tasks": {"volumes": {"uploads": volume}}})
-    assert said(sharing.volume_problems(apps, {"shop": ["a1"], "tasks": hosts})) == expected
+    assert said(sharing.volume_problems(apps, {"shop": ["a1"], "tasks": hosts, "volume_backup": hosts})) == expected
 
 
 @pytest.mark.parametrize(
