@@ -3,10 +3,15 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
+
 import pytest
 from applications import BASE, DOMAIN, GROUPS
 from backup_program import code, part, settings_in
 from platform_backup.volumes_set import Place, destinations, selected
+from platform_volumes.host import Host
+from templates import evaluate, inventory, render
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils import _backups, _teardown
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import sharing, spec
@@ -100,3 +105,20 @@ def test_what_restore_only_names(only, count):
 @pytest.mark.parametrize("name", ["../../etc", "/etc/ssh", "shop/../a", "shop/up", "shop/up/a/b"])
 def test_a_name_cannot_leave_the_set(name):
     assert code(lambda: Place.of(name)) == "FORGED"
+
+
+def test_the_settings_of_both_sides_and_the_alerts():
+    groups = inventory()[0]
+    apps = {"shop": {**BASE, "hosts": "edge", "volumes": {"up": {"path": "/up", "before_backup": "dump 'a b'"}}}}
+    given = {"platform_apps": apps, "platform_ca_passphrase": "of the CA", "groups": groups}
+    host = groups["edge"][0]
+    agent = render("volume_backup", "etc/platform-volumes/settings.json", "files", inventory_hostname=host, **given)
+    socket = render("volume_backup", "etc/systemd/system/platform-volumes.socket", "files", inventory_hostname=host, **given)
+    driver = evaluate("backup", "{{ __backup_drivers.volumes }}", **given)
+    logins = evaluate("backup", "{{ lookup('novacorrente.platform.backups', 'logins', tiers=['volumes']) }}", **given)
+    settings, password = Host(**json.loads(agent)), logins["volumes"]["password"]
+    assert settings.volume("shop/up").options["before_backup"] == ["dump", "a b"]
+    assert settings.password_digest == hashlib.sha256(password.encode()).hexdigest()
+    assert password not in agent + str(driver) and "-password" not in agent
+    assert f"ListenStream={driver['agents'][host]}\n" in socket
+    assert 'tier="volumes"' in render("prometheus", "etc/prometheus/platform/rules/backup.yml", "files", **given)
