@@ -26,7 +26,7 @@ case "$1 $2" in
   ps*) [ -e "$HOME/stopped" ] || echo app ;;
   stop*) touch "$HOME/stopped" ;;
   start*) rm -f "$HOME/stopped" ;;
-  exec*) limit="$4 $5 $6 $7"; shift 9; shift; exec $limit "$@" ;;
+  exec*) seconds=$5 script=$9; shift 13; exec timeout "$seconds" setsid sh -c "$script" sh "$@" ;;
 esac
 """
 

@@ -11,6 +11,8 @@ from .wire import Problem
 
 BUSYBOX = "/.platform/busybox"
 LABEL = "novacorrente.app"
+# timeout signals one process. The engine makes it the leader of a process group, which has the command's children.
+WITH_CHILDREN = 'trap "kill -KILL -$$" TERM; "$@" & wait $!'
 
 
 def running(*filters: str) -> list[str]:
@@ -44,7 +46,8 @@ def before_backup(volume: Volume) -> None:
     containers = running(f"label={LABEL}={volume.app}", "label=com.docker.compose.service=app")
     if not containers:
         raise Problem("COMMAND", f"before_backup cannot run, because {volume.app} is stopped.")
-    inside = [BUSYBOX, "timeout", "-s", "KILL", str(seconds), BUSYBOX, "sh", "/.platform/launch.sh", *words]
+    limit = [BUSYBOX, "timeout", str(seconds), BUSYBOX, "sh", "-c", WITH_CHILDREN, "sh"]
+    inside = [*limit, BUSYBOX, "sh", "/.platform/launch.sh", *words]
     command = ["timeout", "--signal=KILL", str(seconds + 10), "docker", "exec", containers[0], *inside]
     process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     with process, open(log, "wb") as file:

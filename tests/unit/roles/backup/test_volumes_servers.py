@@ -269,7 +269,7 @@ def test_only_changes_travel_and_excluded_volumes_leave_the_set(host, backups):
     assert os.listdir(backups.set / "shop") == ["media"]
 
 
-@pytest.mark.parametrize("ending", ["echo secret; exit 3", "exec sleep 30"])
+@pytest.mark.parametrize("ending", ["echo secret; exit 3", "(sleep 5; echo late > $0); true"])
 def test_a_failed_command_keeps_the_last_copy(host, backups, ending):
     dump = host.write("dump/sql", "")
 
@@ -281,6 +281,7 @@ def test_a_failed_command_keeps_the_last_copy(host, backups, ending):
     configure(f"printf half > $0; {ending}")
     second = backups.make("COMMAND")
     assert second["recovery_point"] == first["recovery_point"] and "secret" not in second["failed"]
+    assert dump.read_text() == "half"
     backups.restore()
     assert dump.read_text() == "whole"
 
