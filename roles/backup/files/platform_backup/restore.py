@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import math
 import pathlib
 import shutil
 import subprocess
@@ -225,6 +226,15 @@ def refuse_damage(restored: t.Mapping[str, Restored], only: str) -> None:
         raise Failure("WRONG", f"Nothing was changed in the platform. {'; '.join(findings)}. {DAMAGE}")
 
 
+def how_to_repeat(settings: Settings, found: t.Mapping[str, Copies]) -> str:
+    """The times by which the backups that were the newest can be chosen again."""
+    times = []
+    for tier, copies in found.items():
+        rounded = math.floor if getattr(system_of(settings, tier), "REPLAYS", True) else math.ceil
+        times.append(f"restore_to={iso(rounded(copies[0][1].end))} for {tier}")
+    return f"A safety copy of the live data may now be the newest backup. To repeat this restore, use {', '.join(times)}." if times else ""
+
+
 class Attempt:
     """Which backups a restore has chosen. A newer one may be its safety copy, or of what it has half replaced, so a repeated restore takes the same."""
 
@@ -280,6 +290,7 @@ def into_place(
         # The safety copy would be the newest. It may also be what reaches to a moment that was named.
         found = find_all() if moment is None else {}
         attempt.choose(found)
+        advice = how_to_repeat(settings, found) if safety else ""
         try:
             for tier in tiers if safety else ():
                 safety_copy(settings, tier)
@@ -287,9 +298,9 @@ def into_place(
             restored = {tier: bring_back(settings, tier, found[tier], moment, scratch) for tier in tiers}
             if not accept_damage:
                 refuse_damage(restored, only)
-        except Failure:
+        except Failure as exc:
             attempt.withdraw(tiers)
-            raise
+            raise exc.with_advice(advice) from None
         attempt.choose(found)
         for number, (tier, one) in enumerate(restored.items()):
             one.report["wrong"] = damage_of(one, "")
@@ -301,6 +312,7 @@ def into_place(
             except Failure as exc:
                 if exc.code in UNCHANGED:
                     attempt.withdraw(tiers[number:])
+                    raise exc.with_advice(advice) from None
                 raise
             if recovers:
                 note_recovered(settings, tier)

@@ -25,6 +25,9 @@ class Failure(Exception):
         super().__init__(f"{code}: {message}")
         self.code = code
 
+    def with_advice(self, advice: str) -> Failure:
+        return Failure(self.code, f"{str(self).partition(': ')[2]} {advice}".rstrip())
+
 
 @dataclasses.dataclass(frozen=True)
 class Settings:

@@ -189,6 +189,26 @@ def test_a_copy_of_what_is_replaced_may_reach_to_the_moment_that_was_named(place
     assert placed(["redis"], 15, safety=True) == ["back up redis", "find redis 15", "bring redis"]
 
 
+def test_a_refused_restore_names_the_backup_that_its_safety_copy_has_displaced(placed, monkeypatch):
+    def refuse(*_given):
+        raise Failure("NOT_THERE", "No such bucket.")
+
+    monkeypatch.setitem(part("jobs").SYSTEMS, "minio", types.SimpleNamespace(bring=refuse))
+    with pytest.raises(Failure, match="^NOT_THERE: No such bucket.*restore_to=1970-01-01T00:00:20Z for minio"):
+        placed(["minio"], only="typo", safety=True)
+
+
+def test_a_store_without_a_log_is_backed_up_again_right_before_it_is_replaced(placed):
+    part("jobs").SYSTEMS["redis"].REPLAYS = False
+    assert placed(["redis"], 15, safety=True) == ["back up redis", "find redis 15", "back up redis", "bring redis"]
+
+
+@pytest.mark.parametrize(("without", "skipped"), [({"volumes"}, ["volumes"]), ({"volumes", "redis"}, []), (set(), [])])
+def test_a_recovery_skips_volumes_only_if_the_backups_are_from_before_they_had_any(tmp_path, monkeypatch, without, skipped):
+    monkeypatch.setattr(part("restore"), "never_backed_up", lambda _settings, tier: tier in without)
+    assert list(part("restore").begin_recovery(settings_in(tmp_path, tiers={"redis": {}, "volumes": {}}), ["redis", "volumes"])) == skipped
+
+
 def test_an_abandoned_restore_of_something_else_leads_no_other_one(tmp_path: pathlib.Path, placed: t.Callable[..., list[str]]) -> None:
     for only, named in (("a:*", False), ("", True)):
         (tmp_path / "restoring.json").write_text(json.dumps({"redis": {"moment": 20, "time": time.time(), "only": only, "named": named}}))
