@@ -8,7 +8,7 @@ bugfixes:
     postgresql - ``images/postgresql`` has Patroni 4.1.5. Version 4.0.7 could stop a healthy primary when etcd changed its leader. Build the image again;
     ``site.yml`` warns until you do.
   - postgresql - a primary that was lost during a bulk load was not replaced, because both replicas were more than 1 MiB behind.
-  - postgresql - Patroni's timeout outlasts an election in etcd, so that the primary stays if the host of etcd's leader is lost.
+  - postgresql - Patroni's timeout for etcd was shorter than an election there.
   - postgresql - with transaction pooling, prepared statements failed with ``cached plan must not change result type`` after a migration by ``before_deploy``.
 known_issues:
   - postgresql - a commit that is cancelled while it waits for a replica is reported as successful with a warning, and a failover can lose it.

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """platform-backup as a process, for the cluster of postgresql_servers.py.
 
-POSTGRESQL_TEST_PROGRAM names a commit whose program runs in place of today's, to see which tests it fails.
+BACKUP_TEST_COMMIT names a commit whose program runs in place of today's, to see which tests it fails.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ import typing as t
 import postgresql_servers as servers
 from plays import REPOSITORY
 
-PROGRAM = os.environ.get("POSTGRESQL_TEST_PROGRAM", "")
+PROGRAM = os.environ.get("BACKUP_TEST_COMMIT", "")
 # Gives the containers names of their own. With STOP_AT=module.function:N[:word], it stops before the Nth call that has this word in its arguments.
 LAUNCHER = """
 import functools, importlib, os, runpy, signal, sys

@@ -76,7 +76,7 @@ argument_specs:
           postgresql:
             type: str
             default: "*:0/5"
-            description: PostgreSQL. Between two backups its write-ahead log must stay below C(postgresql_wal_keep_limit).
+            description: PostgreSQL. Its log is collected all the time, and goes to the repositories this often.
           minio:
             type: str
             default: "*:0/15"

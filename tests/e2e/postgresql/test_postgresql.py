@@ -23,6 +23,7 @@ import stores
 import support
 import visitors
 import yaml
+from miniflux import FEEDS
 
 pytestmark = pytest.mark.long
 
@@ -30,23 +31,6 @@ HOSTS = {"pg1": 65, "pg2": 66, "pg3": 67, "pg4": 68}
 MEMBERS = ["pg1", "pg2", "pg3"]
 GROUPS = {"postgresql": MEMBERS, **dict.fromkeys(["edge", "app", "registry", "backup", "prometheus", "ops"], ["pg4"])}
 SECRETS = ("postgresql_admin_password", "postgresql_member_password", "backup_postgresql_password", "vault_feeds_password")
-FEEDS = {
-    "hosts": "app",
-    "port": 8080,
-    "health": "/healthcheck",
-    "routes": ["/v1"],
-    "uses": {"postgresql": {"database": "feeds", "pooling": "transaction"}},
-    "env": {
-        # Its driver, lib/pq, needs this with transaction pooling.
-        "DATABASE_URL": "${postgresql.url}?binary_parameters=yes",
-        "LISTEN_ADDR": "0.0.0.0:8080",
-        "CREATE_ADMIN": "1",
-        "ADMIN_USERNAME": "reader",
-        "DISABLE_SCHEDULER_SERVICE": "1",
-    },
-    "secrets": {"ADMIN_PASSWORD": "{{ vault_feeds_password }}"},
-    "before_deploy": "miniflux -migrate",
-}
 # molecule/postgresql/molecule.yml names its inventory.
 PLATFORM = small_platform.Platform("postgresql", GROUPS, HOSTS, 104, {"postgresql": "postgresql:1", "feeds": "miniflux:1"}, {"feeds": FEEDS})
 
