@@ -282,6 +282,9 @@ def into_place(
         skipped = begin_recovery(settings, tiers) if recovers else {}
         tiers = [tier for tier in tiers if tier not in skipped]
         attempt = Attempt(settings, only, moment is not None)
+        if recovers:
+            # No backup of these is half replaced, so the newest is good whatever became of an earlier restore.
+            attempt.complete([tier for tier in tiers if getattr(system_of(settings, tier), "BACKS_UP_DURING_RESTORE", False)])
         moments = {tier: moment if moment is not None else repeated(tier, attempt.before, only) for tier in tiers}
 
         def find_all() -> dict[str, Copies]:

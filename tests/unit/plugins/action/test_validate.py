@@ -39,8 +39,8 @@ def test_three_hosts_run_everything_with_one_risk(complete: Inventory, tmp_path:
     # Of the user's own roles: the inventory has no such tiers.
     (inventory.path / "group_vars/all/own.yml").write_text("postgresql_global_config_options: []\nlogstore_vendor: other\n")
     code, output = inventory.validate()
-    assert code == 0 and found(output) == {"MINIO_TOO_FEW_NODES"}, output
-    assert "Validation: 0 errors and 1 warning." in output
+    assert code == 0 and found(output) == {"MINIO_TOO_FEW_NODES", "BACKUP_SAME_HOST"}, output
+    assert "Validation: 0 errors and 2 warnings." in output
 
 
 @pytest.mark.parametrize(("given", "codes"), [("", {"GROUP_UNUSED"}), ("platform_postgresql: false\n", set())])

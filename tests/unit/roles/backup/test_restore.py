@@ -209,6 +209,13 @@ def test_a_recovery_skips_volumes_only_if_the_backups_are_from_before_they_had_a
     assert list(part("restore").begin_recovery(settings_in(tmp_path, tiers={"redis": {}, "volumes": {}}), ["redis", "volumes"])) == skipped
 
 
+@pytest.mark.parametrize("only", ["", "shop"])
+def test_an_abandoned_restore_does_not_hold_back_the_recovery_of_a_store_that_is_replaced_at_once(tmp_path, placed, only):
+    part("jobs").SYSTEMS["redis"].BACKS_UP_DURING_RESTORE = True
+    (tmp_path / "restoring.json").write_text(json.dumps({"redis": {"moment": 10, "time": time.time(), "only": only, "named": False}}))
+    assert placed(["redis"], recovers=True) == ["find redis newest", "bring redis"]
+
+
 def test_an_abandoned_restore_of_something_else_leads_no_other_one(tmp_path: pathlib.Path, placed: t.Callable[..., list[str]]) -> None:
     for only, named in (("a:*", False), ("", True)):
         (tmp_path / "restoring.json").write_text(json.dumps({"redis": {"moment": 20, "time": time.time(), "only": only, "named": named}}))
