@@ -247,7 +247,7 @@ def state_of(settings: Settings, tier: str) -> Json:
 
 def tell(settings: Settings) -> None:
     """Write the metrics of all systems for Prometheus."""
-    states = {tier: state_of(settings, tier) for tier in SYSTEMS}
+    states = {tier: state_of(settings, tier) for tier in SYSTEMS if tier in settings.tiers}
     lines = []
     for name, (key, meaning) in METRICS.items():
         values = [f'{name}{{tier="{tier}"}} {state[key]}' for tier, state in states.items() if key in state]
