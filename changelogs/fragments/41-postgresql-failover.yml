@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - postgresql - writes wait less during a switchover. The replicas elect the new primary, so in check mode ``postgresql_drain`` names only a possible successor.
+  - postgresql - writes wait less during a switchover. The replicas elect the new primary, so in check mode ``postgresql_drain`` names a possible successor.
   - postgresql - ``site.yml`` warns if a new image has changed the version of a collation that is in use, and lists the statements that rebuild the indexes.
   - tiers - the hook ``client_migrated`` runs after the ``before_deploy`` of an application that uses the tier.
 bugfixes:
