@@ -24,10 +24,12 @@ import sys
 import typing as t
 
 from . import postgresql_upgrade
+from .beside import beside, end, tidy
 from .drill import drill
 from .jobs import SYSTEMS, back_up, backed_up, enter, renew, spread_escrow, state_of
+from .replacement import into_place
 from .repository import iso
-from .restore import beside, end, everywhere, into_place, tidy
+from .restore import everywhere
 from .retention import prune
 from .settings import FILE, Failure, Json, Settings
 

@@ -13,7 +13,7 @@ import time
 import typing as t
 import urllib.request
 
-from . import ledger, minio, mongodb, neo4j, restore
+from . import ledger, minio, mongodb_restore, neo4j, restore
 from . import report as report_page
 from .containers import Scratch, answers, wait
 from .drivers import optional
@@ -58,7 +58,7 @@ def ask_api(settings: Settings, restored: t.Mapping[str, Restored], graph: neo4j
     values.update(dict.fromkeys(["MINIO_SECRET_KEY_FILE", "SECRET_KEY_FILE", "API_ADMIN_PASSWORD_FILE"], "/key"))
     variables = [f"--env={name}={value}" for name, value in values.items()]
     if "mongodb" in restored:
-        variables += mongodb.options_for_api(restored["mongodb"].revived.address, settings.tiers["mongodb"]["database"])
+        variables += mongodb_restore.options_for_api(restored["mongodb"].revived.address, settings.tiers["mongodb"]["database"])
     try:
         address = scratch.start("api", settings.tiers["api"]["image"], options=[*variables, *graph.options, "--tmpfs=/tmp:mode=1777", "--memory=1g"])
         url = f"http://{address}:8000"

@@ -16,27 +16,26 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import json
-import mmap
 import os
 import pathlib
 import shutil
-import struct
 import threading
 import time
 import typing as t
 
-import bson
 import pymongo
 from bson.timestamp import Timestamp
 
-from . import ledger, mongodb_copy, mongodb_counts, mongodb_replay
-from .containers import Revived, Scratch, client, wait
-from .mongodb_copy import RAW, STAGING, UNCHECKED
+from . import ledger, mongodb_copy
+from .containers import Revived, Scratch, client
+from .mongodb_copy import RAW
+from .mongodb_files import documents, position
+from .mongodb_restore import SYSTEM, revive
 from .repository import iso
-from .resources import demand_engine_space
 from .settings import Failure, Json, read, secret_file, size, write
 
-PORT = 27017
+__all__ = ["bring", "check", "clock", "collect", "collect_rest", "dry_run", "enter", "revive", "tidy"]
+
 # After these the oplog cannot be replayed from an earlier base (https://docs.percona.com/percona-backup-mongodb/features/known-limitations.html).
 BREAKING = {"renameCollection", "importCollection"}
 FEATURES = "admin.system.version"  # written to where another feature compatibility version is set, which a replay cannot do
@@ -44,8 +43,6 @@ FOLLOW = 3.0  # seconds between two reads of the oplog during a dump or a restor
 LOGIN = pathlib.Path("/run/platform-backup-login.yml")  # in memory, and gone with the next start of the host at the latest
 # Any second of a set can be restored, not only its end.
 REPLAYS = True
-# As whom members log in at each other: it is there before the platform's users are restored, and whatever their passwords were.
-SYSTEM = "__system"
 DRILL_USER = "platform-restore-drill"
 # How a person reaches a restored server that stays.
 REACHED = "mongosh '{address}'"
@@ -71,25 +68,6 @@ def rank(status: Json, hidden: t.Collection[str], max_lag: float) -> list[str]:
         raise Failure("NO_SECONDARY", f"A backup is read from a secondary that is at most {max_lag:.0f} s behind, so as to slow nobody down: {lags}.")
     primary = [member["name"] for member in members if member["stateStr"] == "PRIMARY"]
     return sorted(fit, key=lambda name: (name not in hidden, behind[name])) + primary
-
-
-def position(value: t.Any) -> tuple[int, int]:
-    """An operation's place in the oplog: second and ordinal."""
-    return (value.time, value.inc) if isinstance(value, Timestamp) else (int(value[0]), int(value[1]))
-
-
-def documents(path: pathlib.Path) -> int:
-    """How many documents a file of BSON holds. Raises Failure where it does not end with a whole one."""
-    if not path.stat().st_size:
-        return 0
-    with path.open("rb") as stream, mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as data:
-        count, at, size = 0, 0, len(data)
-        while at < size:
-            length = struct.unpack_from("<i", data, at)[0] if at + 4 <= size else 0
-            if length < 5 or at + length > size or data[at + length - 1]:
-                raise Failure("TRUNCATED", f"{path.name} ends in the middle of document {count + 1}, at byte {at} of {size}.")
-            count, at = count + 1, at + length
-    return count
 
 
 def has(member: pymongo.MongoClient[t.Any], place: tuple[int, int]) -> bool:
@@ -365,109 +343,6 @@ def check(home: pathlib.Path, manifest: Json) -> None:
         if path.stat().st_size != piece["bytes"] or documents(path) != piece["entries"] or digest != piece.get("sha256", digest):
             raise Failure("TRUNCATED", f"{piece['file']} is not as it was written.")
         end = position(piece["to"])
-
-
-def damaged_files(home: pathlib.Path, base: Json) -> dict[str, str]:
-    """A finding for each file of the dump that is not as it was written."""
-    found = {}
-    for name, count in base["counts"].items():
-        with contextlib.suppress(Failure, FileNotFoundError):
-            if documents(home / base["name"] / f"{name}.bson") == count:
-                continue
-        found[name] = f"TRUNCATED: {name} of {base['name']} does not hold its {count} documents"
-    return found
-
-
-def parts(manifest: Json, moment: float | None) -> tuple[Json, list[Json]]:
-    """The newest base before the moment, and the slices that reach beyond it."""
-    base = [base for base in manifest["bases"] if moment is None or base["to"][0] < moment][-1]
-    return base, [piece for piece in manifest["slices"] if position(piece["to"]) > position(base["to"])]
-
-
-def write_replay(home: pathlib.Path, base: Json, slices: list[Json]) -> None:
-    """One replay for all: what the dump itself wrote down while it ran, and of the slices what came after it."""
-    with open(home / "replay.bson", "wb") as whole_log:
-        for path in [home / base["name"] / "oplog.bson", *(home / piece["file"] for piece in slices)]:
-            with path.open("rb") as part:
-                # The first slice may have begun before the dump ended.
-                for entry in bson.decode_file_iter(part, RAW) if slices and path == home / slices[0]["file"] else ():
-                    if position(entry["ts"]) > position(base["to"]):
-                        whole_log.write(entry.raw)
-                        break
-                shutil.copyfileobj(part, whole_log, 1 << 20)
-
-
-def start_server(scratch: Scratch, config: Json) -> tuple[str, pymongo.MongoClient[t.Any]]:
-    """An empty throw-away server: its URI, and a connection."""
-    # What the TTL monitor would remove was there at that moment.
-    arguments = ["--replSet=restored", "--bind_ip_all", "--setParameter=ttlMonitorEnabled=false", "--keyFile=/key"]
-    arguments += ["--oplogSize=128"]  # by default it would hold all data a second time
-    address = scratch.start("mongodb", config["image"], *arguments, options=["--memory=2g"], entrypoint="mongod")
-    uri = f"mongodb://{SYSTEM}@{address}:{PORT}/?directConnection=true&authSource=local&authMechanism=SCRAM-SHA-256"
-    server: pymongo.MongoClient[t.Any] = pymongo.MongoClient(uri, password=scratch.password, serverSelectionTimeoutMS=60000)
-    try:
-        server.admin.command("replSetInitiate", {"_id": "restored", "members": [{"_id": 0, "host": f"{address}:{PORT}"}]})
-        wait("the throw-away MongoDB is primary", lambda: server.admin.command("hello").get("isWritablePrimary"))
-        # mongorestore replays entry by entry. By a set's default each would wait for the disk, for a server that is thrown away.
-        server.admin.command("setDefaultRWConcern", defaultWriteConcern={"w": 1})
-    except pymongo.errors.PyMongoError as exc:
-        raise Failure("NO_START", f"The throw-away server does not answer: {exc}. It said: {scratch.said('mongodb')}") from exc
-    return uri, server
-
-
-def skip_documents(home: pathlib.Path, base: Json, changes: mongodb_counts.Changes, damaged: t.Iterable[str]) -> set[str]:
-    """Empty damaged collections, and those of an unfinished restore, in the dump and the replay. Returns their names."""
-    folder = home / base["name"]
-    files = {mongodb_counts.described(folder, file)[0]: file for file in base["counts"]}
-    staged = {name for name in (*files, *changes.inserted) if name.partition(".")[2].startswith(STAGING)}
-    skipped = (staged - changes.renamed) | set(damaged)
-    for name in skipped & files.keys():
-        write(folder / f"{files[name]}.bson", "")
-    if skipped:
-        mongodb_replay.leave_out(home / "replay.bson", skipped)
-    return skipped
-
-
-def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, moment: float | None) -> Revived:
-    """A server of its own that holds the set as it was just before `moment` (seconds since the epoch), or at the set's end."""
-    uri, server = start_server(scratch, config)
-    base, slices = parts(manifest, moment)
-    folder = home / base["name"]
-    unreadable = {mongodb_counts.described(folder, file)[0]: why for file, why in damaged_files(home, base).items()}
-    unused: list[str] = []
-    for other in manifest["bases"]:
-        if other is not base:
-            unused += damaged_files(home, other).values()
-            shutil.rmtree(home / other["name"], ignore_errors=True)
-    demand_engine_space(size(folder), "The throw-away MongoDB")
-    write_replay(home, base, slices)
-    (folder / "oplog.bson").unlink()  # mongorestore takes one of them only
-    with open(home / "replay.bson", "rb") as replay:
-        logged = bson.decode_file_iter(replay, RAW)
-        changes = mongodb_counts.changes(logged, moment)
-    skipped = skip_documents(home, base, changes, unreadable)
-    limit = [f"--oplogLimit={int(moment)}:0"] if moment is not None else []
-    command = ["mongorestore", "--config=/secret.yml", f"--dir=/set/{base['name']}", "--oplogReplay", "--oplogFile=/set/replay.bson", *limit, UNCHECKED]
-    # Beside the data: a drill's service may write nowhere else.
-    with secret_file(home.with_name("mongorestore.yml"), json.dumps({"uri": uri, "password": scratch.password})) as secret:
-        client("mongorestore", config["image"], command, {str(home): "/set", str(secret): "/secret.yml:ro"}, scratch.network)
-    (home / "replay.bson").unlink()
-    bounds = mongodb_counts.expected(folder, base["counts"], changes)
-    bounds = {name: span for name, span in bounds.items() if name not in skipped}
-    wrong = mongodb_counts.miscounted(bounds, lambda database, collection: server[database][collection].count_documents({}))
-    damaged = {mongodb_counts.visible(name): why for name, why in {**wrong, **unreadable}.items()}
-    # Even if the damage is accepted, an emptied collection must not replace a live one.
-    emptied = set(map(mongodb_counts.visible, unreadable))
-    mongodb_copy.drop(server, [part for part in mongodb_copy.parts_of(server) if part.namespace in emptied])
-    moved = [why for name, why in unreadable.items() if name in changes.renamed]
-    entries = [entry["entry"] for entry in server[ledger.DATABASE][ledger.COLLECTION].find()]
-    return Revived(uri, moved, entries, scratch.password, damaged=damaged, repaired=tuple(unused))
-
-
-def options_for_api(address: str, database: str) -> list[str]:
-    """The options by which a container of the API's image finds a throw-away server. It takes no user in the address."""
-    values = {"URI": address.replace(f"{SYSTEM}@", ""), "USERNAME": SYSTEM, "PASSWORD_FILE": "/key", "DATABASE": database}
-    return [f"--env=MONGODB_{name}={value}" for name, value in values.items()]
 
 
 def lack_of_space(config: Json, ca_file: str, needed: int) -> list[str]:

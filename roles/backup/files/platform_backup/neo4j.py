@@ -17,7 +17,7 @@ import urllib.request
 
 import pymongo
 
-from . import mongodb
+from . import mongodb_restore
 from .containers import LABEL, Scratch, docker, wait
 from .settings import Failure, Json, Settings, write
 
@@ -118,7 +118,7 @@ def revive(settings: Settings, address: str, scratch: Scratch) -> Graph:
         start(scratch, settings.tiers["neo4j"]["image"], home)
     login = ["--env=NEO4J_URIS=bolt+s://neo4j:7687", "--env=NEO4J_PASSWORD_FILE=/key", "--env=NEO4J_CA_FILE=/graph/public.crt"]
     graph = Graph([f"--volume={home}:/graph:ro", *login], links[0][0] if links else "", newest)
-    options = [*graph.options, *mongodb.options_for_api(address, database), "--memory=512m"]
+    options = [*graph.options, *mongodb_restore.options_for_api(address, database), "--memory=512m"]
     applier = scratch.start("applier", settings.tiers["api"]["image"], "-m", "app.applier", options=options, entrypoint="python3")
     reached = -1.0
 

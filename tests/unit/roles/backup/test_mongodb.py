@@ -59,10 +59,10 @@ def test_a_hole_in_the_manifest_is_named(chain: tuple[pathlib.Path, dict[str, t.
 @pytest.mark.parametrize("cut", [1, 30])
 def test_a_truncated_file_is_named(chain: tuple[pathlib.Path, dict[str, t.Any]], cut: int) -> None:
     home, manifest = chain
-    assert part("mongodb").damaged_files(home, manifest["bases"][0]) == {}
+    assert part("mongodb_restore").damaged_files(home, manifest["bases"][0]) == {}
     for name in ("base-1/a/b.bson", "slices/20.bson"):
         (home / name).write_bytes((home / name).read_bytes()[:-cut])
-    assert list(part("mongodb").damaged_files(home, manifest["bases"][0])) == ["a/b"]
+    assert list(part("mongodb_restore").damaged_files(home, manifest["bases"][0])) == ["a/b"]
     assert code(lambda: part("mongodb").check(home, manifest)) == "TRUNCATED"
 
 
@@ -90,7 +90,7 @@ def test_what_is_restored_for_a_moment(moment: float | None, base: str, slices: 
     """The newest base before it, and what came after that base."""
     pieces = [{"after": [after, 1], "to": [after + 5, 1]} for after in (10, 15, 20)]
     manifest = {"bases": [{"name": "first", "to": [10, 1]}, {"name": "second", "to": [20, 1]}], "slices": pieces}
-    found = part("mongodb").parts(manifest, moment)
+    found = part("mongodb_restore").parts(manifest, moment)
     assert (found[0]["name"], len(found[1])) == (base, slices)
 
 
@@ -210,7 +210,7 @@ def test_slices_go_on_while_a_new_base_is_dumped(cluster: Cluster) -> None:
     assert (cluster.dumps, manifest["due"], [base["to"][0] for base in manifest["bases"]]) == (2, False, [int(NOW) + 60, ended])
     # A replay starts after the entry at which its dump began.
     for moment, expected in ((None, range(ended - 11, cluster.now + 1)), (ended, range(int(NOW) + 61, cluster.now + 1))):
-        part("mongodb").write_replay(cluster.home, *part("mongodb").parts(manifest, moment))
+        part("mongodb_restore").write_replay(cluster.home, *part("mongodb_restore").parts(manifest, moment))
         assert [one["ts"].time for one in bson.decode_all((cluster.home / "replay.bson").read_bytes())] == list(expected)
     assert "deferred" in part("jobs").renew(cluster.settings)
     # The older base goes with the slices that only it needs.

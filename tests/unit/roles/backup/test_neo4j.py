@@ -138,7 +138,7 @@ def test_only_enterprise_has_a_backup_and_the_graph_no_ledger(
     settings = settings_in(tmp_path, tiers={"neo4j": {"edition": edition}, "mongodb": {}, "api": {}})
     monkeypatch.setattr(jobs.mongodb, "enter", lambda *_arguments: entered.append("mongodb"))
     assert (jobs.backed_up(settings), jobs.enter(settings), entered) == (expected, {}, ["mongodb"])
-    assert code(lambda: part("restore").into_place(settings, ["mongodb", "neo4j"], None, {}, "", True)) == "FOLLOWS"
+    assert code(lambda: part("replacement").into_place(settings, ["mongodb", "neo4j"], None, {}, "", True)) == "FOLLOWS"
 
 
 def test_report_says_how_far_the_graph_reaches(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -187,7 +187,7 @@ def test_a_direct_graph_is_backed_up_and_recovered_by_itself(tmp_path, edition) 
         assert bool(jobs.deferred(settings, "neo4j")) == waits
     documents = restore.Restored(tmp_path, None, {})
     assert (part("drill").build_graph(settings, {"mongodb": documents}, None), documents.report) == (part("neo4j").Graph(), {})
-    assert code(lambda: restore.into_place(settings, ["neo4j"], None, {}, "Person", True)) == "WHOLE"
+    assert code(lambda: part("replacement").into_place(settings, ["neo4j"], None, {}, "Person", True)) == "WHOLE"
 
 
 def test_a_copy_of_a_graph_that_lacks_a_part_is_named(tmp_path) -> None:

@@ -108,7 +108,7 @@ def test_a_restore_that_was_interrupted_is_repeated_from_the_same_backup(engine:
     settings = settings_in(tmp_path, tiers={"minio": {}})
 
     def again() -> None:
-        restore.into_place(settings, ["minio"], None, {"minio": {}}, "", False)
+        part("replacement").into_place(settings, ["minio"], None, {"minio": {}}, "", False)
 
     with pytest.raises(KeyboardInterrupt):
         again()
@@ -131,7 +131,7 @@ def placed(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPat
         return {"kept": 1}
 
     monkeypatch.setattr(restore, "find", find)
-    monkeypatch.setattr(restore, "back_up", back_up)
+    monkeypatch.setattr(part("replacement"), "back_up", back_up)
     monkeypatch.setattr(
         restore, "bring_back", lambda *_given: restore.Restored(tmp_path, part("containers").Revived("", [], []), {"moment": NOW, "wrong": [], "phases": {}})
     )
@@ -140,7 +140,9 @@ def placed(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPat
 
     def place(tiers: list[str], moment: float | None = None, only: str = "", safety: bool = False, recovers: bool = False) -> list[str]:
         done.clear()
-        restore.into_place(settings_in(tmp_path, tiers={"minio": {}, "redis": {}}), tiers, moment, {"minio": {}, "redis": {}}, only, safety, recovers)
+        part("replacement").into_place(
+            settings_in(tmp_path, tiers={"minio": {}, "redis": {}}), tiers, moment, {"minio": {}, "redis": {}}, only, safety, recovers
+        )
         return list(done)
 
     return place
@@ -181,7 +183,7 @@ def test_a_recovery_whose_end_failed_is_forgotten_once_backups_go_on(tmp_path: p
     file, old = tmp_path / "recovery.json", time.time() - 90000
     for back, stays in (({"minio": old, "redis": None}, True), ({"minio": old, "redis": time.time()}, True), ({"minio": old, "redis": old}, False)):
         file.write_text(json.dumps(back))
-        part("restore").tidy(settings_in(tmp_path))
+        part("beside").tidy(settings_in(tmp_path))
         assert file.exists() == stays
 
 
@@ -205,8 +207,8 @@ def test_a_store_without_a_log_is_backed_up_again_right_before_it_is_replaced(pl
 
 @pytest.mark.parametrize(("without", "skipped"), [({"volumes"}, ["volumes"]), ({"volumes", "redis"}, []), (set(), [])])
 def test_a_recovery_skips_volumes_only_if_the_backups_are_from_before_they_had_any(tmp_path, monkeypatch, without, skipped):
-    monkeypatch.setattr(part("restore"), "never_backed_up", lambda _settings, tier: tier in without)
-    assert list(part("restore").begin_recovery(settings_in(tmp_path, tiers={"redis": {}, "volumes": {}}), ["redis", "volumes"])) == skipped
+    monkeypatch.setattr(part("replacement"), "never_backed_up", lambda _settings, tier: tier in without)
+    assert list(part("replacement").begin_recovery(settings_in(tmp_path, tiers={"redis": {}, "volumes": {}}), ["redis", "volumes"])) == skipped
 
 
 @pytest.mark.parametrize("only", ["", "shop"])
@@ -321,8 +323,8 @@ def engine(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> Engine:
     monkeypatch.setattr(part("containers"), "docker", found)
     monkeypatch.setattr(restore, "bring_back", bring_back)
     monkeypatch.setattr(restore, "find", lambda *_arguments: [])
-    monkeypatch.setattr(restore, "KEY", tmp_path / "key")
-    monkeypatch.setattr(restore.subprocess, "run", lambda command, **_options: subprocess.CompletedProcess(command, 0, "", ""))
+    monkeypatch.setattr(part("beside"), "KEY", tmp_path / "key")
+    monkeypatch.setattr(part("beside").subprocess, "run", lambda command, **_options: subprocess.CompletedProcess(command, 0, "", ""))
     return found
 
 
@@ -331,16 +333,15 @@ def platform(directory: pathlib.Path) -> t.Any:
 
 
 def test_servers_restored_beside_stay_until_they_are_ended_whatever_a_drill_does(engine: Engine, tmp_path: pathlib.Path) -> None:
-    restore, scratch = part("restore"), part("containers").Scratch
-    answer = restore.beside(platform(tmp_path), ["mongodb", "minio"], None, 8)
+    answer = part("beside").beside(platform(tmp_path), ["mongodb", "minio"], None, 8)
     stay = dict(engine.containers)
     assert len(stay) == 2 and "192.0.2.9" in answer["minio"]["reached"]
     assert (tmp_path / "key").read_text() not in json.dumps(answer)
-    with scratch(tmp_path / "another") as drill:
+    with part("containers").Scratch(tmp_path / "another") as drill:
         drill.start("mongodb", "image")
         assert len(engine.containers) == 3
     assert engine.containers == stay
-    restore.end(platform(tmp_path))
+    part("beside").end(platform(tmp_path))
     assert (engine.containers, engine.networks, (tmp_path / "key").exists()) == ({}, set(), False)
 
 
@@ -371,12 +372,11 @@ def test_a_restored_server_asks_for_a_password_from_its_start(tmp_path: pathlib.
 
 
 def test_nothing_stays_of_a_restore_beside_that_failed(engine: Engine, tmp_path: pathlib.Path) -> None:
-    assert code(lambda: part("restore").beside(platform(tmp_path), ["minio", "redis"], None, 8)) == "TRUNCATED"
+    assert code(lambda: part("beside").beside(platform(tmp_path), ["minio", "redis"], None, 8)) == "TRUNCATED"
     assert (engine.containers, engine.networks) == ({}, set())
 
 
 def test_nothing_is_restored_beside_that_no_timer_would_end(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    restore = part("restore")
-    monkeypatch.setattr(restore.subprocess, "run", lambda command, **_options: subprocess.CompletedProcess(command, 1, "", "no bus"))
-    assert code(lambda: restore.beside(platform(tmp_path), ["minio"], None, 8)) == "FAILED"
+    monkeypatch.setattr(part("beside").subprocess, "run", lambda command, **_options: subprocess.CompletedProcess(command, 1, "", "no bus"))
+    assert code(lambda: part("beside").beside(platform(tmp_path), ["minio"], None, 8)) == "FAILED"
     assert engine.containers == {}

@@ -108,7 +108,7 @@ STEPS = {
     "prepared": ("postgresql_physical.commit:1", [], False),
     "committed": ("postgresql_physical.Receiver.close:1", [], True),
     "copied": ("postgresql_logical.exchange:1", ["--only=shop"], False),
-    "exchanged": ("restore.Attempt.complete:1", ["--only=shop"], True),
+    "exchanged": ("attempts.Attempt.complete:1", ["--only=shop"], True),
 }
 
 
