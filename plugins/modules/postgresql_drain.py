@@ -118,14 +118,6 @@ def promoted(replicas: t.Mapping[str, Session]) -> str:
     return ""
 
 
-def leader_among(cluster: Cluster, names: t.Iterable[str]) -> str:
-    for name in names:
-        with contextlib.suppress(ClusterError):
-            if cluster.request(name, "patroni", "GET", "/primary")[0] == 200:
-                return name
-    return ""
-
-
 def switch_over(cluster: Cluster, snapshot: postgresql.Snapshot, old: str, pause_timeout: float, force: bool) -> tuple[str, float]:
     """Returns the new primary, and the seconds for which queries were held. Raises ClusterError.
 
@@ -149,7 +141,7 @@ def switch_over(cluster: Cluster, snapshot: postgresql.Snapshot, old: str, pause
         held = time.monotonic() - began
         problem = asked.exception()
     # The new primary's Patroni has the last word: the old one gives up waiting early.
-    new = wait_until(lambda: leader_among(cluster, others), PROMOTION_TIMEOUT)
+    new = wait_until(lambda: cluster.leader_among(others), PROMOTION_TIMEOUT)
     if not new:
         raise ClusterError(f"no replica has become the primary: {problem or 'Patroni gave no reason'}")
     return new, held

@@ -179,6 +179,14 @@ class Cluster:
         except ValueError:
             return status, text
 
+    def leader_among(self, names: t.Iterable[str], timeout: float = TIMEOUT) -> str:
+        """The first of these members whose Patroni holds the leader lock; empty if there is none."""
+        for name in names:
+            with contextlib.suppress(ClusterError):
+                if self.request(name, "patroni", "GET", "/primary", timeout=timeout)[0] == 200:
+                    return name
+        return ""
+
     def call(self, name: str, service: str, method: str, path: str, body: Json | None = None, timeout: float = TIMEOUT) -> t.Any:
         """The answer to a request that has to succeed."""
         status, answer = self.request(name, service, method, path, body, timeout)

@@ -189,13 +189,6 @@ class Switch:
         step.answer()
         self.reached("decided")
 
-    def leader_among(self, names: t.Iterable[str]) -> str:
-        for name in names:
-            with contextlib.suppress(ClusterError):
-                if self.cluster.request(name, "patroni", "GET", "/primary", timeout=2)[0] == 200:
-                    return name
-        return ""
-
     def has_replica(self, primary: Session) -> bool:
         if primary.value(CONFIRMING):
             return True
@@ -207,8 +200,8 @@ class Switch:
 
     def wait_for_writes(self) -> int:
         """Returns the major version that the primary has started with."""
-        leader = wait_until(lambda: self.leader_among([self.primary]), RESTART_TIMEOUT, 0.1)
-        leader = leader or wait_until(lambda: self.leader_among(self.cluster.members), START_TIMEOUT)
+        leader = wait_until(lambda: self.cluster.leader_among([self.primary], 2), RESTART_TIMEOUT, 0.1)
+        leader = leader or wait_until(lambda: self.cluster.leader_among(self.cluster.members, 2), START_TIMEOUT)
         if not leader:
             raise ClusterError("No member has returned as the primary. Check status.yml, and run the upgrade again")
         self.reached("started")

@@ -8,6 +8,8 @@ import pathlib
 import time
 
 from .containers import Scratch, docker
+from .postgresql_client import programs_of
+from .postgresql_restore import Copy, major_in
 from .restore import bring_back, find, room, scratch_in
 from .settings import Failure, Json, Settings, locked, write
 
@@ -43,7 +45,7 @@ class Conversion:
     def run(self, program: str, *words: str) -> str:
         try:
             # Findings are on the standard output, and warnings would hide them.
-            command = ["sh", "-c", '"$0" "$@" 2>&1', f"/usr/lib/postgresql/{self.major}/bin/{program}", *words]
+            command = ["sh", "-c", '"$0" "$@" 2>&1', f"{programs_of(self.major)}/{program}", *words]
             return docker("exec", "--env=PGOPTIONS=--client_min_messages=error", self.container, *command)
         except Failure as exc:
             files = [file for file in self.new.glob("pg_upgrade_output.d/*/**/*.*") if file.name in str(exc)]
@@ -71,8 +73,7 @@ class Conversion:
         self.run("initdb", "--username=postgres", "--data-checksums", "--no-sync", NEW)
         self.configure(self.old)
         self.configure(self.new)
-        before = int((self.old / "PG_VERSION").read_text(encoding="utf-8"))
-        old = [f"--old-bindir=/usr/lib/postgresql/{before}/bin", f"--old-datadir={self.old.name}"]
+        old = [f"--old-bindir={programs_of(major_in(self.old))}", f"--old-datadir={self.old.name}"]
         began = time.monotonic()
         self.run("pg_upgrade", *old, f"--new-datadir={NEW}", "--link", "--no-sync", "--jobs=2")
         return round(time.monotonic() - began, 1)
@@ -94,9 +95,9 @@ def dry_run(settings: Settings, major: int | None) -> Json:
         findings = [*restored.revived.wrong, *restored.revived.damaged.values(), *restored.revived.repaired]
         if findings:
             raise Failure("WRONG", f"The restored data are damaged before the upgrade: {'; '.join(findings)}")
-        (running,) = restored.home.glob("base-*/postmaster.pid")
+        copy: Copy = restored.revived.detail
         scratch.stop(TIER, SHUTDOWN_TIMEOUT)
-        conversion = Conversion(scratch, settings.tiers[TIER], running.parent, major)
+        conversion = Conversion(scratch, settings.tiers[TIER], copy.home / copy.base, major)
         seconds = conversion.convert()
         conversion.check()
         return {"snapshot": restored.report["snapshot"], "version": major, "seconds": seconds}

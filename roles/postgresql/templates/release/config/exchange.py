@@ -81,6 +81,15 @@ def flush(path: pathlib.Path) -> None:
         os.close(descriptor)
 
 
+def write(path: pathlib.Path, text: str) -> None:
+    """The file is whole or missing after a power cut."""
+    partial = path.with_suffix(".partial")
+    partial.write_text(text, encoding="utf-8")
+    flush(partial)
+    partial.rename(path)
+    flush(path.parent)
+
+
 def prepare(restore: Restore) -> None:
     """INCOMING is whole and on disk. After this, the exchange needs no free space."""
     for name in SETTINGS:
@@ -90,11 +99,7 @@ def prepare(restore: Restore) -> None:
     # All members start as replicas of the same data, and Patroni elects one.
     (INCOMING / "standby.signal").touch()
     flush(INCOMING)
-    partial = PREPARED.with_suffix(".partial")
-    partial.write_text(json.dumps(dataclasses.asdict(restore)), encoding="utf-8")
-    flush(partial)
-    partial.rename(PREPARED)
-    flush(DATA)
+    write(PREPARED, json.dumps(dataclasses.asdict(restore)))
 
 
 def decide(restore: Restore, proposal: str) -> str:

@@ -27,11 +27,7 @@ def key_of(attempt: str) -> str:
 
 
 def take_part(attempt: str) -> None:
-    partial = PLAN.with_suffix(".partial")
-    partial.write_text(attempt, encoding="utf-8")
-    flush(partial)
-    partial.rename(PLAN)
-    flush(WORK)
+    exchange.write(PLAN, attempt)
     flush(exchange.DATA)
 
 
