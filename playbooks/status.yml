@@ -21,6 +21,7 @@
         tiers: "{{ lookup('novacorrente.platform.rollout', 'mine') | map(attribute='tier') }}"
         root: "{{ platform_root | default('/srv/platform') }}"
         backups: "{{ backup_directory | default(platform_root | default('/srv/platform') ~ '/backup') }}"
+        backup_tiers: "{{ lookup('novacorrente.platform.backups') | list if 'backup' in group_names else omit }}"
       register: platform_members
       # A host that cannot be looked at is part of the report.
       failed_when: false

@@ -47,6 +47,10 @@ options:
     description: Directory in which a backup host writes down its backups. It need not exist.
     type: path
     default: /srv/platform/backup
+  backup_tiers:
+    description: The stores that are backed up. RV(backup_problems) leaves out others, such as one that was removed. By default it has all.
+    type: list
+    elements: str
 """
 
 EXAMPLES = r"""
@@ -126,6 +130,7 @@ def main() -> t.NoReturn:
             "tiers": {"type": "list", "elements": "str", "required": True},
             "root": {"type": "path", "default": "/srv/platform"},
             "backups": {"type": "path", "default": "/srv/platform/backup"},
+            "backup_tiers": {"type": "list", "elements": "str"},
         },
         supports_check_mode=True,
     )
@@ -139,17 +144,18 @@ def main() -> t.NoReturn:
         # The report has a row for each member and none for the host.
         list(tiers.values())[-1]["faults"] += recorded_problems(time.time())
     directory = module.params["backups"]
-    module.exit_json(changed=False, tiers=tiers, backups=backups(directory), backup_problems=backup_problems(directory))
+    problems = backup_problems(directory, module.params["backup_tiers"])
+    module.exit_json(changed=False, tiers=tiers, backups=backups(directory), backup_problems=problems)
 
 
-def backup_problems(directory: str) -> list[str]:
+def backup_problems(directory: str, tiers: list[str] | None) -> list[str]:
     """A backup that reached only this host has a recent time, so the time alone would hide a copy that fails."""
     found = []
     for path in sorted(glob.glob(f"{directory}/sets/*.json")):
         tier, _, kind = os.path.basename(path).partition(".")
         key = {"json": "problem", "kept.json": "prune_problem"}.get(kind)
         problem = key and json.loads(read_file(path) or b"{}").get(key)
-        if problem:
+        if problem and (tiers is None or tier in tiers):
             found.append(f"Backup of {tier}: {problem}")
     return found
 

@@ -21,3 +21,5 @@ def test_a_failed_copy_and_volumes_are_reported(run_module, tmp_path, monkeypatc
     result = run_module("status", tiers=["shop", "site"], root=str(tmp_path), backups=str(tmp_path))
     assert result["backup_problems"] == ["Backup of redis: GONE: the bucket", "Backup of redis: TOO_MANY"]
     assert {name: member["has_data"] for name, member in result["tiers"].items()} == {"shop": True, "site": False}
+    without_redis = run_module("status", tiers=[], root=str(tmp_path), backups=str(tmp_path), backup_tiers=["mongodb"])
+    assert without_redis["backup_problems"] == []
