@@ -25,6 +25,7 @@ CONTROLLED = ("max_connections", "max_worker_processes", "max_wal_senders", "max
 BLOCK = 2**20
 DISK_TIMEOUT = 1800.0  # seconds for a server to write what it has in memory
 START_TIMEOUT = 900.0
+PORT_TIMEOUT = 5.0
 MEMBERSHIPS = """
 SELECT format('REVOKE %s FROM %s GRANTED BY %s CASCADE', roleid::regrole, member::regrole, grantor::regrole), rolname
 FROM pg_auth_members JOIN pg_roles ON pg_roles.oid = member
@@ -81,6 +82,18 @@ def blocks(copy: Copy) -> t.Iterator[bytes]:
             yield block
     if tar.returncode:
         raise Failure("UNREADABLE", f"tar could not read {copy.home / copy.base}.")
+
+
+def port_problem(member: Endpoint, port: int) -> str:
+    """Nothing listens between restores, so a port that can be used refuses the connection. A firewall drops it."""
+    host = member.address.rpartition(":")[0]
+    try:
+        socket.create_connection((host, port), PORT_TIMEOUT).close()
+    except ConnectionRefusedError:
+        return ""
+    except OSError as exc:
+        return f"port {port} of {host} cannot be reached from the backup host ({exc})"
+    return f"another program listens on port {port} of {host}"
 
 
 class Receiver:

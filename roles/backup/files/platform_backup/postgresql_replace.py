@@ -19,6 +19,7 @@ from .postgresql_restore import UID, Copy, server_options
 from .settings import Failure, Json, demand_space, locked, size, usable, write
 
 LEFTOVERS = "-(restoring|replaced)$"
+RESTORE_PORT = 5433
 WAL_SIZE = 2**30  # max_wal_size, by which a load can grow a server's log
 
 
@@ -31,6 +32,7 @@ class Situation:
     only: str = ""
     opens: bool = True
     unready: t.Sequence[str] = ()
+    port_problems: t.Sequence[str] = ()
     newer: t.Sequence[str] = ()
     rebuilt: bool = False
 
@@ -43,6 +45,8 @@ def why_logical(situation: Situation) -> str:
         return "the tier's image does not have the backup's major version"
     if situation.unready:
         return f"{', '.join(situation.unready)} cannot take a data directory now"
+    if situation.port_problems:
+        return situation.port_problems[0]
     if situation.newer and not situation.rebuilt:
         return f"the backup lacks {', '.join(situation.newer)}, which stays in use"
     return ""
@@ -80,6 +84,11 @@ def can_receive(member: Endpoint, major: int) -> bool:
     return False
 
 
+def port_problems(config: Json, members: t.Sequence[Endpoint]) -> list[str]:
+    found = [physical.port_problem(member, config.get("restore_port", RESTORE_PORT)) for member in members]
+    return [problem for problem in found if problem]
+
+
 def databases_in(copy: Copy) -> dict[str, int]:
     """With their sizes. What other restores had left at the time of the backup is dropped."""
     with copy.endpoint.connect() as server:
@@ -103,6 +112,7 @@ def bring(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, log
             only=only,
             opens=copy.image == config["image"],
             unready=[member.address for member in members if not can_receive(member, copy.major)],
+            port_problems=[] if only else port_problems(config, members),
             newer=[name for name in server.column(DATABASES) if name not in databases],
             rebuilt=config["recovery"] and server.value(system) != restored.value(system),
         )
@@ -140,7 +150,7 @@ def replace_cluster(config: Json, copy: Copy, live: Endpoint, newer: t.Sequence[
     with contextlib.ExitStack() as stack:
         receivers = []
         for member in members:
-            receivers.append(physical.Receiver(member, config.get("restore_port", 5433), number, system))
+            receivers.append(physical.Receiver(member, config.get("restore_port", RESTORE_PORT), number, system))
             stack.callback(receivers[-1].close)
         physical.send(copy, receivers)
         with locked(config["lock"]):
@@ -192,7 +202,10 @@ def dry_run(_scratch: Scratch, config: Json, ca_file: str, _home: pathlib.Path, 
     # The backup user may not read the platform's passwords.
     physical.adopt_users(copy, copy.endpoint)
     physical.shut_down(copy, live)
-    demand_room(members_of(config, ca_file), sum(map(len, physical.blocks(copy))))
+    members = members_of(config, ca_file)
+    demand_room(members, sum(map(len, physical.blocks(copy))))
+    for problem in port_problems(config, members):
+        notes.append(f"a restore would use pg_dump, which is slower, because {problem}")
     return notes
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import time
 
@@ -85,6 +86,17 @@ def test_a_drill_fails_on_data_that_a_restore_of_one_database_would_refuse(platf
     assert databases(platform) == {"shop"}
     rebuild(platform)
     backups.recover()
+    assert notes(platform) == [1]
+
+
+def test_a_drill_notes_a_blocked_port_and_the_restore_does_without_it(platform, backups, url):
+    backups.back_up()
+    ask(url, "DELETE FROM notes")
+    address = (platform.members["pg1"], servers.PORTS["restore"])
+    # A full backlog drops new connections, as a firewall does.
+    with socket.create_server(address, backlog=0), socket.create_connection(address):
+        assert "cannot be reached" in backups.run("drill")["systems"]["postgresql"]["notes"][0]
+        assert "by pg_dump, because port" in backups.restore()["notes"][0]
     assert notes(platform) == [1]
 
 

@@ -202,6 +202,7 @@ def test_log_that_a_failover_has_discarded_is_collected_again_without_touching_t
         ({"only": "shop"}, "other databases"),
         ({"opens": False}, "major version"),
         ({"unready": ["192.0.2.1:5432"]}, "192.0.2.1"),
+        ({"port_problems": ["port 5433 is blocked"]}, "5433"),
     ],
 )
 def test_when_a_restore_is_physical(situation, reason):
