@@ -23,10 +23,10 @@ import json
 import sys
 import typing as t
 
-from . import postgresql_upgrade
+from . import escrow, postgresql_upgrade
 from .beside import beside, end, tidy
 from .drill import drill
-from .jobs import SYSTEMS, back_up, backed_up, enter, renew, spread_escrow, state_of
+from .jobs import SYSTEMS, back_up, backed_up, enter, renew, state_of
 from .replacement import into_place
 from .repository import iso
 from .restore import everywhere
@@ -86,6 +86,8 @@ def main(arguments: t.Sequence[str]) -> int:
         for tier in tiers:
             answer[tier] = back_up(settings, tier, defers=True)
             problems += [f"{tier}: {answer[tier]['problem']}"] if answer[tier]["problem"] else []
+        # A repository that is down would cost a second timeout.
+        problems = problems or escrow.spread(settings, only_changes=True)
     elif given.command == "base":
         answer = renew(settings)
         problems = [answer["problem"]] if answer["problem"] else []
@@ -100,7 +102,7 @@ def main(arguments: t.Sequence[str]) -> int:
                 answer[tier] = prune(settings, tier, given.sure, given.repair)
             except Failure as exc:
                 problems.append(f"{tier}: {exc}")
-        problems += spread_escrow(settings)
+        problems += escrow.spread(settings)
     elif given.command == "drill":
         answer = drill(settings, tiers, given.to)
         problems = answer["wrong"]

@@ -200,20 +200,6 @@ def enter(settings: Settings) -> dict[str, str]:
     return ledger.enter(settings, {tier: writer(tier) for tier in backed_up(settings) if has_ledger(tier)})
 
 
-def spread_escrow(settings: Settings) -> list[str]:
-    """Give what is in escrow on this host to all repositories, so that it is also where none of the hosts is. The answer says what went wrong.
-
-    Its files are encrypted to a key that is on no host, and whoever lost all has no other password: this one is no secret.
-    """
-    home, problems = settings.directory / "escrow", []
-    for path in settings.repositories if home.is_dir() else ():
-        try:
-            Repository(settings, "escrow", path, key="escrow").add(home, 0, time.time())
-        except Failure as exc:
-            problems.append(f"escrow: {exc}")
-    return problems
-
-
 METRICS = {
     "backup_last_success_timestamp_seconds": ("success", "When the last backup was kept."),
     "backup_recovery_point_timestamp_seconds": ("recovery_point", "The newest moment that can be restored."),

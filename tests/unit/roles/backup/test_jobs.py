@@ -34,7 +34,7 @@ def test_a_backup_defers_to_a_rollout(tmp_path: pathlib.Path, monkeypatch: pytes
 
 
 def test_the_escrow_goes_to_every_repository_that_answers(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    jobs, taken = part("jobs"), []
+    escrow, taken = part("escrow"), []
 
     class Copy:
         def __init__(self, _settings: object, tier: str, path: str, key: str) -> None:
@@ -45,9 +45,19 @@ def test_the_escrow_goes_to_every_repository_that_answers(tmp_path: pathlib.Path
                 raise Failure("GONE", "")
             taken.append((self.where, home.name))
 
-    monkeypatch.setattr(jobs, "Repository", Copy)
+    monkeypatch.setattr(escrow, "Repository", Copy)
     settings = settings_in(tmp_path, repositories=("rest:own", "gone", "s3:other"))
-    assert jobs.spread_escrow(settings) == [] and taken == []  # where nothing is in escrow
+    assert escrow.spread(settings) == [] and taken == []  # where nothing is in escrow
     (tmp_path / "escrow").mkdir()
-    assert ["GONE" in problem for problem in jobs.spread_escrow(settings)] == [True]
+    assert ["GONE" in problem for problem in escrow.spread(settings)] == [True]
     assert taken == [("rest:own/escrow:escrow", "escrow"), ("s3:other/escrow:escrow", "escrow")]
+
+    taken.clear()
+    assert len(escrow.spread(settings, only_changes=True)) == 1 and taken == []
+    file = tmp_path / "escrow/escrow-1.age"
+    file.touch()
+    os.utime(file, (time.time() + 1,) * 2)
+    escrow.spread(settings, only_changes=True)
+    assert len(taken) == 2
+    escrow.spread(settings)
+    assert len(taken) == 4
