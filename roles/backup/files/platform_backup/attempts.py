@@ -26,7 +26,18 @@ class Attempt:
         write(self.file, json.dumps({**self.before, **self.chosen}))
 
     def choose(self, found: t.Mapping[str, Copies]) -> None:
-        self.chosen = {tier: {"moment": copies[0][1].end, "time": time.time(), **self.asked} for tier, copies in found.items()}
+        self.chosen = {}
+        for tier, copies in found.items():
+            self.chosen[tier] = {"moment": copies[0][1].end, "time": time.time(), **self.asked}
+            self.chosen[tier]["partial"] = self.is_partial(tier)
+        self.save()
+
+    def is_partial(self, tier: str) -> bool:
+        """Whether an earlier attempt may have left the store half replaced. Format version 2 did not record that."""
+        return tier in self.before and bool(self.before[tier].get("partial", True))
+
+    def begin_replacing(self, tier: str) -> None:
+        self.chosen[tier]["partial"] = True
         self.save()
 
     def withdraw(self, tiers: t.Iterable[str]) -> None:

@@ -21,11 +21,15 @@ DAMAGE = "Choose an earlier time or other parts, or take the data as they are: -
 UNCHANGED = ("NOT_THERE", "NO_ROOM", "NO_SAFETY")  # failures by which a system says that nothing of it was replaced
 
 
+def is_atomic(settings: Settings, tier: str) -> bool:
+    return bool(getattr(system_of(settings, tier), "BACKS_UP_DURING_RESTORE", False))
+
+
 def replace(settings: Settings, tier: str, one: Restored, login: Json, only: str, context: Json) -> None:
     """Put one system's restored data into the platform."""
     system, lock = system_of(settings, tier), settings.set_of(tier).with_suffix(".lock")
     with contextlib.ExitStack() as stack:
-        if not getattr(system, "BACKS_UP_DURING_RESTORE", False):
+        if not is_atomic(settings, tier):
             stack.enter_context(locked(lock))  # no backup of what is half replaced
         if not only:
             stack.enter_context(ledger.Journal(settings).suspended(tier, one.report["moment"]))
@@ -116,8 +120,8 @@ def into_place(
         tiers = [tier for tier in tiers if tier not in skipped]
         attempt = Attempt(settings, only, moment is not None)
         if recovers:
-            # No backup of these is half replaced, so the newest is good whatever became of an earlier restore.
-            attempt.complete([tier for tier in tiers if getattr(system_of(settings, tier), "BACKS_UP_DURING_RESTORE", False)])
+            # The newest backup of these is good, whatever became of an earlier restore.
+            attempt.complete([tier for tier in tiers if not attempt.is_partial(tier)])
         moments = {tier: moment if moment is not None else repeated(tier, attempt.before, only) for tier in tiers}
 
         def find_all() -> dict[str, Copies]:
@@ -144,6 +148,8 @@ def into_place(
                 # Without a log, what was written since the first copy would be in no backup.
                 if safety and not getattr(system_of(settings, tier), "REPLAYS", True):
                     safety_copy(settings, tier)
+                if not is_atomic(settings, tier):
+                    attempt.begin_replacing(tier)
                 replace(settings, tier, one, logins[tier], only, context)
             except Failure as exc:
                 if exc.code in UNCHANGED:

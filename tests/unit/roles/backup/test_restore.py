@@ -211,11 +211,34 @@ def test_a_recovery_skips_volumes_only_if_the_backups_are_from_before_they_had_a
     assert list(part("replacement").begin_recovery(settings_in(tmp_path, tiers={"redis": {}, "volumes": {}}), ["redis", "volumes"])) == skipped
 
 
-@pytest.mark.parametrize("only", ["", "shop"])
-def test_an_abandoned_restore_does_not_hold_back_the_recovery_of_a_store_that_is_replaced_at_once(tmp_path, placed, only):
-    part("jobs").SYSTEMS["redis"].BACKS_UP_DURING_RESTORE = True
-    (tmp_path / "restoring.json").write_text(json.dumps({"redis": {"moment": 10, "time": time.time(), "only": only, "named": False}}))
-    assert placed(["redis"], recovers=True) == ["find redis newest", "bring redis"]
+def interrupt(*_given):
+    raise KeyboardInterrupt
+
+
+@pytest.mark.parametrize(
+    ("steps", "atomic", "expected"),
+    [
+        (["load"], False, "newest"),
+        (["bring"], True, "newest"),
+        (["bring"], False, "20"),
+        (["bring", "load"], False, "20"),
+    ],
+)
+def test_only_a_half_replaced_store_is_recovered_from_the_interrupted_restores_backup(placed, monkeypatch, steps, atomic, expected):
+    driver = part("jobs").SYSTEMS["redis"]
+    driver.BACKS_UP_DURING_RESTORE = atomic
+    for step in steps:
+        with monkeypatch.context() as patched, pytest.raises(KeyboardInterrupt):
+            patched.setattr(*{"load": (part("restore"), "bring_back"), "bring": (driver, "bring")}[step], interrupt)
+            placed(["redis"])
+    assert placed(["redis"], recovers=True) == [f"find redis {expected}", "bring redis"]
+
+
+@pytest.mark.parametrize(("record", "expected"), [({"partial": False}, ""), ({"partial": True}, "UNSURE"), ({}, "UNSURE")])
+def test_a_recovery_asks_for_a_time_only_if_a_part_may_be_half_replaced(tmp_path, placed, record, expected):
+    attempt = {"moment": 10, "time": time.time(), "only": "shop", "named": False, **record}
+    (tmp_path / "restoring.json").write_text(json.dumps({"redis": attempt}))
+    assert code(lambda: placed(["redis"], recovers=True)) == expected
 
 
 def test_an_abandoned_restore_of_something_else_leads_no_other_one(tmp_path: pathlib.Path, placed: t.Callable[..., list[str]]) -> None:
