@@ -11,8 +11,8 @@ import typing as t
 from ansible.module_utils.urls import open_url
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._tunnel import divert
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tunnel import divert
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
 
 ARGUMENTS = {
     "url": {"type": "str", "required": True},

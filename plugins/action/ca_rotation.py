@@ -12,9 +12,9 @@ import typing as t
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, read_file, write_file
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._ca_rotation import PHASES, next_files, phase_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._certificates import CertificateError
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.certificates import CertificateError
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.rotation import PHASES, next_files, phase_of
 
 ARGUMENTS = {
     "completed": {"type": "str", "choices": list(PHASES), "required": True},

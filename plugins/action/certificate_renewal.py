@@ -14,10 +14,9 @@ import typing as t
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_series import Series
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import read_file
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._certificate_reserve import Terms, identity_of, leaf_of, successors
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._certificates import (
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import Series
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.certificates import (
     PRIVATE_KEY,
     CertificateError,
     KeyMissing,
@@ -30,6 +29,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._certificate
     private_keys,
     stated,
 )
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.reserve import Terms, identity_of, leaf_of, successors
 
 Values = dict[str, t.Any]
 

@@ -12,9 +12,9 @@ import typing as t
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._manifests import digest_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._render import pack, read_extra, read_variable, render_tree, role_path
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import digest_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render import pack, read_extra, read_variable, render_tree, role_path
 
 # Part of each request, so that the module runs once for trees that it wrote before it registered certificates.
 FORMAT = 3

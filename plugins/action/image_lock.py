@@ -12,10 +12,10 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory, survey
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, survey
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
 
 ARGUMENTS = {
     "inventory": {"type": "path", "required": True},

@@ -13,14 +13,14 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError, image_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, Applications, access_of, resolve
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory, catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import Image
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import options_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan import programs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan.policy import SEVERITIES, Policy, matches, waivers_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan.scanner import Scanner, repository_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Image
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.roles import options_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
 
 ARGUMENTS: dict[str, dict[str, t.Any]] = {
     "images": {"type": "list", "elements": "str"},

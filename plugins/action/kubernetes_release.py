@@ -9,16 +9,16 @@ import typing as t
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import FAIL, UNKNOWN
-from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import REFUSED, ClusterError
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import CURRENT
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL, UNKNOWN
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import REFUSED, ClusterError
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, Applications, access_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import objects
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import Cluster
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, Result, Wanted, api_of, deployed
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
 
 STATES = ["staged", "before_deploy", "active", "reverted", "retired", "proven", "reported", "removed", "leftovers"]
 ARGUMENTS = {

@@ -13,8 +13,8 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, read_file, write_file
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._certificates import (
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.certificates import (
     USAGES,
     CertificateError,
     KeyMissing,
@@ -32,7 +32,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._certificate
 if t.TYPE_CHECKING:
     from cryptography import x509
 
-    from ansible_collections.novacorrente.platform.plugins.plugin_utils._certificates import CaKey
+    from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.certificates import CaKey
 
 ARGUMENTS = {
     "certificates": {

@@ -10,10 +10,10 @@ import typing as t
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._preflight import judge_clock
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.preflight import judge_clock
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import check_preflight_result
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import number
 
 # What the connection says of a host that lets its user in, and then takes too long to make him root.
 OVERLOADED = "waiting for privilege escalation"

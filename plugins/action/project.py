@@ -12,27 +12,19 @@ import typing as t
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, read_file, write_file
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _secret_files as secret_files
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import requirements
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import ipv4
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import options_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, build, unplaced
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import ROLES, own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.resolver import ipv4
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import (
-    controller,
-    existing,
-    files,
-    first_login,
-    images,
-    images_fetch,
-    machines,
-    notes,
-)
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import existing, files, first_login, images, images_fetch, machines, notes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import NEW_USER, Answers, Refused, read
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import files as secret_files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets, required_variables
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.roles import options_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import closest
 
 ARGUMENTS = {"directory": {"type": "path", "required": True}, "answers": {"type": "dict", "required": True}, "lock_images": {"type": "bool", "default": True}}
@@ -126,10 +118,10 @@ class ActionModule(ActionBase):
         return answers
 
     def _check_controller(self, answers: Answers, catalog: Catalog) -> None:
-        needs = controller.needs_of([*(os.path.join(ROLES, name) for name in ("platform", "app")), *(entry["path"] for entry in catalog.values())])
+        needs = requirements.needs_of([*(os.path.join(ROLES, name) for name in ("platform", "app")), *(entry["path"] for entry in catalog.values())])
         if answers.secret_store == "sops":
             needs = {**needs, "collections": [*needs["collections"], "community.sops"]}
-        if missing := controller.commands(needs):
+        if missing := requirements.commands(needs):
             raise Refused("The controller lacks packages. Install them, and run this again:", *missing)
 
     def _inspect(self, answers: Answers) -> list[machines.Facts]:
@@ -144,7 +136,7 @@ class ActionModule(ActionBase):
             first_login.close_root(login, answers.user, self._known_hosts)
 
     def _write(self, answers: Answers, inventory: str, entries: list[dict[str, str | int]], secrets: list[TreeFile]) -> dict[str, t.Any]:
-        packages = controller.needs_of(os.path.join(ROLES, name) for name in os.listdir(ROLES))["python"]
+        packages = requirements.needs_of(os.path.join(ROLES, name) for name in os.listdir(ROLES))["python"]
         keys = TreeFile(f"{inventory}/.known_hosts", read_file(self._known_hosts) or b"", "0644")
         # hosts.yml is last: a run that is interrupted before it starts over.
         wanted = sorted([*secrets, keys, *files.files_of(answers, packages, entries)], key=lambda item: item.path == f"{inventory}/hosts.yml")

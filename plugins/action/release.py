@@ -13,9 +13,9 @@ import yaml
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import MOUNTED
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._render import pack, read_extra, read_variable, render_tree, role_path
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import MOUNTED
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render import pack, read_extra, read_variable, render_tree, role_path
 
 COMPOSE = "release/compose.yml"
 

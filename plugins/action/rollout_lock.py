@@ -18,7 +18,7 @@ import typing as t
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._journal import lock_path
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import lock_path
 
 PROC = pathlib.Path("/proc")
 MACHINE_ID = pathlib.Path("/etc/machine-id")

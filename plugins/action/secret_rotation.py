@@ -12,14 +12,14 @@ import typing as t
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import read_file
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _rotation as rotation
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _secret_files as secret_files
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import catalog_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._certificates import CertificateError, encrypted_again
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.certificates import CertificateError, encrypted_again
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import files as secret_files
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import rotation
 
 ARGUMENTS = {
     "step": {"type": "str", "choices": ["begin", "next", "end"], "required": True},

@@ -12,7 +12,8 @@ from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies, places, run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies, run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import Local
 
 ARGUMENTS = {

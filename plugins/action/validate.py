@@ -15,22 +15,19 @@ from ansible.errors import AnsibleActionFail
 from ansible.parsing.vault import EncryptedString
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._tunnel import divert
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _fingerprints as fingerprints
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _ssh as ssh
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tunnel import divert
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import ApplicationError, Inventory, survey
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ssh
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import registry_logins, source_for
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import inventory_files, unparsed_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.local_files import is_sops, is_time_zone, is_vaulted, read_optional
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import role_options
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number, plain, texts
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import origin_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry, managed_hosts, on_host, rolled, unplaced
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import (
-    ApplicationError,
-    CatalogError,
-    Inventory,
-    extra_sources,
-    own_sources,
-    survey,
-)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import with_agents
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.options import role_options
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.written import origin_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import inventory_files, unparsed_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import CatalogError, extra_sources, own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import fingerprints
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.addresses import check_addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.app_files import check_app_files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.apps import check_app_clusters, check_apps, check_same_apps
@@ -39,28 +36,15 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_clusters, check_groups, check_unused_groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import ERROR
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller import (
-    is_sops,
-    is_time_zone,
-    is_vaulted,
-    read_optional,
-)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller_setup import check_agent_keys, check_host_keys, check_packages
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.edge import check_edge_certificate
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.extra_tiers import check_extra_tiers, check_same_tiers, invalid_tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import (
-    Presence,
-    check_images,
-    check_presence,
-    registry_logins,
-    source_for,
-)
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Presence, check_images, check_presence
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images_fetch import RegistryAccess, registry_presences, source_presence
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.minio import check_access_keys
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.names import check_names
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import COMMON_ROLES, all_roles, all_secrets, required_variables, role_name
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.patience import check_patience
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.people import check_people
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import check_preflight_result
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.prometheus import check_monitored_names
@@ -73,7 +57,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.sources import check_host_names, check_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import tiers_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import number, plain, texts
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.timeouts import check_patience
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.variables import (
     Problem,
     check_format,

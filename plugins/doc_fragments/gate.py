@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What all gate modules have in common, see module_utils/_gates/module.py."""
+"""What all gate modules have in common, see module_utils/_gate/module.py."""
 
 from __future__ import annotations
 

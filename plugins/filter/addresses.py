@@ -7,9 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible.errors import AnsibleFilterError
-
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.resolver import ipv4
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
 
 DOCUMENTATION = r"""
 name: addresses
@@ -46,21 +44,6 @@ _value:
   type: list
   elements: str
 """
-
-
-def addresses(hosts: t.Any, hostvars: t.Any) -> list[str]:
-    """Return the address of each host, in order."""
-    if isinstance(hosts, str) or not hasattr(hosts, "__iter__"):
-        raise AnsibleFilterError(f"addresses expects a list of inventory host names, got {hosts!r}")
-    result = []
-    for host in hosts:
-        try:
-            variables = hostvars[host]
-        except KeyError:
-            raise AnsibleFilterError(f"addresses: {host!r} is not a host of this inventory") from None
-        name = next((name for name in ("platform_address", "ansible_host") if name in variables), "")
-        result.append(ipv4(str(variables[name] if name else host)))
-    return result
 
 
 class FilterModule:

@@ -49,8 +49,8 @@ _value:
 import datetime
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._observability.alerting import configuration
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.alerting import configuration
 
 
 def alert_routing(catalog: t.Any, *, channels: t.Any, oncall: t.Any, heartbeat: str) -> dict[str, t.Any]:

@@ -38,7 +38,7 @@ _value:
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._audit_report import audit_report
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.audit_report import audit_report
 
 
 class FilterModule:

@@ -47,9 +47,9 @@ import os
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.objects import objects
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import ROLES
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.roles import options_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import options_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
 
 
 def awx_objects(given: t.Mapping[str, t.Any], templates: t.Mapping[str, t.Any], questions: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

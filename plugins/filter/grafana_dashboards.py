@@ -40,7 +40,7 @@ _value:
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._observability.dashboards import dashboard_of, definitions
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.dashboards import dashboard_of, definitions
 
 
 def grafana_dashboards(catalog: t.Any, *, switches: t.Any) -> dict[str, t.Any]:

@@ -50,7 +50,7 @@ import typing as t
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._observability.healing import tiers_for
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.healing import tiers_for
 
 
 def healing_tiers(catalog: t.Any, *, host: str, hostvars: t.Any, excluded: t.Any) -> dict[str, t.Any]:

@@ -59,8 +59,8 @@ _value:
 import functools
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.filter.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import fact_of, with_leftovers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.firewall import Network, check_source, host_rules, vrrp_peers
 
 

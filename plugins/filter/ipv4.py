@@ -33,11 +33,11 @@ _value:
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs import resolver
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import addresses
 
 
 def ipv4(address: t.Any) -> str:
-    return resolver.ipv4(str(address))
+    return addresses.ipv4(str(address))
 
 
 class FilterModule:

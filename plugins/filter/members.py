@@ -50,8 +50,8 @@ _value:
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.filter.addresses import addresses
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.addresses import join
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.addresses import join
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
 
 
 def members(hosts: t.Any, hostvars: t.Any, port: int, *others: int) -> list[dict[str, t.Any]]:

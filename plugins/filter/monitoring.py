@@ -46,7 +46,7 @@ _value:
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.filter.addresses import addresses
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import monitoring as described
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 

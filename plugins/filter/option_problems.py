@@ -70,7 +70,7 @@ import typing as t
 
 from ansible.plugins.lookup.inventory_hostnames import LookupModule
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _options
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import playbook_options
 
 
 def option_problems(
@@ -85,7 +85,7 @@ def option_problems(
     def matches(pattern: str) -> bool:
         return bool(LookupModule().run([pattern], variables={"groups": groups}))
 
-    return _options.problems(given, accepted, hosts, clear, needed, left_out, matches)
+    return playbook_options.problems(given, accepted, hosts, clear, needed, left_out, matches)
 
 
 class FilterModule:

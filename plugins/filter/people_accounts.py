@@ -38,7 +38,7 @@ _value:
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._people import people_accounts
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.people import people_accounts
 
 
 class FilterModule:

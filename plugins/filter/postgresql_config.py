@@ -62,8 +62,8 @@ _value:
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.filter.size_in_bytes import size_in_bytes
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql import config
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.sizes import size_in_bytes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql.parameters import config
 
 
 def postgresql_config(

@@ -111,7 +111,7 @@ import typing as t
 from ansible.errors import AnsibleFilterError
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
 
 

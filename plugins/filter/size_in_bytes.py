@@ -36,18 +36,7 @@ _value:
 
 import typing as t
 
-from ansible.errors import AnsibleFilterError
-
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.sizes import in_bytes
-
-
-def size_in_bytes(value: t.Any, otherwise: int | None = None) -> int:
-    size = in_bytes(value)
-    if size is not None:
-        return size
-    if otherwise is None:
-        raise AnsibleFilterError(f"{value!r} is not a size. Accepted is a number with a unit, such as 512m or 2Gi.")
-    return otherwise
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.sizes import size_in_bytes
 
 
 class FilterModule:

@@ -80,11 +80,11 @@ _value:
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import image_name
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import backup_place
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import image_name
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import place
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.tables import aligned
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import clusters_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._tables import aligned
 
 Values = t.Mapping[str, t.Any]
 
@@ -111,8 +111,8 @@ def status_report(
     tiers = {tier: {name: cluster(result) for name, result in found.items()} for tier, found in clusters.items()}
     ok = all(not item["faults"] for item in members) and all(gate["verdict"] == "pass" for found in tiers.values() for gate in found.values())
     warnings = list(backup_problems)
-    if catalog and (warning := backup_place.warning_of(catalog, repositories, with_volumes(catalog, hosts))):
-        warnings.append(f"{warning} {backup_place.FIX}")
+    if catalog and (warning := place.warning_of(catalog, repositories, with_volumes(catalog, hosts))):
+        warnings.append(f"{warning} {place.FIX}")
     text = text_of(members, tiers, warnings, ok)
     return {"ok": ok, "tiers": tiers, "members": members, "warnings": warnings, "text": text}
 

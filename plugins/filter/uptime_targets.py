@@ -49,7 +49,7 @@ import typing as t
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._observability.uptime import targets
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.uptime import targets
 
 
 def uptime_targets(catalog: t.Any, *, domain: str, objective: float, objectives: t.Any) -> dict[str, t.Any]:

@@ -37,7 +37,7 @@ _value:
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.scalars import yaml_text
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.scalars import yaml_text
 
 
 class FilterModule:

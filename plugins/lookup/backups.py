@@ -69,8 +69,8 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _backups
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import stores
 
 
 class LookupModule(LookupBase):
@@ -92,14 +92,14 @@ class LookupModule(LookupBase):
                 return t.cast(t.Any, self._templar).template(known[name])
             return known["hostvars"][host].get(name) if name else None
 
-        found = _backups.backups(catalog, holds, variable)
+        found = stores.backups(catalog, holds, variable)
         match terms:
             case []:
                 return [found]
             case ["restore"]:
-                return [{"problems": _backups.restore_problems(found, tiers, only), "after": _backups.after_restore(catalog, found, tiers, only)}]
+                return [{"problems": stores.restore_problems(found, tiers, only), "after": stores.after_restore(catalog, found, tiers, only)}]
             case ["logins"]:
-                return [_backups.logins(catalog, tiers, variable)]
+                return [stores.logins(catalog, tiers, variable)]
             case ["recovery"]:
-                return [_backups.recovery(found, self.get_option("running"), self.get_option("before"), tiers, time.time())]
+                return [stores.recovery(found, self.get_option("running"), self.get_option("before"), tiers, time.time())]
         raise AnsibleError(f"The lookup backups has no question {terms!r}. Accepted are restore, logins, recovery, or none.")

@@ -37,7 +37,7 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import catalog_of
 
 
 class LookupModule(LookupBase):

@@ -36,11 +36,11 @@ import typing as t
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._converged import SYSTEM
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory, catalog_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._fingerprints import host_inputs, skipped
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import left_out
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SYSTEM
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import left_out
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import host_inputs, skipped
 
 
 class LookupModule(LookupBase):

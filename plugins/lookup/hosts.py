@@ -50,11 +50,11 @@ import typing as t
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import check_size, with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory, catalog_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import check_size, with_hostvars
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._preload import preload
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._tunnel_routes import environment_of, routes_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.tunnel_routes import environment_of, routes_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.preload import preload
 
 TERMS = ("names", "managed", "others", "changed", "changed names", "unrecorded", "clusters", "all", "none", "tunnel", "tunnel environment")
 

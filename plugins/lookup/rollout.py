@@ -46,10 +46,10 @@ from ansible.errors import AnsibleLookupError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import CURRENT, NEW
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT, NEW
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import left_out
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, managed_hosts, on_host
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import catalog_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import left_out
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import maintenance, members, outcome, plan, rollback, steps, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import CERTIFICATE, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, concerned, selected

@@ -38,8 +38,9 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import catalog_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import catalog_of, own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets, required_variables
 
 

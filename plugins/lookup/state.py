@@ -47,9 +47,11 @@ from ansible import constants
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import with_hostvars
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import escrow, places, run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import with_hostvars
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import escrow
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import run
 
 TERMS = (*places.NAMES, "inventory", "archives", "begin", "kept", "fact cache")
 

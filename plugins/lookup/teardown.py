@@ -44,11 +44,11 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.loader import lookup_loader
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _teardown
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of, sources_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory, catalog_of, sources_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import teardown
 
 
 class LookupModule(LookupBase):
@@ -60,11 +60,11 @@ class LookupModule(LookupBase):
         catalog, tiers = catalog_of(given, self._templar), words(plain(self.get_option("tiers")))
         match terms:
             case ["stop"]:
-                return [_teardown.stop(catalog, tiers)]
+                return [teardown.stop(catalog, tiers)]
             case ["rebuild"]:
                 (backups,) = lookup_loader.get("novacorrente.platform.backups", loader=self._loader, templar=self._templar).run([], given)
-                return [_teardown.rebuild(catalog, backups, tiers)]
+                return [teardown.rebuild(catalog, backups, tiers)]
             case ["removal"]:
                 known = unplaced(sources_of(Inventory(given, self._templar)))
-                return [_teardown.removal(known, catalog, given["groups"], given["inventory_hostname"], tiers)]
+                return [teardown.removal(known, catalog, given["groups"], given["inventory_hostname"], tiers)]
         raise AnsibleLookupError(f"teardown: the terms are {terms!r}; accepted is one of stop, rebuild, removal.")

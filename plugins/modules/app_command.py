@@ -65,10 +65,10 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
-from ansible_collections.novacorrente.platform.plugins.module_utils._redaction import advice, shown
-from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import Releases
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import ROOT, TreeFile, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import advice, shown
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
 LINES = 30
 

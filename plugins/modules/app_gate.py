@@ -143,12 +143,13 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import app, container, contract, https
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.addresses import AddressError
-from ansible_collections.novacorrente.platform.plugins.module_utils._redaction import shown
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import Place, project_of
-from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import Releases
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import https
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.addresses import AddressError
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import shown
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import app, container, contract
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Place, project_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
 TIMEOUT = 3.0
 LOG_LINES = 12

@@ -87,9 +87,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_renewal import Renewal, Report, claim, save_series, state_path
-from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_series import Leaf, Series, stored_series
-from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_users import RenewalError, read_json, write_json
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import Leaf, Series, stored_series
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import Renewal, Report, claim, save_series, state_path
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_users import RenewalError, read_json, write_json
 
 
 def lacking(wanted: t.Mapping[str, t.Any]) -> dict[str, float]:

@@ -168,8 +168,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import container, contract
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import container, contract
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
 
 
 def main() -> t.NoReturn:

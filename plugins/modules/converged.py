@@ -58,7 +58,7 @@ recorded:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._converged import Converged
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import Converged
 
 
 def main() -> None:

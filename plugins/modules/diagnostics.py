@@ -80,8 +80,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._redaction import cleaned, secrets_below
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import cleaned, secrets_below
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
 
 LARGEST = 5_000_000
 # What the archive's own headers take at most, all files together.

@@ -131,8 +131,8 @@ import urllib.request
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
-from ansible_collections.novacorrente.platform.plugins.module_utils._undo import repair
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.undo import repair
 
 # Seconds in which another host must have taken the address.
 PATIENCE = 10

@@ -170,9 +170,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_users import register_service
-from ansible_collections.novacorrente.platform.plugins.module_utils._manifests import Manifests
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import (
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import Manifests
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
     TreeError,
     TreeFile,
     check_relative,
@@ -186,6 +185,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._tree import
     write_file,
     write_temporary,
 )
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_users import register_service
 
 PENDING = "/var/lib/novacorrente/pending"
 

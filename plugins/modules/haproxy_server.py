@@ -124,8 +124,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._haproxy import SOCKET, Down, Haproxy, HaproxyError, Server
-from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._haproxy.client import SOCKET, Down, Haproxy, HaproxyError, Server
 
 
 def require_up(haproxy: Haproxy, servers: t.Sequence[str], timeout: int) -> None:

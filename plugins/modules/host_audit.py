@@ -84,7 +84,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._audit import listening_ports, lynis_report, reach, ssh_findings, tls_findings
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.audit import listening_ports, lynis_report, reach, ssh_findings, tls_findings
 
 
 def main() -> None:

@@ -228,8 +228,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import addresses, http, https
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import addresses, https
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import http
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
 
 # What a member of this gate has besides what all gates ask for.
 MEMBER = {"server_name": {"type": "str", "default": ""}, "others": {"type": "list", "elements": "str", "default": []}}

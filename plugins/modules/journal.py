@@ -89,8 +89,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal, summary
-from ansible_collections.novacorrente.platform.plugins.module_utils._undo import repair
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal, summary
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.undo import repair
 
 
 def main() -> None:

@@ -98,9 +98,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import kubernetes
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
-from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import Api
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import gate as kubernetes
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import Api
 
 # Seconds between two polls at least. Each is five requests to an API server that others need, too.
 PAUSE = 1.0

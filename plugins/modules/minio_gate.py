@@ -195,8 +195,10 @@ history:
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import contract, minio, minio_fetch
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._minio import fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._minio import gate as minio
 
 
 def main() -> None:
@@ -214,8 +216,8 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    if minio_fetch.MINIO_ERROR:
-        module.fail_json(msg=missing_required_lib("minio >= 7.2"), exception=minio_fetch.MINIO_ERROR)
+    if fetch.MINIO_ERROR:
+        module.fail_json(msg=missing_required_lib("minio >= 7.2"), exception=fetch.MINIO_ERROR)
     params = module.params
     if not params["members"]:
         module.fail_json(msg="members is empty; the nodes of the cluster are needed.")
@@ -223,7 +225,7 @@ def main() -> None:
     probing = params["probe_bucket"] and not module.check_mode
     through = {contract.AFTER: [params["target"]], contract.FINAL: list(members)}.get(params["phase"])
     try:
-        look = minio_fetch.Look(
+        look = fetch.Look(
             members,
             access_key=params["access_key"],
             secret_key=params["secret_key"],

@@ -226,7 +226,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._minio import (
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.steps import Step, diff
+from ansible_collections.novacorrente.platform.plugins.module_utils._minio.settings import (
     CREATE_BUCKET,
     REMOVE_POLICY,
     REMOVE_USER,
@@ -247,7 +248,6 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._minio impor
     WantedUser,
     steps,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._steps import Step, diff
 
 try:
     import urllib3

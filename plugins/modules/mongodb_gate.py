@@ -258,9 +258,11 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import contract, mongodb, mongodb_fetch
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import key_file_keys
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import fetch as mongodb_fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import gate as mongodb
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.settings import key_file_keys
 
 
 def main() -> t.NoReturn:

@@ -306,8 +306,10 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils import _mongodb as core
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb_server import (
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.steps import diff
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import settings as core
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.server import (
     AUTHENTICATION_FAILED,
     DOWN,
     PRIMARY,
@@ -317,8 +319,6 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb_ser
     brief,
     state_name,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
-from ansible_collections.novacorrente.platform.plugins.module_utils._steps import diff
 
 try:
     from bson.son import SON

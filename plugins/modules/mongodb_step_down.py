@@ -121,15 +121,15 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import mongodb_fetch
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import PASS
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.mongodb import REFUSED, UNREACHED, Limits, Scene, primaries_of
-from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import key_file_keys
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb_server import PRIMARY, SECONDARY, brief
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import PASS
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.gate import REFUSED, UNREACHED, Limits, Scene, primaries_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.server import PRIMARY, SECONDARY, brief
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.settings import key_file_keys
 
-if not mongodb_fetch.PYMONGO_ERROR:
+if not fetch.PYMONGO_ERROR:
     import pymongo
     from pymongo.errors import OperationFailure, PyMongoError
 
@@ -178,7 +178,7 @@ class StepDown:
     def __init__(self, member: str, members: t.Sequence[tuple[str, str]], keys: t.Sequence[str], ca_file: str) -> None:
         self.member = member
         self.members = members
-        self.servers = mongodb_fetch.with_key(members, keys, ca_file, None, full=False)
+        self.servers = fetch.with_key(members, keys, ca_file, None, full=False)
         self.own = next(line for line in self.servers.lines if line.name == member)
 
     def run(self, check: bool) -> dict[str, t.Any]:
@@ -349,8 +349,8 @@ def main() -> t.NoReturn:
         },
         supports_check_mode=True,
     )
-    if mongodb_fetch.PYMONGO_ERROR:
-        module.fail_json(msg=missing_required_lib("pymongo"), exception=mongodb_fetch.PYMONGO_ERROR)
+    if fetch.PYMONGO_ERROR:
+        module.fail_json(msg=missing_required_lib("pymongo"), exception=fetch.PYMONGO_ERROR)
     params = module.params
     members = [(member["name"], member["address"]) for member in params["members"]]
     if params["member"] not in dict(members):

@@ -272,8 +272,10 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import addresses, https, neo4j, neo4j_applier, neo4j_cluster, neo4j_fetch
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import addresses, https
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j import applier_gate, cluster_gate, fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j import gate as neo4j
 
 BOLT_PORT = 7687
 HTTPS_PORT = 7473
@@ -290,16 +292,16 @@ def passwords_of(params: t.Mapping[str, t.Any]) -> list[str]:
     return list(dict.fromkeys(filter(None, (params["password"], params["previous_password"]))))
 
 
-def bolts_of(params: t.Mapping[str, t.Any]) -> dict[str, neo4j_fetch.Bolt]:
+def bolts_of(params: t.Mapping[str, t.Any]) -> dict[str, fetch.Bolt]:
     """Raises addresses.AddressError."""
     bolts = {}
     for member in params["members"]:
         place, _path = https.place_of(url_of(member["address"], BOLT_PORT, params["plain"]))
-        bolts[member["name"]] = neo4j_fetch.Bolt(place, params["ca_file"], params["username"], passwords_of(params), params["timeout"])
+        bolts[member["name"]] = fetch.Bolt(place, params["ca_file"], params["username"], passwords_of(params), params["timeout"])
     return bolts
 
 
-def cluster_fetcher(params: t.Mapping[str, t.Any]) -> neo4j_fetch.ClusterFetcher:
+def cluster_fetcher(params: t.Mapping[str, t.Any]) -> fetch.ClusterFetcher:
     """Raises addresses.AddressError."""
     context = https.tls_context(params["ca_file"])
     logins = [https.basic(params["username"], password) for password in passwords_of(params)]
@@ -311,17 +313,17 @@ def cluster_fetcher(params: t.Mapping[str, t.Any]) -> neo4j_fetch.ClusterFetcher
         clients[member["name"]] = [https.Client(place, context, params["timeout"], login) for login in logins]
         known_as[member["name"]] = tuple(filter(None, (addresses.join(host, port), f"{member['name']}:{port}", member["advertised"])))
     target = params["target"] if params["phase"] in ("before", "after") else ""
-    return neo4j_fetch.ClusterFetcher(bolts_of(params), clients, known_as, target, params["timeout"])
+    return fetch.ClusterFetcher(bolts_of(params), clients, known_as, target, params["timeout"])
 
 
-def community_fetcher(params: t.Mapping[str, t.Any]) -> neo4j_fetch.CommunityFetcher:
+def community_fetcher(params: t.Mapping[str, t.Any]) -> fetch.CommunityFetcher:
     """Raises addresses.AddressError."""
-    newest: int | neo4j_fetch.Outbox | None = params["newest"]
+    newest: int | fetch.Outbox | None = params["newest"]
     outbox = params["outbox"]
     if outbox:
         login = (outbox["username"], outbox["password"] or "")
-        newest = neo4j_fetch.Outbox(outbox["uri"], outbox["database"], outbox["collection"], params["ca_file"], *login, params["timeout"])
-    return neo4j_fetch.CommunityFetcher(bolts_of(params), params["database"], newest)
+        newest = fetch.Outbox(outbox["uri"], outbox["database"], outbox["collection"], params["ca_file"], *login, params["timeout"])
+    return fetch.CommunityFetcher(bolts_of(params), params["database"], newest)
 
 
 def main() -> t.NoReturn:
@@ -360,10 +362,10 @@ def main() -> t.NoReturn:
         supports_check_mode=True,
     )
     params = module.params
-    if neo4j_fetch.NEO4J_ERROR:
-        module.fail_json(msg=missing_required_lib("neo4j"), exception=neo4j_fetch.NEO4J_ERROR)
-    if params["outbox"] and neo4j_fetch.PYMONGO_ERROR:
-        module.fail_json(msg=missing_required_lib("pymongo"), exception=neo4j_fetch.PYMONGO_ERROR)
+    if fetch.NEO4J_ERROR:
+        module.fail_json(msg=missing_required_lib("neo4j"), exception=fetch.NEO4J_ERROR)
+    if params["outbox"] and fetch.PYMONGO_ERROR:
+        module.fail_json(msg=missing_required_lib("pymongo"), exception=fetch.PYMONGO_ERROR)
     limits = neo4j.Limits(
         max_lag=params["max_lag"],
         outbox=params["newest"] is not None or bool(params["outbox"]),
@@ -374,10 +376,10 @@ def main() -> t.NoReturn:
     try:
         https.tls_context(params["ca_file"])
         if params["subject"] == "applier":
-            gate.run(module, "applier", community_fetcher(params).fetch, functools.partial(neo4j_applier.evaluate, limits=limits))
+            gate.run(module, "applier", community_fetcher(params).fetch, functools.partial(applier_gate.evaluate, limits=limits))
         if params["edition"] == "enterprise":
             cluster = cluster_fetcher(params)
-            gate.run(module, "neo4j", cluster.fetch, functools.partial(neo4j_cluster.evaluate, limits=limits))
+            gate.run(module, "neo4j", cluster.fetch, functools.partial(cluster_gate.evaluate, limits=limits))
         single = community_fetcher(params)
     except addresses.AddressError as exc:
         module.fail_json(msg=str(exc))

@@ -194,8 +194,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._absent import absent
-from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j import (
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.absent import absent
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.steps import diff
+from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j.settings import (
     SET_PASSWORD,
     SET_USER,
     SYSTEM,
@@ -209,7 +210,6 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j impor
     invalid_names,
     steps,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._steps import diff
 
 try:
     # They take twice as long as the driver itself, for results that nobody asks for here.

@@ -90,9 +90,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import postgresql, postgresql_fetch
-from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
-from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import poolers
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import fetch, gate, poolers
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import OPTION, Cluster, ClusterError, Session, cluster_of, wait_until
 
 # The applications' proxies check a member every two seconds.
@@ -118,7 +117,7 @@ def promoted(replicas: t.Mapping[str, Session]) -> str:
     return ""
 
 
-def switch_over(cluster: Cluster, snapshot: postgresql.Snapshot, old: str, pause_timeout: float, force: bool) -> tuple[str, float]:
+def switch_over(cluster: Cluster, snapshot: gate.Snapshot, old: str, pause_timeout: float, force: bool) -> tuple[str, float]:
     """Returns the new primary, and the seconds for which queries were held. Raises ClusterError.
 
     The replicas elect it. Patroni would promote a named candidate without comparing its log with that of the others,
@@ -148,9 +147,9 @@ def switch_over(cluster: Cluster, snapshot: postgresql.Snapshot, old: str, pause
 
 
 def drain(cluster: Cluster, params: t.Mapping[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
-    name, snapshot = params["member"], postgresql_fetch.fetch(cluster)
-    leads = name in [member.name for member in postgresql.primaries(snapshot)]
-    successor = next((member.name for member in postgresql.candidates(snapshot)), "") if leads else ""
+    name, snapshot = params["member"], fetch.fetch(cluster)
+    leads = name in [member.name for member in gate.primaries(snapshot)]
+    successor = next((member.name for member in gate.candidates(snapshot)), "") if leads else ""
     result: dict[str, t.Any] = {"changed": True, "successor": successor}
     # A dry run comes before the rollout has brought other members back.
     if check_mode:

@@ -102,8 +102,9 @@ history:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import postgresql, postgresql_fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import gate as postgresql
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import OPTION, cluster_of
 
 
@@ -121,7 +122,7 @@ def main() -> None:
     gate.run(
         module,
         "postgresql",
-        lambda: postgresql_fetch.fetch(cluster),
+        lambda: fetch.fetch(cluster),
         lambda snapshot, question, _earlier: postgresql.evaluate(snapshot, question, module.params["max_lag"], module.params["hand_over"]),
     )
 

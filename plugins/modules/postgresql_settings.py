@@ -114,8 +114,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import postgresql, postgresql_fetch
-from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import accounts, outdated, poolers
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import accounts, fetch, gate, outdated, poolers
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.accounts import quoted
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import (
     OPTION,
@@ -210,13 +209,13 @@ class Settings:
                 inside.rows(f"REASSIGN OWNED BY {quoted(name)} TO {quoted(found.owner)}; DROP OWNED BY {quoted(name)}")
         session.rows(f"DROP ROLE {quoted(name)}")
 
-    def forget_former_members(self, snapshot: postgresql.Snapshot) -> None:
-        former = postgresql.voters_of(snapshot) - set(self.cluster.members)
+    def forget_former_members(self, snapshot: gate.Snapshot) -> None:
+        former = gate.voters_of(snapshot) - set(self.cluster.members)
         for each in self.cluster.call(self.primary, "etcd", "POST", "/v3/cluster/member/list", {})["members"] if former else ():
             if each.get("name") in former:
                 self.change(f"etcd: {each['name']} removed", self.cluster.call, self.primary, "etcd", "POST", "/v3/cluster/member/remove", {"ID": each["ID"]})
 
-    def restart_pending(self, snapshot: postgresql.Snapshot) -> None:
+    def restart_pending(self, snapshot: gate.Snapshot) -> None:
         """The primary first, and only while every member is healthy."""
         pending = sorted((member for member in snapshot if member.patroni.pending), key=lambda member: not member.server.primary)
         for member in pending if is_whole(snapshot) else ():
@@ -225,7 +224,7 @@ class Settings:
     def restart(self, name: str) -> None:
         with poolers.paused(self.cluster, self.cluster.members if name == self.primary else (), 20):
             self.cluster.call(name, "patroni", "POST", "/restart", {}, STATEMENT_TIMEOUT)
-        if not wait_until(lambda: is_whole(postgresql_fetch.fetch(self.cluster)), ELECTION_TIMEOUT):
+        if not wait_until(lambda: is_whole(fetch.fetch(self.cluster)), ELECTION_TIMEOUT):
             raise ClusterError("the replicas are not in sync again")
 
     def collation_warnings(self) -> list[str]:
@@ -243,24 +242,24 @@ class Settings:
         return found
 
 
-def is_whole(snapshot: postgresql.Snapshot) -> bool:
-    return postgresql.primary_of(snapshot) is not None and len(postgresql.candidates(snapshot)) == len(snapshot) - 1
+def is_whole(snapshot: gate.Snapshot) -> bool:
+    return gate.primary_of(snapshot) is not None and len(gate.candidates(snapshot)) == len(snapshot) - 1
 
 
-def is_forming(snapshot: postgresql.Snapshot) -> bool:
+def is_forming(snapshot: gate.Snapshot) -> bool:
     """Whether a member still copies the data or starts. Synchronous replication would hold all writes until the first replica is there."""
-    grows = len(snapshot) > 1 and not postgresql.candidates(snapshot) and not any(member.server.waits for member in snapshot)
-    return grows or any(not member.patroni.error and member.patroni.state in postgresql.COMING for member in snapshot)
+    grows = len(snapshot) > 1 and not gate.candidates(snapshot) and not any(member.server.waits for member in snapshot)
+    return grows or any(not member.patroni.error and member.patroni.state in gate.COMING for member in snapshot)
 
 
-def settled(cluster: Cluster, election_timeout: float, sync_timeout: float) -> postgresql.Snapshot:
+def settled(cluster: Cluster, election_timeout: float, sync_timeout: float) -> gate.Snapshot:
     """The cluster once it has a primary and its members have their data, or as it is after the timeouts."""
-    snapshot: postgresql.Snapshot = []
+    snapshot: gate.Snapshot = []
 
     def has_primary() -> bool:
         nonlocal snapshot
-        snapshot = postgresql_fetch.fetch(cluster)
-        return postgresql.primary_of(snapshot) is not None
+        snapshot = fetch.fetch(cluster)
+        return gate.primary_of(snapshot) is not None
 
     if wait_until(has_primary, election_timeout, 1) and is_forming(snapshot):
         wait_until(lambda: has_primary() and not is_forming(snapshot), sync_timeout, 2)
@@ -293,7 +292,7 @@ def main() -> None:
         module.fail_json(msg=" ".join(problems), changes=[])
     cluster, waits = cluster_of(module), not module.check_mode
     snapshot = settled(cluster, ELECTION_TIMEOUT if waits and params["required"] else 0, params["sync_timeout"] if waits else 0)
-    primary = postgresql.primary_of(snapshot)
+    primary = gate.primary_of(snapshot)
     if primary is None:
         states = "; ".join(f"{member.name}: {member.server.error or 'answers'}" for member in snapshot)
         text = f"The cluster has no primary that holds the leader lock ({states})."
@@ -306,7 +305,7 @@ def main() -> None:
         if settings.configure(params["config"]) and waits:
             # Each Patroni reads it in its next cycle.
             time.sleep(3 * params["config"].get("loop_wait", 10))
-            snapshot = postgresql_fetch.fetch(cluster)
+            snapshot = fetch.fetch(cluster)
         if params["complete"]:
             versions = {member.name: member.patroni.version for member in snapshot}
             for warning in outdated.patroni_warnings(versions) + settings.collation_warnings():

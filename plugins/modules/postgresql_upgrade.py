@@ -106,14 +106,13 @@ import signal
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._engine import Engine
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import postgresql, postgresql_fetch
-from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
-from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import upgrade_checks, upgrade_databases
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import fetch, gate, upgrade_checks, upgrade_databases
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import OPTION, ClusterError, cluster_of, wait_until
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.upgrade_switch import Switch, run_step
-from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import Releases
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeError
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.engine import Engine
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
 SYNC_TIMEOUT = 60.0
 
@@ -144,7 +143,7 @@ class Upgrade:
         raise ClusterError(f"The member does not run the current release of {self.params['image']}. Run site.yml first")
 
     def is_in_sync(self) -> bool:
-        return len(postgresql.candidates(postgresql_fetch.fetch(self.cluster))) == len(self.cluster.members) - 1
+        return len(gate.candidates(fetch.fetch(self.cluster))) == len(self.cluster.members) - 1
 
     def check(self) -> list[str]:
         if self.switched:

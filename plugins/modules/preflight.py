@@ -259,9 +259,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._converged import Converged
-from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
-from ansible_collections.novacorrente.platform.plugins.module_utils._preflight import Wanted, look
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import Converged
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.preflight import Wanted, look
 
 
 def drift(module: AnsibleModule) -> dict[str, t.Any]:

@@ -237,8 +237,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import addresses, https, prometheus
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import addresses, https
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import prometheus
 
 
 def metric_of(params: t.Mapping[str, t.Any], max_window: float) -> prometheus.Metric:

@@ -138,14 +138,14 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import redis_fetch
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.addresses import split
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.redis import MASTER, Limits, Snapshot, View, is_candidate, is_fit, trouble, view_of
-from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
-from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.addresses import split
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._redis import fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._redis.gate import MASTER, Limits, Snapshot, View, is_candidate, is_fit, trouble, view_of
 
-if not redis_fetch.REDIS_ERROR:
+if not fetch.REDIS_ERROR:
     from redis.exceptions import RedisError, ResponseError
 
 # Seconds for which the old master holds back writes at most. It is told anew while the change lasts, so they count from the end of this module.
@@ -171,7 +171,7 @@ class FailoverError(Exception):
 class Failover:
     """Has another server than ``member`` be the master of the replication ``name``. ``members`` are addresses by name."""
 
-    def __init__(self, name: str, member: str, members: t.Mapping[str, str], look: redis_fetch.Look, notice: float = 0.0) -> None:
+    def __init__(self, name: str, member: str, members: t.Mapping[str, str], look: fetch.Look, notice: float = 0.0) -> None:
         self.notice = notice
         self.name = name
         self.member = member
@@ -205,7 +205,7 @@ class Failover:
             outage = time.monotonic() - begin
             self.wait(self.unsettled, PATIENCE)
         except (RedisError, OSError) as exc:
-            raise FailoverError(redis_fetch.plain(exc)) from exc
+            raise FailoverError(fetch.plain(exc)) from exc
         return {"old": self.member, "new": self.new, "outage": round(outage, 3)}
 
     @contextlib.contextmanager
@@ -300,7 +300,7 @@ class Failover:
         try:
             self.look.servers[self.new].set(PROBE_KEY, "", px=1000)
         except (RedisError, OSError) as exc:
-            return f"the new master {self.new} takes no writes: {redis_fetch.plain(exc)}"
+            return f"the new master {self.new} takes no writes: {fetch.plain(exc)}"
         return ""
 
     def unsettled(self) -> str:
@@ -341,8 +341,8 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    if redis_fetch.REDIS_ERROR:
-        module.fail_json(msg=missing_required_lib("redis >= 5.0"), exception=redis_fetch.REDIS_ERROR)
+    if fetch.REDIS_ERROR:
+        module.fail_json(msg=missing_required_lib("redis >= 5.0"), exception=fetch.REDIS_ERROR)
     params = module.params
     if not os.path.isfile(params["ca_file"]):
         module.fail_json(msg=f"ca_file: {params['ca_file']} is no file.")
@@ -358,7 +358,7 @@ def main() -> None:
         if params["member"] not in members:
             module.fail_json(msg=f"member: {params['member']!r} is none of the members of {master['name']}.")
         try:
-            look = redis_fetch.Look(members, sentinels, master["name"], login, login, params["ca_file"])
+            look = fetch.Look(members, sentinels, master["name"], login, login, params["ca_file"])
         except ValueError as exc:
             module.fail_json(msg=f"masters, sentinels: {exc}")
         work[master["name"]] = functools.partial(attempt, Failover(master["name"], params["member"], members, look, params["notice"]), module.check_mode)

@@ -266,9 +266,11 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import contract, redis, redis_fetch
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import module as gate
-from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._redis import fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._redis import gate as redis
 
 MASTER = {"name": {"type": "str", "required": True}, "members": gate.MEMBERS, "persistent": {"type": "bool", "default": True}}
 
@@ -292,8 +294,8 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    if redis_fetch.REDIS_ERROR:
-        module.fail_json(msg=missing_required_lib("redis >= 5.0"), exception=redis_fetch.REDIS_ERROR)
+    if fetch.REDIS_ERROR:
+        module.fail_json(msg=missing_required_lib("redis >= 5.0"), exception=fetch.REDIS_ERROR)
     params = module.params
     sentinels = {each["name"]: each["address"] for each in params["sentinels"]}
     names = [master["name"] for master in params["masters"]]
@@ -308,7 +310,7 @@ def main() -> None:
     probing = params["phase"] in (contract.AFTER, contract.FINAL) and not module.check_mode
     try:
         looks = {
-            master["name"]: redis_fetch.Look(
+            master["name"]: fetch.Look(
                 {each["name"]: each["address"] for each in master["members"]},
                 sentinels,
                 master_name=master["name"],

@@ -127,8 +127,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils import _tunnel as tunnel
-from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import tunnel
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 
 DIGEST = re.compile(r"sha256:[0-9a-f]{64}")
 NAME = re.compile(r"[a-z0-9]+(?:[._/-]+[a-z0-9]+)*")

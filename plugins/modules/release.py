@@ -403,14 +403,27 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._changes import describe_tree, volumes_left
-from ansible_collections.novacorrente.platform.plugins.module_utils._data_directories import DataDirectories
-from ansible_collections.novacorrente.platform.plugins.module_utils._engine import Engine
-from ansible_collections.novacorrente.platform.plugins.module_utils._from_image import FromImage
-from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
-from ansible_collections.novacorrente.platform.plugins.module_utils._live_files import LiveFiles
-from ansible_collections.novacorrente.platform.plugins.module_utils._processors import capped, processors
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import (
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.processors import capped, processors
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
+    ROOT,
+    Owner,
+    TreeError,
+    TreeFile,
+    decode_payload,
+    read_tree,
+    resolve_owner,
+    tree_diff,
+    tree_differences,
+    write_tree,
+)
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe_tree, volumes_left
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.configuration import LoadedConfiguration, release_name
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.data_directories import DataDirectories
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.engine import Engine
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.from_image import FromImage
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.live_files import LiveFiles
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
     CHANGED,
     CURRENT,
     NEW,
@@ -429,20 +442,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release imp
     slot_to_start,
     version_in,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._release_configuration import LoadedConfiguration, release_name
-from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import Record, Releases
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import (
-    ROOT,
-    Owner,
-    TreeError,
-    TreeFile,
-    decode_payload,
-    read_tree,
-    resolve_owner,
-    tree_diff,
-    tree_differences,
-    write_tree,
-)
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Record, Releases
 
 
 class Release:

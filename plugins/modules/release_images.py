@@ -58,7 +58,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import Releases
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
 
 def main() -> None:

@@ -128,8 +128,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._journal import lock_path
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import ROOT, TreeFile, read_file, sync_directory, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import lock_path
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, read_file, sync_directory, write_file
 
 Record = t.Dict[str, t.Any]
 WHO = ("machine", "pid", "pid_started")

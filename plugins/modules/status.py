@@ -117,11 +117,11 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._certificate_renewal import recorded_problems
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import LABEL_TIER
-from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import Releases
-from ansible_collections.novacorrente.platform.plugins.module_utils._status import Service, days_left, faults, services_by_tier
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import read_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import recorded_problems
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_TIER
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.status import Service, days_left, faults, services_by_tier
 
 
 def main() -> t.NoReturn:

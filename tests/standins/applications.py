@@ -8,7 +8,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 
 GROUPS = {"edge": ["e1"], "app": ["a2", "a1"], "api": ["a1"], "other": ["o1"], **dict.fromkeys(["minio", "redis", "mongodb", "neo4j"], ["d1", "d2"])}
 BASE = {"image": "registry.example.org/team/backend:1.4.2", "hosts": "app"}

@@ -12,7 +12,7 @@ from plays import REPOSITORY, write_files
 from projects import Machine
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.objects import survey
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.roles import read_yaml
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import read_yaml
 
 DATA = read_yaml(str(REPOSITORY / "roles/awx/vars/main.yml"))
 TEMPLATES: dict[str, t.Any] = DATA["__awx_templates"]

@@ -7,8 +7,8 @@ import json
 import pathlib
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import contract
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import kubernetes as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import gate
 
 FOLDER = pathlib.Path(__file__).parent / "kubernetes_recorded"
 

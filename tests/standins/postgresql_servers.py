@@ -24,7 +24,9 @@ from authority import Authority
 from plays import HERE, REPOSITORY, start_playbook, write_files
 from templates import evaluate
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import contract, postgresql, postgresql_fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import gate as postgresql
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import Cluster
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
@@ -167,14 +169,14 @@ class Platform:
         return Cluster(self.option())
 
     def findings(self, phase: str = "final", target: str = "") -> set[str]:
-        found = postgresql.evaluate(postgresql_fetch.fetch(self.cluster()), contract.Question(phase, target), hand_over=True)
+        found = postgresql.evaluate(fetch.fetch(self.cluster()), contract.Question(phase, target), hand_over=True)
         return {reason.key() for reason in found.reasons}
 
     def wait_until_healthy(self) -> None:
         wait_for("the gate has no findings", lambda: not self.findings())
 
     def primary(self, timeout: float = 300) -> str:
-        found = wait_for("there is a primary", lambda: postgresql.primary_of(postgresql_fetch.fetch(self.cluster())), timeout)
+        found = wait_for("there is a primary", lambda: postgresql.primary_of(fetch.fetch(self.cluster())), timeout)
         return str(found.name)
 
     def sql(self, statement: str, database: str = "shop") -> list[tuple[t.Any, ...]]:

@@ -12,7 +12,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 from ansible.vars.manager import VariableManager
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.options import typed_variables
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import typed_variables
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 SECRETS = {

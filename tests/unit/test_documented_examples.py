@@ -11,7 +11,8 @@ import pytest
 import yaml
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services, spec
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, descriptor, load
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, descriptor
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sources as catalog_sources
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 GREETER = ROOT / "tests" / "e2e" / "tiers" / "roles" / "greeter"
@@ -23,7 +24,7 @@ def examples(page):
 
 @pytest.mark.parametrize("page", ["README.md", "docs/guides/deploy-an-application.md", "docs/guides/kubernetes.md"])
 def test_the_applications_are_valid(page):
-    sources = load.own_sources()
+    sources = catalog_sources.own_sources()
     providers = services.providers_of(catalog.build(sources, {source.name: ["host"] for source in sources}))
     entries = [entry for example in examples(page) for entry in example.get("platform_apps", {}).items()]
     assert entries

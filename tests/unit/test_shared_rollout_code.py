@@ -10,7 +10,7 @@ import pytest
 import yaml
 from plays import REPOSITORY
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 
 # "edge" is also a kind of tier, which shared code may ask for.
 KIND = re.compile(r"""(kind['"]\] ==|'kind', 'eq',) ['"]edge['"]""")

@@ -11,13 +11,13 @@ import yaml
 from plays import HERE, REPOSITORY, run_playbook, write_files
 from templates import render
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._preflight import judge_memory, judge_size
-from ansible_collections.novacorrente.platform.plugins.module_utils._processors import capped
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.processors import capped
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.preflight import judge_memory, judge_size
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec, tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sizes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import build, unplaced
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 
 ASCENDING = sizes.SIZES[::-1]
 KNOWN = unplaced(own_sources())

@@ -22,8 +22,8 @@ from base64 import b64encode
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import addresses
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.module import MEMBERS
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import addresses
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.module import MEMBERS
 
 try:
     import psycopg2  # type: ignore[import-untyped]

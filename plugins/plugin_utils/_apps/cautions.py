@@ -12,9 +12,10 @@ import datetime
 import typing as t
 import zoneinfo
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import cron, words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import COMMANDS, App, Problem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.written import unquoted_in
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import cron
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import unquoted_in
 
 TEXT_KEYS = ("env", "secrets", "secret_files", "files", "logins", "user", *COMMANDS)
 

@@ -19,9 +19,9 @@ import typing as t
 
 import yaml
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._assets import image_id
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import LABEL_APP, LABEL_RELEASE, LABEL_TIER
-from ansible_collections.novacorrente.platform.plugins.module_utils._releases_on_disk import FROM_IMAGE, MOUNTED
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.assets import image_id
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_APP, LABEL_RELEASE, LABEL_TIER
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import FROM_IMAGE, MOUNTED
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, references, services, volumes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App

@@ -12,7 +12,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import routes, services
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import OWN_PATH
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import OWN_PATH
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import PORT, ROUTE, complete
 

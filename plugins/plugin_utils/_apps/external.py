@@ -15,8 +15,8 @@ import functools
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._managed_services import PROTOCOLS, Connection
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._managed.services import PROTOCOLS, Connection
 
 ACCEPTED = f"one of {', '.join(PROTOCOLS)} with the option url, for a service outside the platform"
 # Not below /.platform, which is a read-only volume in a pod.

@@ -18,8 +18,8 @@ import subprocess
 import tempfile
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._tunnel import reachable
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Image, parse_image
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tunnel import reachable
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import Image, parse_image
 
 TIMEOUT = 120
 # What images call each architecture that `uname -m` names.

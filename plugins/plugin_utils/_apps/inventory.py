@@ -18,13 +18,13 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.novacorrente.platform.plugins.filter.addresses import addresses
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, cron, image, references, services, spec, tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import ApplicationError, Inventory, catalog_of, clusters_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.resolver import ipv4
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.written import LOADER
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import registry_logins
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, image, references, services, spec, tier
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import ApplicationError, Inventory, catalog_of, clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import cron
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses, ipv4
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import registry_logins
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
 
 REGISTRY_VARIABLES = (
     "platform_registry",

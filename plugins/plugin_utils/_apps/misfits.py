@@ -12,7 +12,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services, target
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, Problem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import suggestion
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import suggestion
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.routing import name_of
 

@@ -12,9 +12,9 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, services
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import COMMANDS, VARIABLE, App, Problem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._managed_services import PROTOCOLS
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._managed.services import PROTOCOLS
 
 # Values that every application has.
 OWN_VALUES = {"platform.ca_file": services.CA_FILE, "platform.domain": "{domain}", "platform.host": "{host}"}

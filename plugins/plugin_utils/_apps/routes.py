@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 
 
 class Route(t.TypedDict):

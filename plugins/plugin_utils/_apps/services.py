@@ -16,8 +16,8 @@ import hmac
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, numbered
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 
 Providers = t.Mapping[str, t.Mapping[str, t.Any]]
 Fields = dict[str, t.Any]

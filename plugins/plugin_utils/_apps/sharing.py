@@ -14,7 +14,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import numbered, services, volume_backup, volumes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, Problem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import suggestion
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import suggestion
 
 Apps = t.Mapping[str, App]
 Hosts = t.Mapping[str, t.Sequence[str]]

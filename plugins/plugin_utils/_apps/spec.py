@@ -15,7 +15,7 @@ import typing as t
 import zlib
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, routes, target, volumes, words
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 
 App = dict[str, t.Any]
 

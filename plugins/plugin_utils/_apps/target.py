@@ -13,9 +13,9 @@ import re
 import typing as t
 import zlib
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import cron
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import REQUIRED, record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import cron
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import REQUIRED, record
 
 Values = dict[str, t.Any]
 # The key, its value or None, what is wrong, and what is accepted.

@@ -14,7 +14,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import calls, exposure, services, target, volume_backup
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.misfits import Clusters, cluster_misfits, misfits
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import KEYS, SHAPING, App, Problem, parse
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import OWN_PATH
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import OWN_PATH
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Flags, Groups, Source, build, unset
 
 ROLE = "novacorrente.platform.app"

@@ -13,8 +13,8 @@ import hashlib
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 
 # "from" is a keyword. It names the application that has the directory, and is empty where the entry does not say.
 Volume = t.TypedDict(

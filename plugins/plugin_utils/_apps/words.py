@@ -12,7 +12,7 @@ import re
 import shlex
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import values as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 
 WITH_SHELL = 'a text or a list of words; for a shell\'s syntax [sh, -c, "..."]'
 OPERATORS = ("&&", "||", "|", ";", ">", ">>", "<", "&", "2>&1")

@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.settings import Values
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._people import ADMIN, DEPLOYER, VIEWER, people_accounts
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.people import ADMIN, DEPLOYER, VIEWER, people_accounts
 
 # Each may do what those before it may.
 ROLES = (VIEWER, DEPLOYER, ADMIN)

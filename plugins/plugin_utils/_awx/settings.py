@@ -14,8 +14,8 @@ import typing as t
 from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives import serialization
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.options import typed_scalar
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller import is_time_zone
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.local_files import is_time_zone
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import typed_scalar
 
 Values = t.Mapping[str, t.Any]
 

@@ -12,9 +12,9 @@ import dataclasses
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.formats import FORMATS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry, Groups, managed_hosts, on_host
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import port_number, with_agents
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.formats import FORMATS
 
 Rule = dict[str, t.Any]
 # Words in `from` that stand for no hosts of the inventory.

@@ -13,9 +13,9 @@ from __future__ import annotations
 import math
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._preflight import has_memory
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.preflight import has_memory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.sizes import MIB, in_bytes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.sizes import MIB, in_bytes
 
 # The largest first.
 SIZES = ("full", "medium", "small", "tiny")

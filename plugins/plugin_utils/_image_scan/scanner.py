@@ -18,9 +18,9 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError, image_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import Image, source_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan.policy import Policy, Values, ecosystems_in, evaluate, matches
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan.programs import Programs, database_age, write_whole
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Image, source_for
 
 
 def repository_of(image: Image) -> str:

@@ -13,7 +13,7 @@ import typing as t
 
 import yaml
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import LABEL_PART, RELEASE, Object
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import LABEL_PART, RELEASE, Object
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.objects import CONFIG
 
 # What is there and what would be there. None is an object that does not exist.

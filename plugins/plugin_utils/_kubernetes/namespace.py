@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import KINDS, LABEL_MANAGER, LABEL_PLATFORM, MANAGER, Object, group_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import KINDS, LABEL_MANAGER, LABEL_PLATFORM, MANAGER, Object, group_of
 
 Cluster = t.Mapping[str, t.Any]
 

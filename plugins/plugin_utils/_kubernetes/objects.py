@@ -17,7 +17,7 @@ import json
 import posixpath
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import LABEL_APP, LABEL_PART, Object
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import LABEL_APP, LABEL_PART, Object
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, services, target
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.exposure import READY
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import PROXY_MEMORY_MIB

@@ -17,10 +17,10 @@ import json
 import time
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import kubernetes as gate
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import FAIL
-from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import LABEL_APP, LABEL_PART, REFUSED, RELEASE, Api, ClusterError, Object
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT, DRIFTED, NEW, RELOAD, add_proven
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import LABEL_APP, LABEL_PART, REFUSED, RELEASE, Api, ClusterError, Object
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, DRIFTED, NEW, RELOAD, add_proven
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import changes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.changes import CERTIFICATES, RESTARTED, Change, content, key_of, part_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import RELEASED, Cluster, make, owned_by, shared_objects

@@ -14,8 +14,9 @@ import typing as t
 
 import jinja2
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, write_temporary
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import ROLES, own_sources
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, write_temporary
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import addresses
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, layout
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import Answers
 
@@ -83,7 +84,7 @@ def files_of(answers: Answers, packages: t.Sequence[str], entries: t.Sequence[t.
         "uses": dict(layout.SERVICES[name] for name in answers.services),
         "sources": sources_of(answers),
         "switches": switches_of(answers),
-        "local_vip": layout.LOCAL_VIP,
+        "local_vip": addresses.LOCAL_VIP,
         "packages": packages,
     }
 

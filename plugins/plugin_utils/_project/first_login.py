@@ -13,8 +13,8 @@ import os
 import shlex
 import subprocess
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _ssh as ssh
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import ROLES
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ssh
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import Refused
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.machines import Facts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import Login

@@ -15,9 +15,9 @@ import subprocess
 import tempfile
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError, image_of, inspect
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import ROLES
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images
 
 DOCKERFILES = os.path.join(os.path.dirname(ROLES), "images")

@@ -11,7 +11,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import MAX_HOSTS
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import MAX_HOSTS
 
 PROFILES = ("one_host", "three_hosts", "shared_hosts", "production")
 # By tier: the name under which applications use it, and the variables that the first application gets.
@@ -31,8 +31,6 @@ RISKS = {
     "neo4j": ("NEO4J_SINGLE", 2),
     "minio": ("MINIO_TOO_FEW_NODES", 4),
 }
-# The virtual address of a single edge host that has no spare one. Only that host uses it.
-LOCAL_VIP = "198.19.255.1"
 APP_GROUP = "app"
 
 

@@ -13,7 +13,7 @@ import ipaddress
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import shared_defaults
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import shared_defaults
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, layout
 
 LABEL = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"

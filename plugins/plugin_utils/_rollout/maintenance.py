@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import on_host
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan

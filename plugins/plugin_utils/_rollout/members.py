@@ -11,9 +11,10 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import mongodb, neo4j
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import UNKNOWN
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT, DRIFTED, NEW, RELOAD, only_renewed
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import UNKNOWN
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import gate as mongodb
+from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j import gate as neo4j
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, DRIFTED, NEW, RELOAD, only_renewed
 
 Values = t.Mapping[str, t.Any]
 # Results of module release by tier and host. A host that did not answer has None.

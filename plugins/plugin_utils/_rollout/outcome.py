@@ -11,7 +11,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import FAIL, UNKNOWN
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL, UNKNOWN
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import state, steps, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Values, host_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import DONE, FAILED, LOST, UNCLEAR

@@ -12,8 +12,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import POLICIES, STRICT
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import RELOAD
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import POLICIES, STRICT
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import plan_text
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, Member, Reported, Tier, Values, tier_of

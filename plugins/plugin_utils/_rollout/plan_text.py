@@ -10,9 +10,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import WAIT
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import WAIT
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.tables import aligned
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, Member, Tier, Values
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._tables import aligned
 
 Planned = t.Mapping[str, Values]
 COLUMNS = ("tier", "step", "host", "role", "change")

@@ -11,8 +11,8 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import DEADLINES, FAIL, FORCED, NO_WORSE, STRICT, UNKNOWN, WAIT
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, NEW
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import DEADLINES, FAIL, FORCED, NO_WORSE, STRICT, UNKNOWN, WAIT
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, NEW
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import SILENT, Tier, Values, host_of
 
 SELF = "self"

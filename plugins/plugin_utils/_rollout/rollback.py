@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT, NEW, RELOAD, image_name, same_containers
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD, image_name, same_containers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Reported, Values
 
 

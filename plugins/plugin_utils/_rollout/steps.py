@@ -13,8 +13,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import AFTER, BEFORE
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import RELOAD
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import AFTER, BEFORE
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Values
 
 Step = dict[str, t.Any]

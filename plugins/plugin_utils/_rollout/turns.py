@@ -12,8 +12,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import FINAL
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import CHANGED, CURRENT, NEW, RELOAD
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FINAL
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import parallel
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import SILENT, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import DONE, FAILED, UNCLEAR, WHOLE, Run

@@ -18,7 +18,7 @@ import stat
 import tempfile
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile, json_bytes, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, json_bytes, read_file, write_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies
 
 PKI, VERIFIED = "pki", "verified_backup.json"

@@ -12,8 +12,8 @@ import json
 import os
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import read_file
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
 
 
 def recall(name: str) -> t.Any:

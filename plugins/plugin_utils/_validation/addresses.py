@@ -13,9 +13,9 @@ import functools
 import ipaddress
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.layout import LOCAL_VIP
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import LOCAL_VIP
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, show
 
 OPEN_TO_ALL = "Remove that network: it opens the databases to everybody. If the controller's address changes, set platform_ssh_tunnel: true."

@@ -14,7 +14,7 @@ import typing as t
 
 import yaml
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.written import Document, document_of, place_of, shown_place
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import Document, document_of, place_of, shown_place
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 
 ROOT = "platform_apps"

@@ -11,19 +11,19 @@ from __future__ import annotations
 import datetime
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, references, services, sharing, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.cautions import cautions
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of, resolve
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import source_for
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory, clusters_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import api_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import kubernetes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import source_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images_fetch import RegistryAccess, registry_presence
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
 
 # The variables of a host, with the defaults that the role app has.

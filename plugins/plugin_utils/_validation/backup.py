@@ -13,13 +13,13 @@ import shutil
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, spec, volumes
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import backup_place
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import place as backup_place
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import Inventory
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
 
 KEYS = ("backup_s3_access_key", "backup_s3_secret_key")

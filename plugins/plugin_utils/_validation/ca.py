@@ -27,7 +27,7 @@ def check_ca(
         from cryptography import x509
         from cryptography.hazmat.primitives import serialization
 
-        from ansible_collections.novacorrente.platform.plugins.plugin_utils._certificates import private_keys
+        from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.certificates import private_keys
     except ImportError:
         mend = "Install the requirements: pip install -r requirements.txt."
         findings.add("CA_UNREADABLE", "The Python package cryptography is not installed on the controller.", hosts, mend=mend, **fields)

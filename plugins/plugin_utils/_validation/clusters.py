@@ -10,11 +10,11 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Groups, Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry, Flags, described
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import too_few_code, zone_loss_code
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier, Tiers
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Groups, Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import closest, listing, quantity, show
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import several_zones, zones_of
 

@@ -12,7 +12,7 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import controller
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import requirements
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 
 SWITCHES = ("ANSIBLE_SSH_HOST_KEY_CHECKING", "ANSIBLE_HOST_KEY_CHECKING")
@@ -21,7 +21,7 @@ VARIABLES = ("ansible_ssh_host_key_checking", "ansible_host_key_checking")
 
 def check_packages(findings: Findings, roles: t.Iterable[str]) -> None:
     """``roles`` are the directories of the roles that the inventory runs."""
-    if commands := controller.commands(controller.needs_of(set(roles))):
+    if commands := requirements.commands(requirements.needs_of(set(roles))):
         findings.add("CONTROLLER_PACKAGES", "The controller lacks packages, or has older versions than the tiers need.", mend=f"Run: {' && '.join(commands)}")
 
 

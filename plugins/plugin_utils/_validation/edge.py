@@ -11,8 +11,8 @@ from __future__ import annotations
 import datetime
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, show
 
 
@@ -38,7 +38,7 @@ def _problems(pem: str, key: str, domain: str, now: datetime.datetime) -> t.Iter
         from cryptography import x509
         from cryptography.hazmat.primitives import serialization
 
-        from ansible_collections.novacorrente.platform.plugins.plugin_utils._certificates import issued_by, stated
+        from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.certificates import issued_by, stated
     except ImportError:
         # The check of the private CA says so.
         return

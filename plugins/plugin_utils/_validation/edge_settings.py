@@ -12,13 +12,13 @@ import dataclasses
 import ipaddress
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values, texts
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.protection import Problem, problems
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.rule_set import read_rule_set
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_members
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values, texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
 
 PAGES = ("403", "404", "413", "429", "502", "503", "504", "default")

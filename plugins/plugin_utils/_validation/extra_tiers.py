@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import CatalogError, extra_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import CatalogError, extra_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import rule_named
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, show

@@ -18,8 +18,9 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.https import basic, tls_context
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Image, Presence, digests_of_index, parse_image
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.https import basic, tls_context
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import Image, parse_image
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Presence, digests_of_index
 
 MANIFEST_TYPES = (
     "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, "

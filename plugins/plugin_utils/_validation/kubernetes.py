@@ -13,13 +13,13 @@ import os
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import FORBIDDEN, KINDS, Api, ClusterError
-from ansible_collections.novacorrente.platform.plugins.module_utils._parallel import together
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import FORBIDDEN, KINDS, Api, ClusterError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import ROLES
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import requirements
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import DEPLOYER, RIGHTS, Cluster
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import shared_changes
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import controller
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller_setup import check_packages
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
@@ -34,7 +34,7 @@ Fault = tuple[str, str, str]
 
 def has_client(findings: Findings) -> bool:
     check_packages(findings, [ROLE])
-    return not controller.commands(controller.needs_of([ROLE]))
+    return not requirements.commands(requirements.needs_of([ROLE]))
 
 
 def needed_apis(cluster: Cluster, apps: t.Iterable[App]) -> dict[str, list[str]]:

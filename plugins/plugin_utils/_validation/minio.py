@@ -12,9 +12,9 @@ import collections
 import dataclasses
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, quantity, show
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import several_zones, zones_of
 

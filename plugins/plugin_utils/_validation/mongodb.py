@@ -11,11 +11,11 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values, mebibytes, number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secret_templates import PLACEHOLDER
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import SECRET_MINIMUMS, weakness
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values, mebibytes, number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, quantity, show
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import several_zones, zones_of
 

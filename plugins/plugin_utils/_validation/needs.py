@@ -11,9 +11,9 @@ from __future__ import annotations
 import os
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import Role, load_role, load_roles
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry, described
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import ROLES
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.roles import Role, load_role, load_roles
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.variables import spec_secrets
 
 # Roles that run on every host, in this order, before those of the host's tiers.

@@ -11,10 +11,10 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values, number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import risks_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values, number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, quantity, show
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import several_zones, zones_of
 

@@ -12,9 +12,9 @@ import base64
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._people import ADMIN, login_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values, texts
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.people import ADMIN, login_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values, texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
 
 NAME = re.compile(r"[a-z][a-z0-9_-]{0,23}")

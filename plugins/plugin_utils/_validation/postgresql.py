@@ -10,12 +10,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.postgresql import slot_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import accounts
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql import BACKUP_SLOT, BY_VARIABLE, RESERVED
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.gate import slot_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values, mebibytes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql.parameters import BACKUP_SLOT, BY_VARIABLE, RESERVED
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values, mebibytes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, show
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import several_zones, zones_of
 

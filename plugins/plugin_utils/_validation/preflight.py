@@ -11,8 +11,8 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
 
 

@@ -11,14 +11,14 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.local_files import is_time_zone
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._observability.receivers import KINDS
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._observability.rota import moment_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._observability.uptime import request_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller import is_time_zone
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.receivers import KINDS
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.rota import moment_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.uptime import request_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
 
 

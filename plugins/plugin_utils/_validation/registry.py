@@ -11,9 +11,9 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
 
 

@@ -10,10 +10,10 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sizes import in_mib
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values
 
 
 def ports_of(host: str, values: Values, tiers: Tiers, own: bool = False) -> list[dict[str, t.Any]]:

@@ -11,10 +11,10 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import CODES, ERROR, WARNING, code_of, too_few_code
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Finding, Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import closest, show
 
 

@@ -11,9 +11,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import port_number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import Hosts, Values
 
 
 @dataclasses.dataclass(frozen=True)

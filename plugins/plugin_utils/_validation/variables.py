@@ -16,9 +16,9 @@ import typing as t
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.options import Option
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import Option
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import closest, listing, show, type_name
 
 TYPE_WORDS = {

@@ -11,7 +11,7 @@ from __future__ import annotations
 import difflib
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 
 
 def show(value: t.Any, secret: bool = False) -> str:

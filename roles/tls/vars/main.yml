@@ -14,14 +14,17 @@ __tls_certificates: "{{ __tls_host.certificates }}"
 
 # For the renewal on the hosts. The timer runs the same code as the module certificate_renewal.
 __tls_library: usr/local/lib/platform-certificates/ansible_collections/novacorrente/platform/plugins/module_utils
-__tls_program:
-  - {path: "{{ __tls_library }}/_certificate_renewal.py", src: "{{ __tls_sources }}/_certificate_renewal.py"}
-  - {path: "{{ __tls_library }}/_certificate_series.py", src: "{{ __tls_sources }}/_certificate_series.py"}
-  - {path: "{{ __tls_library }}/_certificate_users.py", src: "{{ __tls_sources }}/_certificate_users.py"}
-  - {path: "{{ __tls_library }}/_public_certificates.py", src: "{{ __tls_sources }}/_public_certificates.py"}
-  - {path: "{{ __tls_library }}/_manifests.py", src: "{{ __tls_sources }}/_manifests.py"}
-  - {path: "{{ __tls_library }}/_journal.py", src: "{{ __tls_sources }}/_journal.py"}
-  - {path: "{{ __tls_library }}/_tree.py", src: "{{ __tls_sources }}/_tree.py"}
+__tls_modules:
+  - _base/certificate_series.py
+  - _base/journal.py
+  - _base/manifests.py
+  - _base/tree.py
+  - _host/certificate_renewal.py
+  - _host/certificate_users.py
+  - _host/public_certificates.py
+__tls_program: >-
+  {{ dict([__tls_library] | product(__tls_modules) | map('join', '/') | zip([__tls_sources] | product(__tls_modules) | map('join', '/')))
+     | dict2items(key_name='path', value_name='src') }}
 __tls_sources: "{{ role_path }}/../../plugins/module_utils"
 __tls_edge: "{{ __platform_catalog | dict2items | selectattr('value.kind', 'eq', 'edge') | selectattr('value.hosts', 'contains', inventory_hostname) | list }}"
 __tls_edge_hosts: "{{ __tls_edge | map(attribute='value.hosts') | flatten }}"

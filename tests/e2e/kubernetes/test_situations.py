@@ -14,8 +14,8 @@ import support
 import yaml
 from kubernetes_situations import FOLDER, TABLE, found_in
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import kubernetes as gate
-from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import LABEL_APP, LABEL_MANAGER, MANAGER, Api
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import LABEL_APP, LABEL_MANAGER, MANAGER, Api
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.target import cluster_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import make, shared_objects
 

@@ -26,7 +26,7 @@ import rollouts
 import stores
 import support
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._secret_files import new_vault
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets.files import new_vault
 
 pytestmark = pytest.mark.long
 

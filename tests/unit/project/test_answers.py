@@ -13,9 +13,9 @@ import pytest
 import yaml
 from plays import REPOSITORY, write_files
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _ssh as ssh
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, controller, files, images, layout, machines
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import requirements, ssh
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, files, images, layout, machines
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import Login
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller_setup import check_agent_keys, check_host_keys, check_packages
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
@@ -196,7 +196,7 @@ def test_all_missing_packages_come_in_one_finding(tmp_path: pathlib.Path) -> Non
 
 def test_the_execution_environment_has_what_the_roles_need() -> None:
     listed = (REPOSITORY / "meta/ee-requirements.txt").read_text()
-    needed = controller.needs_of(map(str, (REPOSITORY / "roles").iterdir()))["python"]
+    needed = requirements.needs_of(map(str, (REPOSITORY / "roles").iterdir()))["python"]
     assert needed and [package for package in needed if f"\n{package}" not in listed] == []
 
 

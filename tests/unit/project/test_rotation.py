@@ -19,9 +19,9 @@ from ports import free_ports
 from projects import Machine
 from templates import render
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _certificates as certificates
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _rotation as rotation
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _secret_files as secret_files
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki import certificates
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import files as secret_files
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import rotation
 
 OLD = {name: f"old-{name}" for name in ("platform_ca_passphrase", "mongodb_keyfile", "mongodb_api_password", "neo4j_password", *rotation.REDIS_USERS)}
 PASSWORD = "a password of thirty characters"

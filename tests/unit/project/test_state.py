@@ -12,7 +12,8 @@ import pytest
 from plays import HERE, NOWHERE, run_playbook, write_files
 from projects import Machine
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies, places
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import Local
 
 PASSPHRASE = "kT9vQ2mXw7Lp4RzN8bYc3HsJ6dFg"

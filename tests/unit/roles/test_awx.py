@@ -17,10 +17,10 @@ from plays import HERE, REPOSITORY, run_playbook, write_files
 
 from ansible_collections.novacorrente.platform.plugins.doc_fragments.gate import ModuleDocFragment
 from ansible_collections.novacorrente.platform.plugins.filter.awx_objects import awx_objects
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.objects import HIDDEN, notification_differs, survey
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import playbook_options
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import read_yaml
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.roles import read_yaml
 
 PLAYBOOKS = REPOSITORY / "playbooks"
 DATA = read_yaml(str(REPOSITORY / "roles/awx/vars/main.yml"))
@@ -103,7 +103,7 @@ def test_the_choices_are_those_that_the_playbooks_accept() -> None:
 def test_a_survey_with_only_the_required_answers_is_accepted(template: str) -> None:
     answers = {variable: "redis" if each["required"] else each["default"] for variable, each in SURVEYS[template].items()}
     accepted = {name: values if isinstance(values, list) else ["redis"] for name, values in OPTIONS["options_accepted"].items()}
-    assert _options.problems(answers, accepted, OPTIONS["options_hosts"], OPTIONS["options_clear"], [], [], lambda _pattern: True) == []
+    assert playbook_options.problems(answers, accepted, OPTIONS["options_hosts"], OPTIONS["options_clear"], [], [], lambda _pattern: True) == []
     code = code_of(playbook_of(template))
     assert [variable for variable, answer in answers.items() if answer == "" and f"when: {variable} is defined" in code] == []
 

@@ -54,7 +54,7 @@ def test_the_cache_follows_the_memory_limit(limit: str, cache: float) -> None:
 
 @pytest.mark.parametrize(("value", "keys"), [(KEY, [KEY]), ([KEY, OTHER_KEY], [KEY, OTHER_KEY])])
 def test_the_key_file_is_a_list_also_of_one(value: t.Any, keys: list[str]) -> None:
-    from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import key_file_keys
+    from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.settings import key_file_keys
 
     text = templates.render("mongodb", "secrets/keyfile", **SECRETS, mongodb_keyfile=value)
     assert yaml.safe_load(text) == key_file_keys(text) == keys
@@ -105,7 +105,7 @@ def test_the_indexes_are_those_that_the_app_makes(monkeypatch: pytest.MonkeyPatc
     exec(f"{names.group()}\n{data.group().removesuffix('CONSTRAINTS')}", scope)  # noqa: S102 - our own source
     app = {(name, model.document["name"]): model.document for name, models in scope["INDEXES"].items() for model in models}
 
-    from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import index_of
+    from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.settings import index_of
     from ansible_collections.novacorrente.platform.plugins.modules.mongodb_settings import index_document
 
     wanted = variables().template(trust_as_template("{{ mongodb_indexes }}"))

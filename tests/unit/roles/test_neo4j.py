@@ -13,7 +13,7 @@ import yaml
 from plays import HERE, run_playbook, write_files
 from templates import argument, evaluate, inventory, render
 
-from ansible_collections.novacorrente.platform.plugins.module_utils import _neo4j
+from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j import settings
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
 
@@ -159,7 +159,7 @@ def test_an_application_gets_a_user_that_may_write(edition: str, roles: list[str
     apps = {"my-app": {**app, "uses": {"neo4j": {}}}, "other": app}
     known = changed(platform_apps=apps, neo4j_applier=False, neo4j_edition=edition, platform_ca_passphrase="a passphrase")
     (user,) = argument("neo4j", "settle.yml", "users", **known)
-    assert _neo4j.NAME.fullmatch(user["name"]) and len(user["password"]) >= 8
+    assert settings.NAME.fullmatch(user["name"]) and len(user["password"]) >= 8
     assert (user["roles"], user["state"]) == (roles, "present")
 
 

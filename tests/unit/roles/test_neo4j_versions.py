@@ -9,7 +9,7 @@ import typing as t
 import pytest
 from templates import render
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.neo4j_fetch import CommunityFetcher
+from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j.fetch import CommunityFetcher
 from ansible_collections.novacorrente.platform.plugins.modules.neo4j_settings import COMPONENTS
 
 

@@ -10,8 +10,8 @@ import pytest
 import yaml
 from templates import REPOSITORY, evaluate, inventory
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.formats import FORMATS, format_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._inputs.options import KEYS, SCALARS, role_options
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.formats import FORMATS, format_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import KEYS, SCALARS, role_options
 
 ROLES = REPOSITORY / "roles"
 OPTIONS = {name: option for role in sorted(ROLES.iterdir()) if role.name != "lab" for name, option in role_options(str(role)).items()}

@@ -15,8 +15,8 @@ import pytest
 import yaml
 from templates import LOADER, REPOSITORY, argument, evaluate, inventory, render
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._changes import describe
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import only_renewed
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import only_renewed
 
 
 def environment(role: str, **changes: t.Any) -> dict[str, str]:

@@ -17,8 +17,8 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from ansible_collections.novacorrente.platform.plugins.action.ca_rotation import ActionModule
 from ansible_collections.novacorrente.platform.plugins.action.leaf_certificates import ActionModule as LeafModule
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _ca_rotation as core
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._certificates import issued_by, load_first, private_keys
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki import rotation as core
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.certificates import issued_by, load_first, private_keys
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 

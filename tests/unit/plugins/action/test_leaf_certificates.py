@@ -18,8 +18,8 @@ from cryptography.hazmat.primitives import serialization
 
 from ansible_collections.novacorrente.platform.plugins.action.leaf_certificates import ActionModule
 
-sys.path.insert(0, str(pathlib.Path(__file__).parents[1] / "plugin_utils"))
-from test__certificates import CA, CA_KEY, PASSPHRASE, make_ca  # noqa: E402
+sys.path.insert(0, str(pathlib.Path(__file__).parents[1] / "plugin_utils" / "_pki"))
+from test_certificates import CA, CA_KEY, PASSPHRASE, make_ca  # noqa: E402
 
 
 def ended_ca() -> x509.Certificate:

@@ -172,7 +172,7 @@ def test_the_examples_name_the_secrets_that_the_roles_require() -> None:
 
 @pytest.mark.parametrize("inventory", ["prod", "staging"])
 def test_the_examples_name_variables_that_there_are(inventory: str) -> None:
-    from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.roles import load_roles
+    from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import load_roles
 
     known = {name for role in load_roles(str(REPOSITORY / "roles")).values() for name in role.options}
     for path in sorted((REPOSITORY / "inventories" / inventory / "group_vars").rglob("*.yml")):

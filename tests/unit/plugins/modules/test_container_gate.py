@@ -159,7 +159,7 @@ def test_an_engine_that_is_down_is_unknown(ask, engine):
 
 
 def test_an_engine_that_hangs_is_unknown(ask, engine, monkeypatch):
-    monkeypatch.setattr("ansible_collections.novacorrente.platform.plugins.module_utils._gates.container.TIMEOUT", 0.5)
+    monkeypatch.setattr("ansible_collections.novacorrente.platform.plugins.module_utils._gate.container.TIMEOUT", 0.5)
     engine.says(hang=True)
     result = ask(phase="after", wait=False)
     assert result["verdict"] == "unknown"

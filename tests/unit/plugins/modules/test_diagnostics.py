@@ -12,7 +12,7 @@ import tarfile
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._redaction import cleaned, values_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import cleaned, values_of
 from ansible_collections.novacorrente.platform.plugins.modules.diagnostics import HEADERS, LARGEST, archive
 
 # Planted where the platform keeps its secrets, by the file that holds them.

@@ -18,8 +18,8 @@ import typing as t
 import pytest
 from ports import free_ports
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._haproxy import SOCKET, Haproxy
-from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._haproxy.client import SOCKET, Haproxy
 
 HAPROXY = shutil.which("haproxy", path="/usr/sbin:/usr/bin:/usr/local/sbin:/usr/local/bin")
 

@@ -17,7 +17,7 @@ from minio.lifecycleconfig import Expiration, NoncurrentVersionExpiration, Rule
 from minio.replicationconfig import DeleteMarkerReplication, ReplicationConfig, SourceSelectionCriteria
 from minio.xml import marshal, unmarshal
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._minio import RULE_ID, Lifecycle, Replica
+from ansible_collections.novacorrente.platform.plugins.module_utils._minio.settings import RULE_ID, Lifecycle, Replica
 from ansible_collections.novacorrente.platform.plugins.modules.minio_settings import is_ours, lifecycle_of, replica_of, replication_rule, rules_of
 
 

@@ -16,7 +16,7 @@ pytest.importorskip("pymongo")
 import mongodb_servers as replica
 import pymongo.monitoring
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import mongodb_fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import fetch
 
 pytestmark = pytest.mark.servers
 
@@ -261,7 +261,7 @@ def test_a_healthy_member_is_asked_at_most_once_a_second(ask, cluster, monkeypat
     def counting(address, event_listeners, **options):
         return pymongo.MongoClient(address, event_listeners=[*event_listeners, Commands(), Hellos()], **options)
 
-    monkeypatch.setattr(mongodb_fetch, "MongoClient", counting)
+    monkeypatch.setattr(fetch, "MongoClient", counting)
     ask(wait=False)
     first = commands.copy() + hellos
     commands.clear()

@@ -20,7 +20,7 @@ pytest.importorskip("pymongo")
 from authority import Authority
 from mongodb_servers import SETTINGS, VERSION, VERSION_BEFORE, Member, wait_for
 
-from ansible_collections.novacorrente.platform.plugins.module_utils import _mongodb as core
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import settings as core
 from ansible_collections.novacorrente.platform.plugins.modules import mongodb_settings
 
 pytestmark = pytest.mark.servers

@@ -15,9 +15,9 @@ import typing as t
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.module_utils import _data_directories, _engine
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import Container
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import Owner, TreeError, devices_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import Owner, TreeError, devices_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import data_directories, engine
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Container
 from ansible_collections.novacorrente.platform.plugins.modules.release import Release
 
 
@@ -92,7 +92,7 @@ def test_data_do_not_begin_anew_below_a_disk_that_is_not_mounted(module: Module,
     mounts = {"/", str(disk)}
     monkeypatch.setattr("os.path.ismount", lambda path: str(path) in mounts)
     me = Owner(os.getuid(), os.getgid())
-    monkeypatch.setattr(_data_directories, "ROOT", me)
+    monkeypatch.setattr(data_directories, "ROOT", me)
     directories = [{"path": str(path), "mode": "0750", "owner": None} for path in (disk, disk / "below", plain)]
 
     def make() -> bool:
@@ -113,9 +113,9 @@ def test_data_do_not_begin_anew_below_a_disk_that_is_not_mounted(module: Module,
 
 def test_a_disk_that_was_mounted_anew_is_not_seen_by_what_ran_before(module: Module, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch):
     (tmp_path / "demo/mounts.json").write_text(json.dumps({"/disk1": "/disk1", "/disk2/data": "/disk2", "/plain": "/"}))
-    monkeypatch.setattr(_data_directories, "mount_of", lambda path: path[:6] if path.startswith("/disk") else "/")
+    monkeypatch.setattr(data_directories, "mount_of", lambda path: path[:6] if path.startswith("/disk") else "/")
     seen = {"self": {"/": "8:1", "/disk1": "8:16", "/disk2": "8:48"}, 7: {"/": "0:99", "/data1": "8:16", "/data2": "8:32", "/data3": "8:1"}, 0: {}}
-    monkeypatch.setattr(_engine, "devices_of", seen.get)
+    monkeypatch.setattr(engine, "devices_of", seen.get)
     volumes = [{"Source": source, "Destination": target} for source, target in {"/disk1": "/data1", "/disk2/data": "/data2", "/plain": "/data3"}.items()]
     module.answers = {"inspect": "".join(json.dumps([name, pid, volumes]) + "\n" for name, pid in {"/demo-server-1": 7, "/demo-stopped-1": 0}.items())}
     containers = [Container(f"demo-{name}-1", name, "running", "r1") for name in ("server", "stopped")]

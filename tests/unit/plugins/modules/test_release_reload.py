@@ -8,8 +8,8 @@ import os
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._converged import Converged
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeError, TreeFile, encode_payload
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError, TreeFile, encode_payload
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import Converged
 
 from .test_release_slots import Host, Killed
 

@@ -13,8 +13,8 @@ import typing as t
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.module_utils import _starts
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeError, TreeFile, encode_payload
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError, TreeFile, encode_payload
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import starts
 from ansible_collections.novacorrente.platform.plugins.modules.release import Release
 
 DEFAULTS: dict[str, t.Any] = {
@@ -72,7 +72,7 @@ class Host:
     def engine(self, words: list[str]) -> tuple[int, str, str]:
         if words[1] == "logs":
             return 0, "\x1b[31m10:00:01 no such table\x1b[0m\n10:00:02 no such table\n", ""
-        if _starts.TEMPLATE in words:
+        if starts.TEMPLATE in words:
             health = {name: {"Status": "healthy" if self.containers[name]["well"] else "unhealthy"} for name in words[6:]}
             return 0, "\n".join(json.dumps([f"/{name}", 0, {"Status": "running", "Health": each}]) for name, each in health.items()), ""
         if words[1] == "inspect":

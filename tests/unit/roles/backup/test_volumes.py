@@ -13,26 +13,27 @@ from platform_backup.volumes_set import Place, destinations, selected
 from platform_volumes.host import Host
 from templates import evaluate, inventory, render
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils import _backups, _teardown
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import sharing, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import stores
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import teardown
 
 
 def platform(name="shop", backup=("b1",)):
     groups = {"app": GROUPS["app"], "redis": ["d1"], "backup": backup}
     catalog, problems = with_applications(own_sources(), {name: BASE}, "roles/app", groups, (), DOMAIN)
     assert not problems
-    return catalog, _backups.backups(catalog, bool, lambda _host, _name: None)
+    return catalog, stores.backups(catalog, bool, lambda _host, _name: None)
 
 
 @pytest.mark.parametrize("name", ["shop", "volumes"])
 def test_every_host_of_an_application_is_backed_up_if_there_is_a_backup_host(name):
     catalog, found = platform(name)
     assert (found["volumes"]["hosts"], found["volumes"]["applications"]) == (["a1", "a2"], {name: ["a1", "a2"]})
-    assert _backups.restore_problems(found, ["volumes"], "shop/uploads") == []
-    assert _teardown.rebuild(catalog, found, ["volumes"])["problems"]
-    assert "groups app." in _teardown.removal({}, catalog, GROUPS, "a1", [])["problems"][0]
+    assert stores.restore_problems(found, ["volumes"], "shop/uploads") == []
+    assert teardown.rebuild(catalog, found, ["volumes"])["problems"]
+    assert "groups app." in teardown.removal({}, catalog, GROUPS, "a1", [])["problems"][0]
     assert "volumes" not in platform(name, backup=())[1]
 
 
@@ -49,7 +50,7 @@ def test_every_host_of_an_application_is_backed_up_if_there_is_a_backup_host(nam
 )
 def test_a_recovery_misses_the_volumes_if_any_host_is_empty(survivors, before, asked, since):
     running = dict.fromkeys(survivors.split(), ["shop"])
-    assert _backups.recovery(platform()[1], running, before, asked, 9)["volumes"] == since
+    assert stores.recovery(platform()[1], running, before, asked, 9)["volumes"] == since
 
 
 def test_no_backup_is_made_until_a_recovery_has_restored_the_volumes(tmp_path):

@@ -10,8 +10,8 @@ import threading
 import pytest
 from edge_servers import APPS, release_files
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._haproxy import Haproxy
-from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._haproxy.client import Haproxy
 
 STANDARD = {"platform_security_profile": "standard", "edge_serves_files": False, "edge_unlimited_networks": ["127.0.0.1/32"]}
 MORE = {**APPS, "news": {"port": 80, "routes": ["/news", {"host": "news.example.org", "path": "/"}]}}

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._audit import tls_findings
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.audit import tls_findings
 
 pytestmark = pytest.mark.servers
 

@@ -13,7 +13,7 @@ from templates import REPOSITORY, evaluate, render
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import inventory as apps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import certificates, firewall
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._observability import dashboards
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import dashboards
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.prometheus import problems
 
 GROUPS = {"prometheus": ["ops1", "ops2"], "edge": ["app1"], "api": ["app1"], "mongodb": ["data1", "data2"], "neo4j": ["data1"]}

@@ -9,7 +9,7 @@ import hypothesis
 import pytest
 from hypothesis import strategies
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._observability import alerting, rota
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import alerting, rota
 
 ONCALL = {
     "people": [{"name": name} for name in ("ana", "bea", "caio")],

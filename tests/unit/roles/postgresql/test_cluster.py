@@ -18,7 +18,7 @@ import pytest
 import yaml
 from postgresql_servers import MEMBERS, PORTS, SWITCH, connect, docker, hook, wait_for, writing
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates import postgresql, postgresql_fetch
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import fetch, gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import ClusterError
 
 pytestmark = [pytest.mark.servers, pytest.mark.skipif(not servers.IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
@@ -178,7 +178,7 @@ def test_a_member_that_lost_its_disk_joins_again(platform):
     platform.wipe(member, "etcd", "server")
     docker("start", *platform.containers(member))
     platform.wait_until_healthy()
-    assert member in [each.name for each in postgresql.candidates(postgresql_fetch.fetch(platform.cluster()))]
+    assert member in [each.name for each in gate.candidates(fetch.fetch(platform.cluster()))]
 
 
 def test_a_renewed_certificate_needs_no_restart(platform):

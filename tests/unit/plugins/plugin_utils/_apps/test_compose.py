@@ -11,8 +11,8 @@ from applications import BASE, DOMAIN, catalog_with
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._changes import describe, volumes_left
-from ansible_collections.novacorrente.platform.plugins.module_utils._tree import TreeFile
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe, volumes_left
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, image, services, spec
 
 PROVIDERS = services.providers_of(catalog_with({})[0])

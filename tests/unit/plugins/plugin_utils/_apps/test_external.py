@@ -12,7 +12,7 @@ from authority import Authority
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, external, references, spec, target
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.objects import Builder
 
 PASSWORD, ENCODED = "hunter2 @:/?#%&+${a.b}é", "hunter2%20%40%3A%2F%3F%23%25%26%2B%24%7Ba.b%7D%C3%A9"

@@ -12,7 +12,7 @@ import redis
 import redis_servers
 from authority import Authority
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._managed_services import PROTOCOLS
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._managed.services import PROTOCOLS
 
 pytestmark = pytest.mark.servers
 

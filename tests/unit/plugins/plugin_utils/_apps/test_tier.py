@@ -8,7 +8,7 @@ from applications import DOMAIN, catalog_with
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import leftovers, spec, tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import descriptor, firewall, routing
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 
 WEB = {"port": 80, "routes": ["/web"]}
 

@@ -6,18 +6,18 @@ from __future__ import annotations
 import pytest
 from plays import write_files
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, descriptor, load
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, descriptor, sources
 
 TASKS = {"tasks/main.yml": [], "tasks/gate.yml": []}
 
 
-@pytest.mark.parametrize("source", load.own_sources(), ids=lambda source: source.name)
+@pytest.mark.parametrize("source", sources.own_sources(), ids=lambda source: source.name)
 def test_the_descriptors_of_the_collection_are_valid(source):
     assert descriptor.problems(source.descriptor) == []
 
 
 def test_tiers_with_hosts_are_listed_in_the_order_of_a_rollout():
-    found = catalog.build(load.own_sources(), {"api": ["a"], "edge": ["e"], "redis": ["r1", "r2"], "mongodb": [], "registry": ["o"]})
+    found = catalog.build(sources.own_sources(), {"api": ["a"], "edge": ["e"], "redis": ["r1", "r2"], "mongodb": [], "registry": ["o"]})
     assert list(found) == ["registry", "redis", "edge", "api"]
     assert list(catalog.rolled(found)) == ["redis", "edge", "api"]
     assert list(catalog.on_host(found, "r2")) == ["redis"]
@@ -27,7 +27,7 @@ def test_tiers_with_hosts_are_listed_in_the_order_of_a_rollout():
 
 def test_a_role_from_outside_is_a_tier(tmp_path):
     write_files(tmp_path, {**TASKS, "meta/tier.yml": {"group": "caches", "ports": [{"port": 11211, "from": ["clients"]}]}})
-    (entry,) = catalog.build(load.extra_sources({"memcached": str(tmp_path)}), {"caches": ["c1"]}).values()
+    (entry,) = catalog.build(sources.extra_sources({"memcached": str(tmp_path)}), {"caches": ["c1"]}).values()
     assert (entry["name"], entry["hosts"], entry["role"], entry["hooks"]) == ("memcached", ["c1"], str(tmp_path), ["gate", "main"])
     assert (entry["ports"][0]["to"], entry["certificate"], entry["update"]["canary"]) == ("", None, False)
 
@@ -47,8 +47,8 @@ def test_a_role_from_outside_is_a_tier(tmp_path):
 )
 def test_a_role_that_is_no_tier_is_refused(tmp_path, name, files, said):
     write_files(tmp_path / "role", files)
-    with pytest.raises(load.CatalogError, match=said) as raised:
-        load.extra_sources({name: str(tmp_path / "role")})
+    with pytest.raises(sources.CatalogError, match=said) as raised:
+        sources.extra_sources({name: str(tmp_path / "role")})
     assert raised.value.variable == f"platform_extra_tiers.{name}"
 
 
@@ -68,9 +68,9 @@ EXAMPLE = {"api": ["a"], "mongodb": ["m"], "neo4j": ["n1", "n2"]}
     ],
 )
 def test_a_variable_and_other_tiers_decide_where_a_tier_runs(groups, values, hosts):
-    found = catalog.build(load.own_sources(), groups, lambda host, variable: {"neo4j_applier": values}.get(variable, {}).get(host))
+    found = catalog.build(sources.own_sources(), groups, lambda host, variable: {"neo4j_applier": values}.get(variable, {}).get(host))
     assert found.get("applier", {}).get("hosts") == hosts
 
 
 def test_a_tier_that_replaces_the_example_has_no_applier():
-    assert "applier" not in catalog.build([*load.own_sources(), catalog.Source("api", "other", "/other", {})], EXAMPLE)
+    assert "applier" not in catalog.build([*sources.own_sources(), catalog.Source("api", "other", "/other", {})], EXAMPLE)

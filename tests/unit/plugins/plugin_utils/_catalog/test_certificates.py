@@ -3,14 +3,14 @@
 
 from __future__ import annotations
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, certificates, load
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, certificates, sources
 
 GROUPS = {"all": ["e1", "a1", "x1"], "edge": ["e1"], "app": ["a1"], "web-shop": ["x1"], "mail": ["x1"]}
 SHOP = {"group": "app", "certificate": {}, "ports": [{"port": 8101, "tls": True}], "routes": [{"path": "/", "host": "shop.example.org"}, {"path": "/a"}]}
 
 
 def leaves(host, groups=GROUPS, **given):
-    tiers = catalog.build([*load.own_sources(), catalog.Source("web-shop", "app", "", SHOP)], groups)
+    tiers = catalog.build([*sources.own_sources(), catalog.Source("web-shop", "app", "", SHOP)], groups)
     table = certificates.certificate_table(tiers, "example.org", "192.0.2.10", {})
     return certificates.host_leaves(tiers, {**table, **given}, groups, host, "192.0.2.1", "example.org")
 

@@ -5,12 +5,13 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, firewall, load
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, firewall
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sources as catalog_sources
 
 GROUPS = {"edge": ["e1", "e2"], "app": ["a1"], "web-shop": ["x1"], "mongodb": ["d1"], "registry": ["o1"], "prometheus": ["o1"], "spare": ["s1"]}
 GROUPS["all"] = sorted({host for hosts in GROUPS.values() for host in hosts})
 SHOP = {"group": "app", "uses": ["mongodb"], "ports": [{"port": port, "from": ["self", "edge"]} for port in (8101, 8102)]}
-CATALOG = catalog.build([*load.own_sources(), catalog.Source("web-shop", "app", "", SHOP)], GROUPS)
+CATALOG = catalog.build([*catalog_sources.own_sources(), catalog.Source("web-shop", "app", "", SHOP)], GROUPS)
 
 
 def network(installed=None):

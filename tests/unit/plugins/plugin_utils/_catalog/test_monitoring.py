@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, load, monitoring
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, monitoring, sources
 
 WEB = {
     "update": {"slots": {"a": 8101, "b": 8102}},
@@ -14,7 +14,7 @@ WEB = {
 
 
 def watched(name, descriptor):
-    tiers = catalog.build([*load.own_sources(), catalog.Source(name, "role", "", {**descriptor, "group": "some"})], {"some": ["h1"]})
+    tiers = catalog.build([*sources.own_sources(), catalog.Source(name, "role", "", {**descriptor, "group": "some"})], {"some": ["h1"]})
     return monitoring.monitoring(tiers, ["h1"], {"h1": "192.0.2.1"}.__getitem__, {})
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, load, probes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, probes, sources
 
 EXAMPLE = {name: ["h1", "h2"] for name in ("edge", "api", "minio", "redis", "mongodb", "neo4j")}
 
@@ -16,7 +16,7 @@ def application(name):
 
 
 def plan(groups, *names, rates=None, budget=None, planned=None):
-    return probes.probe_plan(catalog.build([*load.own_sources(), *map(application, names)], groups), rates or {}, budget or {}, planned or {})
+    return probes.probe_plan(catalog.build([*sources.own_sources(), *map(application, names)], groups), rates or {}, budget or {}, planned or {})
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ import json
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import Api, ClusterError
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import Api, ClusterError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, spec, target
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import changes, objects

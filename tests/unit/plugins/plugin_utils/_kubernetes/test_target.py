@@ -8,9 +8,9 @@ from applications import BASE, DOMAIN, GROUPS
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import leftovers, spec, target
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.values import Refused
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import Refused
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import certificates, firewall, monitoring, routing
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps
 
 NODES = ["192.0.2.1", "192.0.2.2"]

@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import members, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, concerned

@@ -11,7 +11,7 @@ from ansible.errors import AnsibleFilterError
 from ansible_collections.novacorrente.platform.plugins.filter.rollback_set import rollback_set
 from ansible_collections.novacorrente.platform.plugins.filter.rollout_members import rollout_members
 from ansible_collections.novacorrente.platform.plugins.filter.rollout_plan import rollout_plan
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import Container, Seen, Wanted, judge, serving
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Container, Seen, Wanted, judge, serving
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
 
 ZONES = {"data1": "a", "data2": "b", "data3": "c", "data4": "a"}

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import maintenance, members, outcome, rollback, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.outcome import Failure
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan

@@ -12,7 +12,7 @@ import typing as t
 import pytest
 import yaml
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gates.contract import FORCED, STRICT
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FORCED, STRICT
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.refusals import unsupported
 

@@ -7,8 +7,8 @@ import copy
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build, unplaced
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import with_agents
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.addresses import check_addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_clusters, check_groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import CODES
@@ -16,12 +16,12 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import check_images
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.minio import check_access_keys
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.names import check_names
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.patience import check_patience
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.resources import check_ports
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import check_risks
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import check_secrets
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import tiers_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.timeouts import check_patience
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import check_zones
 
 DIGEST = "sha256:" + "ab" * 32

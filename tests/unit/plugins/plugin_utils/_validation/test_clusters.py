@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build, unplaced
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report

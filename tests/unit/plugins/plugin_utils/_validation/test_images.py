@@ -7,15 +7,9 @@ import typing as t
 
 import pytest
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import REFERENCE_FORM, parse_image, registry_logins, source_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import (
-    REFERENCE_FORM,
-    Presence,
-    check_presence,
-    parse_image,
-    registry_logins,
-    source_for,
-)
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Presence, check_presence
 from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import DIGEST, judge, only, platform
 
 

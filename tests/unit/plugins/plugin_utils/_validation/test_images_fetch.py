@@ -20,7 +20,7 @@ import urllib.request
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Image
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import Image
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images_fetch import (
     RegistryAccess,
     registry_presence,

@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.prometheus import check_monitored_names
 

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.load import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import tiers_of
 from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import NAMES

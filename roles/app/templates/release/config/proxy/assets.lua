@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: GPL-3.0-or-later
 -- Managed by novacorrente.platform, role app. Answers for the hashed files that another release on this host has and this one lacks.
--- The module release fills /assets (plugins/module_utils/_assets.py).
+-- The module release fills /assets (plugins/module_utils/_release/assets.py).
 
 local TYPES = {
   js = "text/javascript", mjs = "text/javascript", css = "text/css", wasm = "application/wasm",

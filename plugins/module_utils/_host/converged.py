@@ -1,0 +1,111 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which parts of this host are as the last successful run left them. A part is the system, or the member of a tier.
+
+The record has for each part a fingerprint of its inputs, made by the controller, and one of its live state, made here.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+import pwd
+import subprocess
+import typing as t
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import with_first
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import STATE, Manifests, digest_of, path_state
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
+    TreeError,
+    TreeFile,
+    json_bytes,
+    read_file,
+    read_tree,
+    resolve_owner,
+    tree_id,
+    write_file,
+)
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.configuration import LoadedConfiguration, release_name
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.data_directories import DataDirectories
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.engine import Engine
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.live_files import LiveFiles
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT, Seen, Wanted, judge
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
+
+# No tier can have this name.
+SYSTEM = "the system"
+FACT = "/etc/ansible/facts.d/platform.fact"
+Part = t.Dict[str, t.Any]
+
+
+def own_fact() -> dict[str, t.Any]:
+    """Packages, services, tiers and applications, as the role host has the host tell them."""
+    try:
+        return dict(json.loads(subprocess.run([FACT], capture_output=True, timeout=60, check=True).stdout))
+    except (OSError, ValueError, subprocess.SubprocessError):
+        return {}
+
+
+class Converged:
+    def __init__(self, module: AnsibleModule, root: str, state: str = STATE) -> None:
+        self.module, self.root = module, root
+        self.file = os.path.join(state, "converged.json")
+        self.trees = Manifests(state).intact()
+
+    def system(self) -> Part | None:
+        fact = own_fact()
+        if not fact or fact.get("dpkg_interrupted") or fact.get("docker_restart_pending") or not all(self.trees.values()):
+            return None
+        keys = [os.path.join(user.pw_dir, ".ssh", "authorized_keys") for user in pwd.getpwall()]
+        files = {path: path_state(path) for path in ["/etc/passwd", os.path.realpath("/etc/os-release"), *keys]}
+        return {"state": digest_of([fact, self.trees, files]), "tiers": fact["tiers"], "apps": list(fact["apps"]), "jobs": fact["jobs"]}
+
+    def member(self, tier: str) -> Part | None:
+        """With what staging would report. None unless the member runs its last known good release, whole and healthy."""
+        releases = Releases(self.root, tier)
+        here, proven = releases.here(), releases.proven()
+        record = releases.recorded(here.release)
+        if not record or releases.staged() != here.release or not proven or proven[0]["release"] != here.release or releases.switch.way_back():
+            return None
+        owner, files = resolve_owner(record["owner"]), releases.files(here.release)
+        name = release_name(files, record["owner"], record.get("reloadable", []))
+        if name != here.release or LoadedConfiguration(releases).differs(name):
+            return None
+        if not releases.holds(here.release, releases.files_of(here.release, files, record), owner):
+            return None
+        live, data, engine = LiveFiles(releases.base), DataDirectories(releases.base), Engine(self.module, releases)
+        staged = read_tree(live.staged)
+        seen = Seen(here.release, engine.sighted(engine.containers(), data.disks()), live.differ(staged, owner), live.reload_owed(), None, here.slot)
+        if judge(Wanted(here.release, record["services"]), seen)[0] != CURRENT:
+            return None
+        directories = {path: [os.path.ismount(mount), path_state(path)] for path, mount in data.known_mounts().items()}
+        report = {"state": CURRENT, "reasons": [], "release": here.release, "current": here.release, "serving": True, "proven": proven}
+        slots = {"slot": here.slot if record.get("slots") else "", "starts_first": bool(record.get("slots"))}
+        unrenewed = [dataclasses.replace(item, content=with_first(item.content)) for item in staged]
+        return {"state": digest_of([here.release, record, tree_id(unrenewed), directories]), "staged": {**report, **slots}}
+
+    def part(self, name: str) -> Part | None:
+        try:
+            return self.system() if name == SYSTEM else self.member(name)
+        except (TreeError, OSError, ValueError, KeyError):
+            # The role's own tasks say what is wrong.
+            return None
+
+    def unchanged(self) -> dict[str, Part]:
+        """The parts whose live state is the recorded one, each with the fingerprint of its ``inputs``."""
+        recorded = json.loads(read_file(self.file) or b"{}")
+        parts = {name: self.part(name) for name in recorded}
+        return {name: {**part, **recorded[name]} for name, part in parts.items() if part and part["state"] == recorded[name]["state"]}
+
+    def record(self, inputs: t.Mapping[str, str]) -> list[str]:
+        """Returns the parts that are in order, and so were recorded."""
+        parts = {name: self.part(name) for name in inputs}
+        recorded = {name: {"inputs": inputs[name], "state": part["state"]} for name, part in parts.items() if part}
+        write_file(self.file, TreeFile("converged.json", json_bytes(recorded), "0600"), None)
+        return sorted(recorded)

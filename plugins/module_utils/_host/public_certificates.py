@@ -1,0 +1,282 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The public certificates of an edge host: one for each name, ordered by certbot, and stored where nginx includes them.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import hashlib
+import http.client
+import ipaddress
+import os
+import re
+import secrets
+import shutil
+import socket
+import ssl
+import tempfile
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import certificate_series
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import Owner, TreeFile, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_users import RenewalError, read_json, run, write_json
+
+HOUR = 3600
+DAY = 24 * HOUR
+CHALLENGES = ".well-known/acme-challenge"
+# Let's Encrypt allows five failed validations for a name in an hour.
+FAILURES_IN_AN_HOUR = 3
+
+
+@dataclasses.dataclass(frozen=True)
+class Settings:
+    """``names`` are ordered, ``servers`` are the names that nginx has a server for, and ``addresses`` are known to lead to the edge."""
+
+    tier: str
+    directory: str
+    names: list[str]
+    servers: list[str]
+    addresses: list[str]
+    renew_days: float
+    terms_agreed: bool = False
+    email: str = ""
+    validate_certs: bool = True
+    trusted: str = ""
+    dns_provider: str = ""
+    dns_script: str = ""
+    dns_seconds: int = 60
+    dns_credentials: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict, repr=False)
+
+
+@dataclasses.dataclass
+class Order:
+    """What the host remembers of a name: its certificate with the key, who issued it and for how long, and the failures since."""
+
+    pem: str = dataclasses.field(default="", repr=False)
+    directory: str = ""
+    begins: float = 0
+    expires: float = 0
+    failures: list[float] = dataclasses.field(default_factory=list)
+    error: str = ""
+
+
+def covers(name: str, server: str) -> bool:
+    return name == server or (name.startswith("*.") and server.partition(".")[2] == name[2:])
+
+
+def needed(names: t.Sequence[str]) -> list[str]:
+    """A name that a wildcard covers needs no certificate of its own."""
+    return [name for name in names if not any(other != name and covers(other, name) for other in names)]
+
+
+def is_due(order: Order, settings: Settings, now: float) -> bool:
+    """A certificate that is short-lived compared with ``renew_days`` is renewed in its last third."""
+    if not order.pem or order.directory != settings.directory:
+        return True
+    lifetime, margin = order.expires - order.begins, settings.renew_days * DAY
+    return order.expires - now < (margin if margin <= lifetime / 2 else lifetime / 3)
+
+
+def may_try(failures: t.Sequence[float], now: float, asked: bool) -> bool:
+    """The timer waits 15 minutes after a failure, and twice as long after each further one, up to 8 hours. A playbook has ``asked`` for no such wait."""
+    if sum(1 for moment in failures if 0 <= now - moment < HOUR) >= FAILURES_IN_AN_HOUR:
+        return False
+    return asked or not failures or abs(now - failures[-1]) >= HOUR / 4 * 2 ** min(len(failures) - 1, 5)
+
+
+def resolve(name: str) -> set[str]:
+    """IPv4 addresses only. A name needs one, since the edge takes IPv6 only if it is asked to."""
+    try:
+        return {str(entry[4][0]) for entry in socket.getaddrinfo(name, 80, socket.AF_INET, socket.SOCK_STREAM)}
+    except (OSError, UnicodeError):
+        return set()
+
+
+def validity(pem: str) -> tuple[float, float]:
+    with tempfile.NamedTemporaryFile("w", dir=certificate_series.STATE, encoding="ascii") as stream:
+        stream.write(pem)
+        stream.flush()
+        dates = dict(line.split("=") for line in run(["openssl", "x509", "-noout", "-dates", "-in", stream.name]).splitlines())
+    return ssl.cert_time_to_seconds(dates["notBefore"]), ssl.cert_time_to_seconds(dates["notAfter"])
+
+
+def order_path(name: str) -> str:
+    return os.path.join(certificate_series.STATE, "public", f"{name.replace('*', '_')}.json")
+
+
+def load_order(name: str) -> Order:
+    return Order(**read_json(order_path(name)))
+
+
+def save_order(name: str, order: Order) -> None:
+    write_json(order_path(name), dataclasses.asdict(order))
+
+
+class PublicCertificates:
+    def __init__(self, root: str, settings: Settings) -> None:
+        self.settings = settings
+        self.base = os.path.join(root, settings.tier)
+        self.webroot = os.path.join(self.base, "live", "acme")
+
+    def adopt(self, names: t.Iterable[str], pem: str, directory: str) -> None:
+        """Use a certificate that the controller has ordered, until it is due."""
+        for name in names:
+            if not load_order(name).pem:
+                save_order(name, Order(pem, directory, *validity(pem)))
+
+    def issuers(self) -> dict[str, str]:
+        """By name, the ACME server that has issued its certificate. Empty for a name that has none."""
+        return {name: load_order(name).directory for name in self.settings.names}
+
+    def order_due(self, now: float, asked: bool) -> tuple[list[str], dict[str, str]]:
+        """Returns the names that got a certificate, and why others were not ordered. A failure is stored with its name, and holds up no other."""
+        obtained, skipped = [], {}
+        for name in needed(self.settings.names):
+            order = load_order(name)
+            if not is_due(order, self.settings, now) or not may_try(order.failures, now, asked):
+                continue
+            obstacle = self.obstacle(name)
+            if obstacle:
+                skipped[name] = obstacle
+                continue
+            # Counted first, so that a process that is killed again and again does not exceed the limits either.
+            order.failures, order.error = [*order.failures[-9:], now], "the order was interrupted"
+            save_order(name, order)
+            try:
+                pem = self.obtain(name)
+                order = Order(pem, self.settings.directory, *validity(pem))
+                obtained.append(name)
+            except RenewalError as error:
+                order.error = self.without_secrets(essence(str(error)))
+            save_order(name, order)
+        return obtained, skipped
+
+    def by_dns(self, name: str) -> bool:
+        return name.startswith("*.")
+
+    def obstacle(self, name: str) -> str:
+        """Why an order would fail. A host behind NAT may not reach its public address, so known addresses are not tried."""
+        if not self.settings.terms_agreed:
+            return "tls_acme_terms_agreed is false"
+        if self.by_dns(name):
+            return "" if self.settings.dns_provider else "a wildcard needs tls_acme_dns_provider"
+        found = resolve(name)
+        if not found:
+            return "it has no A record in DNS"
+        known = set().union(*map(resolve, self.settings.addresses))
+        # /etc/hosts often maps the host's own name to the loopback, which says nothing about DNS.
+        others = sorted(address for address in found - known if not ipaddress.ip_address(address).is_loopback)
+        wrong = [address for address in others if not self.leads_here(name, address)]
+        return f"its DNS points to {', '.join(wrong)}, which does not lead to the edge" if wrong else ""
+
+    def leads_here(self, name: str, address: str) -> bool:
+        token = secrets.token_hex(16)
+        path = os.path.join(self.webroot, CHALLENGES, token)
+        write_file(path, TreeFile(token, token.encode()), None)
+        try:
+            with contextlib.closing(http.client.HTTPConnection(address, 80, timeout=5)) as connection:
+                connection.request("GET", f"/{CHALLENGES}/{token}", headers={"Host": name})
+                return connection.getresponse().read(100) == token.encode()
+        except (OSError, http.client.HTTPException):
+            return False
+        finally:
+            os.unlink(path)
+
+    def obtain(self, name: str) -> str:
+        """Chain and key. Given a request, certbot keeps nothing but the account, so an interrupted order leaves no broken state."""
+        settings = self.settings
+        home = os.path.join(certificate_series.STATE, "certbot", hashlib.sha256(settings.directory.encode()).hexdigest()[:16])
+        os.makedirs(home, 0o700, exist_ok=True)
+        work = os.path.join(home, "order")
+        shutil.rmtree(work, ignore_errors=True)
+        os.mkdir(work, 0o700)
+        try:
+            key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", "key.pem"]
+            run(["openssl", "req", "-new", *key, "-subj", "/", "-addext", f"subjectAltName=DNS:{name}", "-out", "request.pem"], cwd=work)
+            environment = {"PATH": os.environ.get("PATH", os.defpath)}
+            command = ["certbot", "certonly", "--non-interactive", "--agree-tos", "--server", settings.directory, "--csr", "request.pem"]
+            command += ["--config-dir", home, "--work-dir", work, "--logs-dir", os.path.join(home, "logs"), "--max-log-backups", "10"]
+            command += ["--cert-path", f"{work}/leaf.pem", "--chain-path", f"{work}/issuers.pem", "--fullchain-path", f"{work}/chain.pem"]
+            command += [f"--email={settings.email}", "--no-eff-email"] if settings.email else ["--register-unsafely-without-email"]
+            if not settings.validate_certs:
+                command.append("--no-verify-ssl")
+            if settings.trusted:
+                environment["REQUESTS_CA_BUNDLE"] = private_file(work, "trusted.pem", settings.trusted)
+            command += self.dns_options(work, environment) if self.by_dns(name) else ["--webroot", "--webroot-path", self.webroot]
+            run(command, cwd=work, environment=environment, seconds=180 + settings.dns_seconds)
+            return b"".join(read_file(os.path.join(work, part)) or b"" for part in ("chain.pem", "key.pem")).decode("ascii")
+        finally:
+            shutil.rmtree(work, ignore_errors=True)
+
+    def dns_options(self, work: str, environment: dict[str, str]) -> list[str]:
+        """Credentials go into a file or into ``environment``, as the provider takes them."""
+        provider, credentials = self.settings.dns_provider, self.settings.dns_credentials
+        if provider in ("script", "route53"):
+            environment.update({key: str(value) for key, value in credentials.items()})
+        if provider == "route53":
+            return ["--authenticator", "dns-route53"]
+        if provider == "script":
+            script = private_file(work, "dns-script", self.settings.dns_script)
+            os.chmod(script, 0o700)
+            add = f"{script} add && sleep {self.settings.dns_seconds}"
+            return ["--manual", "--preferred-challenges", "dns", "--manual-auth-hook", add, "--manual-cleanup-hook", f"{script} remove"]
+        path = os.path.join(work, "credentials")
+        if provider == "google":
+            write_json(path, credentials)
+        else:
+            private_file(work, "credentials", "".join(f"{key} = '''{value}'''\n" for key, value in credentials.items()))
+        plugin = f"dns-{provider}"
+        return ["--authenticator", plugin, f"--{plugin}-credentials", path, f"--{plugin}-propagation-seconds", str(self.settings.dns_seconds)]
+
+    def without_secrets(self, text: str) -> str:
+        for value in map(str, self.settings.dns_credentials.values()):
+            text = text.replace(value, "********") if len(value) > 3 else text
+        return text
+
+    def wanted_files(self) -> dict[str, bytes]:
+        """By server, the certificate that covers it and expires last."""
+        orders = {name: load_order(name) for name in self.settings.names}
+        wanted = {}
+        for server in self.settings.servers:
+            fitting = [order for name, order in orders.items() if order.pem and covers(name, server)]
+            if fitting:
+                best = max(fitting, key=lambda order: (order.directory == self.settings.directory, order.expires))
+                wanted[server.replace("*", "_")] = best.pem.encode()
+        return wanted
+
+    def install(self, before_change: t.Callable[[], None]) -> None:
+        """Certificate and key share one file, so nginx never finds one without the other."""
+        folder, wanted = os.path.join(self.base, "live", "public"), self.wanted_files()
+        for server in set(os.listdir(folder) if os.path.isdir(folder) else []) - set(wanted):
+            before_change()
+            with contextlib.suppress(FileNotFoundError):
+                os.unlink(os.path.join(folder, server, "tls.conf"))
+            shutil.rmtree(os.path.join(folder, server))
+        if not wanted or not os.path.exists(os.path.join(self.base, "live", "tls", "private", "tls.key")):
+            return
+        status = os.stat(os.path.join(self.base, "live", "tls", "private", "tls.key"))
+        for server, pem in wanted.items():
+            inside = f"/live/public/{server}/tls.pem"
+            settings = f"ssl_certificate {inside};\nssl_certificate_key {inside};\n".encode()
+            for item in (TreeFile("tls.pem", pem, "0400"), TreeFile("tls.conf", settings)):
+                path = os.path.join(folder, server, item.path)
+                if read_file(path) != item.content:
+                    before_change()
+                    write_file(path, item, Owner(status.st_uid, status.st_gid))
+
+
+def essence(failure: str) -> str:
+    """What the ACME server has said, if certbot's output has that between its advice."""
+    detail = re.search(r"Detail: (.*?) Hint: ", failure)
+    return f"certbot failed: {detail[1]}" if detail else failure
+
+
+def private_file(folder: str, name: str, text: str) -> str:
+    path = os.path.join(folder, name)
+    write_file(path, TreeFile(name, text.encode(), "0600"), None)
+    return path

@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How temporary changes that a run left open are undone, by the ``kind`` under which they are in the journal.
+
+Each function gets the journal and the record's ``inverse``. It may find that the change was never made, or is undone already. The record is
+closed by :func:`repair`. Private to this collection.
+"""
+
+from __future__ import annotations
+
+import subprocess
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._haproxy.client import Haproxy
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_PROJECT, parse_containers
+
+# Seconds for a command of Docker.
+PATIENCE = 60
+
+
+def haproxy(journal: Journal, inverse: dict[str, t.Any]) -> None:
+    """A server that was drained: ``socket``, ``server``."""
+    Haproxy(inverse["socket"], journal).give_back([inverse["server"]])
+
+
+def containers(_journal: Journal, inverse: dict[str, t.Any]) -> None:
+    """Containers of a Compose ``project`` that were stopped. What is missing altogether is noticed when its release is staged."""
+    rows = _docker("ps", "--all", f"--filter=label={LABEL_PROJECT}={inverse['project']}", "--format={{json .}}")
+    # What was to replace another one would want the same port.
+    found = [container.name for container in parse_containers(rows) if not container.left_over]
+    if found:
+        _docker("start", *found)
+
+
+def _docker(*words: str) -> str:
+    done = subprocess.run(["docker", *words], capture_output=True, text=True, check=False, timeout=PATIENCE)
+    if done.returncode:
+        raise RuntimeError(f"docker {words[0]} failed: {done.stderr.strip()}")
+    return done.stdout
+
+
+KINDS: dict[str, t.Callable[[Journal, dict[str, t.Any]], None]] = {"haproxy": haproxy, "containers": containers}
+
+
+def repair(journal: Journal, names: t.Container[str] | None = None) -> tuple[list[dict[str, t.Any]], list[str]]:
+    """Undo what is open, or those of these ``names``, the newest first. Returns what was undone, and why the rest was not."""
+    undone, problems = [], []
+    for record in reversed(journal.open()):
+        if names is not None and record["name"] not in names:
+            continue
+        undo = KINDS.get(record["kind"])
+        if undo is None:
+            problems.append(f"{record['name']} ({record['why']}): this version cannot undo a change of kind {record['kind']!r}")
+            continue
+        try:
+            undo(journal, record["inverse"])
+        except Exception as exc:  # one change that cannot be undone must not keep the others
+            problems.append(f"{record['name']} ({record['why']}): {exc}")
+        else:
+            journal.end(record["name"])
+            undone.append(record)
+    return undone, problems

@@ -1,0 +1,213 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The Docker engine as a member uses it: its containers and images, and Compose, which runs its releases.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+import signal
+import time
+import typing as t
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import advice, excerpt, shown
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError, devices_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import starts
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
+    LABEL_TIER,
+    SLOTS,
+    Container,
+    Place,
+    moment,
+    parse_containers,
+    project_of,
+    repo_digest,
+)
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
+
+PULL_TRIES = 3
+LOG_LINES = 30
+POLL_SECONDS, LONGEST_POLL_SECONDS = 0.4, 20
+
+# Exit code, output and errors of a command.
+Answer = t.Tuple[int, str, str]
+
+
+class Engine:
+    """The engine of this host, for the member whose ``releases`` these are."""
+
+    def __init__(self, module: AnsibleModule, releases: Releases) -> None:
+        self.module, self.releases, self.tier = module, releases, releases.tier
+
+    # Containers
+
+    def containers(self) -> list[Container]:
+        """All containers of the member, in either slot."""
+        code, out, err = self.docker(["ps", "--all", "--no-trunc", "--filter", f"label={LABEL_TIER}={self.tier}", "--format", "{{json .}}"])
+        if code == 0:
+            return parse_containers(out)
+        if self.module.check_mode:
+            return []
+        raise TreeError(f"The Docker engine does not answer on this host; the docker role installs and starts it: {err.strip()}")
+
+    def timed(self, containers: list[Container]) -> list[Container]:
+        """The same containers, with the time of their start."""
+        if not containers:
+            return []
+        _code, out, _err = self.docker(["inspect", "--type", "container", "--format", "{{.Name}} {{.State.StartedAt}}", *(c.name for c in containers)])
+        rows = [line.lstrip("/").split(" ") for line in out.splitlines() if line.startswith("/")]
+        times = {name: moment(text) for name, text in rows}
+        return [dataclasses.replace(c, started=times.get(c.name)) for c in containers]
+
+    def sighted(self, containers: list[Container], disks: t.Mapping[str, str]) -> list[Container]:
+        """The same containers, with what they are blind to: one keeps the disks that were mounted when it was started, also where they were replaced.
+
+        ``disks`` tells where the disk of each data directory is mounted.
+        """
+        if not containers or not disks:
+            return containers
+        here, blind = devices_of("self"), {}
+        template = "[{{json .Name}}, {{.State.Pid}}, {{json .Mounts}}]"
+        _code, out, _err = self.docker(["inspect", "--type", "container", "--format", template, *(c.name for c in containers)])
+        for name, pid, volumes in map(json.loads, out.splitlines()):
+            there = devices_of(pid)
+            for volume in volumes:
+                devices = {there.get(volume["Destination"]), here.get(disks.get(volume["Source"], ""))}
+                if len(devices - {None}) == 2:
+                    blind[name.lstrip("/")] = volume["Source"]
+        return [dataclasses.replace(c, blind_to=blind.get(c.name, "")) for c in containers]
+
+    def start(self, place: Place, recreate: list[str], timeout: int) -> None:
+        """Start a release in a slot and wait until it is healthy; services in ``recreate`` are made anew even where nothing about them changed."""
+        # Compose would fail by its name, or start it under that.
+        left_over = [c.name for c in self.containers() if c.slot == place.slot and c.left_over]
+        if left_over:
+            self.docker(["rm", *left_over])
+        if recreate:
+            self.compose(place, ["rm", "--force", "--stop", *recreate])
+        deadline = time.monotonic() + timeout
+        code, out, err = self.compose(place, ["up", "--detach", "--remove-orphans"])
+        names = [c.name for c in self.containers() if c.slot == place.slot]
+        first = now = self.starting(names)
+        pause = POLL_SECONDS
+        while True:
+            failed = starts.failure(now, first, timeout if time.monotonic() >= deadline else None)
+            if failed:
+                raise self.refusal(place, f"{failed.container} {failed.cause}", failed.container)
+            if code != 0 or len(now) < max(1, len(names)):
+                said = (err or out).strip().splitlines() if code != 0 else []
+                raise self.refusal(place, said[-1][:1000] if said else "a container is missing")
+            if all(each.healthy for each in now):
+                return
+            time.sleep(pause)
+            asked = time.monotonic()
+            now = self.starting(names)
+            # On a slow host the polls must leave the processor to the containers that are starting.
+            pause = min(max(POLL_SECONDS, 3 * (time.monotonic() - asked)), LONGEST_POLL_SECONDS)
+
+    def starting(self, names: list[str]) -> list[starts.Starting]:
+        return starts.parse(self.docker(["inspect", "--type", "container", "--format", starts.TEMPLATE, *names])[1]) if names else []
+
+    def refusal(self, place: Place, cause: str, container: str = "") -> TreeError:
+        """The first line has the cause and what may help. The log is that of one container, or of all."""
+        tail = ["--tail", str(LOG_LINES)]
+        _code, out, err = self.docker(["logs", *tail, container]) if container else self.compose(place, ["logs", "--no-color", *tail])
+        log = shown(out + err, self.releases.root).strip()
+        first = f"tier {self.tier}: release {place.release} did not become healthy: {shown(cause, self.releases.root).rstrip('.')}."
+        return TreeError(first + self.advice(place.release, log) + (f"\nLast lines of its log:\n{excerpt(log)}" if log else ""))
+
+    def advice(self, release: str, log: str) -> str:
+        return advice(log, self.releases.recorded(release).get("hints", {}))
+
+    def stop(self, containers: list[Container]) -> None:
+        code, out, err = self.docker(["stop", *(c.name for c in containers)])
+        if code != 0:
+            raise TreeError(f"tier {self.tier}: its containers could not be stopped: {(err or out).strip()[-1500:]}")
+
+    def remove_others(self, here: Place, containers: list[Container]) -> None:
+        """Remove the containers that are not in the slot that is kept. Each has the time to stop in that its release gave it."""
+        for slot in sorted({c.slot for c in containers if c.slot != here.slot}):
+            code, out, err = self.compose(Place(here.release, slot), ["down", "--remove-orphans"])
+            if code != 0:
+                raise TreeError(f"tier {self.tier}: what runs in slot {slot} could not be removed: {(err or out).strip()[-1500:]}")
+
+    def remove_all(self) -> None:
+        """Remove the containers and networks of both slots, also where their release is no longer on disk."""
+        for slot in SLOTS:
+            code, out, err = self.docker(["compose", "--project-name", project_of(self.tier, slot), "down", "--remove-orphans"])
+            if code != 0:
+                raise TreeError(f"tier {self.tier}: what runs in slot {slot} could not be removed: {(err or out).strip()[-1500:]}")
+
+    # Commands for a service
+
+    def run(self, place: Place, service: str, command: list[str]) -> Answer:
+        """Run a command in a container of its own, with the image and mounts of a service."""
+        words = ["run", "--rm", "--no-deps", "-T", "--entrypoint", command[0], service, *command[1:]]
+        # It gets the configuration of its own release, and not the one that the running servers have loaded.
+        return self.compose(place, words, {"PLATFORM_LOADED": "."})
+
+    def execute(self, place: Place, service: str, command: list[str]) -> Answer:
+        """Run a command in the container of a service."""
+        return self.compose(place, ["exec", "-T", service, *command])
+
+    def send(self, place: Place, service: str, name: str) -> Answer:
+        """Send a signal to the first process of a service's containers.
+
+        ``docker kill`` does that too, and then takes the container for one that was stopped by hand: with ``restart: unless-stopped`` it is not started
+        when the host boots again.
+        """
+        code, out, err = self.compose(place, ["ps", "--quiet", service])
+        if code == 0:
+            code, out, err = self.docker(["inspect", "--format", "{{.State.Pid}}", *out.split()])
+        if code == 0:
+            # 0 is what the engine tells of one that does not run.
+            for pid in filter(None, map(int, out.split())):
+                os.kill(pid, signal.Signals[f"SIG{name}"])
+        return code, out, err
+
+    # Images
+
+    def images_there(self, images: list[str]) -> dict[str, list[str]]:
+        """Environment variables by reference of those images that are on the host."""
+        if not images:
+            return {}
+        _code, out, _err = self.docker(["image", "inspect", "--format", "[{{json .RepoDigests}}, {{json .Config.Env}}]", *images])
+        found = [json.loads(line) for line in out.splitlines() if line.startswith("[")]
+        return {image: environment or [] for references, environment in found for image in images if repo_digest(image) in (references or ())}
+
+    def pull(self, images: list[str]) -> None:
+        for image in images:
+            for attempt in range(1, PULL_TRIES + 1):
+                code, _out, err = self.docker(["pull", "--quiet", image])
+                if code == 0:
+                    break
+                if attempt == PULL_TRIES:
+                    raise TreeError(f"images: cannot pull {image}: {err.strip()}")
+                time.sleep(attempt)
+
+    def remove_images(self, images: list[str]) -> None:
+        """Remove images. One that a container uses stays, as the engine refuses."""
+        if images:
+            self.docker(["image", "rm", *images])
+
+    # The programs
+
+    def compose(self, place: Place, words: list[str], environment: dict[str, str] | None = None) -> Answer:
+        base = self.releases.path(place.release)
+        slots = self.releases.slots(place.release)
+        project = ["--project-name", project_of(self.tier, place.slot), "--project-directory", base, "--file", os.path.join(base, "compose.yml")]
+        port = {"SLOT_PORT": str(slots[place.slot])} if slots else {}
+        return self.docker(["compose", *project, *words], {**port, **(environment or {})} or None)
+
+    def docker(self, words: list[str], environment: dict[str, str] | None = None) -> Answer:
+        if not self.module.get_bin_path("docker"):
+            return 127, "", "docker is not installed"
+        code, out, err = self.module.run_command(["docker", *words], handle_exceptions=False, environ_update=environment)
+        return int(code), str(out), str(err)

@@ -1,0 +1,158 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gives plugins the catalog of the inventory that they run with: the tiers of roles, and the applications.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import typing as t
+
+from ansible.errors import AnsibleError, AnsibleParserError
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.calls import with_named
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, Problem, Unresolved
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.target import cluster_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import MAX_APPLICATIONS, name_faulty_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import Refused
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import as_written, loader_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sizes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Source, build
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, CatalogError, extra_sources, own_sources, shared_defaults
+
+
+class ApplicationError(AnsibleError):
+    """An entry of platform_apps is wrong. Validation has a finding for that, and needs none for each template that has met it."""
+
+
+class Inventory:
+    """Variables that are the same on all hosts, from wherever a plugin runs: a task, or a play's pattern of hosts."""
+
+    def __init__(self, variables: t.Mapping[str, t.Any], templar: t.Any) -> None:
+        self.groups: t.Mapping[str, t.Sequence[str]] = variables.get("groups") or {}
+        self.variables, self.templar = variables, templar
+        hosts, hostvars = self.groups.get("all"), variables.get("hostvars")
+        if "inventory_hostname" not in variables and hosts and hasattr(hostvars, "raw_get"):
+            try:
+                self.variables = {**t.cast(t.Any, hostvars).raw_get(hosts[0]), "hostvars": hostvars}
+            except AnsibleParserError:
+                name_faulty_file(variables, loader_of(templar))
+                raise
+            self.templar = templar.copy_with_new_env(available_variables=self.variables)
+
+    def value(self, name: str, default: t.Any) -> t.Any:
+        found = self.templar.template(self.variables[name]) if name in self.variables else None
+        return default if found is None else found
+
+    def applications(self) -> dict[str, t.Any]:
+        """platform_apps by name. Their keys may still be templates."""
+        given = self.outer(self.variables.get("platform_apps")) or {}
+        if not isinstance(given, t.Mapping):
+            raise CatalogError("platform_apps", f"a {type(given).__name__}", "that is no dictionary", "a dictionary of applications by name")
+        if len(given) > MAX_APPLICATIONS:
+            raise CatalogError("platform_apps", f"{len(given)} applications", "that is too many", f"a dictionary of at most {MAX_APPLICATIONS}")
+        return {str(name): entry for name, entry in given.items()}
+
+    def application(self, name: str, keys: t.Container[str]) -> t.Any:
+        """An entry of platform_apps with these keys resolved. The others may need the variables of a role, or of another host."""
+        applications = self.applications()
+        entry = self.outer(applications[name])
+        if not isinstance(entry, t.Mapping):
+            return entry
+        if "uses" in entry and "secrets" not in keys:
+            entry = {**entry, "uses": external.left_out(entry["uses"])}
+        found = dict(entry)
+        for key, value in entry.items():
+            if key in keys and value is not None:
+                found[key] = as_written(loader_of(self.templar), self.resolved(value), key, nulls=key == "env")
+        if "uses" in keys:
+            found["uses"] = with_named(found.get("uses"), entry.get("env"), applications)
+        return found
+
+    def resolved(self, value: t.Any) -> t.Any:
+        """The error of a template may quote a secret, so only the name of an undefined variable is kept."""
+        try:
+            return self.templar.template(value)
+        except Exception as error:  # filters and lookups raise anything
+            undefined = re.search(r"'\w+' is undefined", str(error))
+            return Unresolved(undefined[0] if undefined else type(error).__name__)
+
+    def outer(self, value: t.Any) -> t.Any:
+        return self.templar.template(value) if isinstance(value, str) else value
+
+    def flag(self, host: str, name: str) -> bool | None:
+        """A boolean variable as the inventory has it for one host. Validation reports a value that is no boolean."""
+        found = (self.variables.get("hostvars") or {}).get(host, {}).get(name)
+        if found is None:
+            found = shared_defaults().get(name)
+            if other := re.fullmatch(r"\{\{ (\w+) \}\}", str(found)):
+                return self.flag(host, other[1])
+        return None if found is None else boolean(found, strict=False)
+
+    def stated(self, host: str, names: t.Sequence[str]) -> dict[str, t.Any]:
+        """Those of these variables that the inventory sets for a host. Ansible collects a host's variables at each access, so they are kept with hostvars."""
+        hostvars = self.variables.get("hostvars") or {}
+        kept: dict[tuple[str, ...], dict[str, t.Any]] = getattr(hostvars, "__dict__", {}).setdefault("_platform_stated", {})
+        if (host, *names) not in kept:
+            variables, found = hostvars.get(host, {}), {}
+            for name in names:
+                # A template may raise anything. Validation reports it.
+                with contextlib.suppress(Exception):
+                    if name in variables:
+                        found[name] = str(variables[name])
+            kept[host, *names] = found
+        return kept[host, *names]
+
+
+def sources_of(inventory: Inventory) -> list[Source]:
+    """The tiers that come from roles."""
+    return [*own_sources(), *extra_sources(inventory.value("platform_extra_tiers", {}))]
+
+
+def clusters_of(inventory: Inventory) -> tuple[dict[str, dict[str, t.Any]], list[Problem]]:
+    """The entries of platform_kubernetes that can be read, and what is wrong with the others. Raises CatalogError."""
+    given, found, wrong = inventory.value("platform_kubernetes", {}), {}, []
+    if not isinstance(given, t.Mapping):
+        raise CatalogError("platform_kubernetes", f"a {type(given).__name__}", "that is no dictionary", "a dictionary of clusters by name")
+    for name, entry in given.items():
+        try:
+            found[str(name)] = cluster_of(str(name), entry, str(inventory.value("platform_name", shared_defaults()["platform_name"])))
+        except Refused as refused:
+            wrong.append(Problem(str(name), refused.below.lstrip("."), refused.value, refused.problem, refused.accepted, "APP_CLUSTER", "platform_kubernetes"))
+    return found, wrong
+
+
+def with_sizes(catalog: Catalog, inventory: Inventory) -> Catalog:
+    names = sizes.variables_of(catalog)
+    return sizes.fitted(catalog, lambda host: inventory.stated(host, names), shared_defaults()[sizes.RESERVE])
+
+
+def survey(inventory: Inventory) -> tuple[Catalog, list[Problem]]:
+    """The catalog, and what is wrong with the applications as tiers. Raises CatalogError."""
+    sources = sources_of(inventory)
+    given = {name: inventory.application(name, SHAPING) for name in inventory.applications()}
+    clusters, wrong = clusters_of(inventory)
+    if not given:
+        return with_sizes(build(sources, inventory.groups, inventory.flag), inventory), wrong
+    images, domain = inventory.value("platform_images", {}), inventory.value("platform_domain", "")
+    catalog, misfits = with_applications(sources, given, os.path.join(ROLES, "app"), inventory.groups, images, domain, inventory.flag, clusters)
+    return with_sizes(catalog, inventory), [*wrong, *misfits]
+
+
+def catalog_of(variables: t.Mapping[str, t.Any], templar: t.Any) -> Catalog:
+    """The catalog for a plugin's variables. Raises AnsibleError. Empty while a playbook is read, when there are no hosts yet."""
+    inventory = Inventory(variables, templar)
+    if not inventory.groups.get("all"):
+        return {}
+    catalog, wrong = survey(inventory)
+    if wrong:
+        raise ApplicationError("\n".join(map(str, wrong)))
+    return catalog

@@ -1,0 +1,62 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The IPv4 addresses of hosts. A DNS name is resolved once a run, on the controller.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import os
+import re
+import socket
+import typing as t
+
+from ansible.errors import AnsibleFilterError
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
+
+NAME = re.compile(r"(?=.{1,253}$)(?:[A-Za-z0-9_-]{1,63}\.)*[A-Za-z][A-Za-z0-9_-]{0,62}\.?")
+
+
+def ask_dns(name: str) -> str:
+    """The name's address, or the name itself where it has none or several."""
+    try:
+        found = {str(row[4][0]) for row in socket.getaddrinfo(name, None, socket.AF_INET, socket.SOCK_STREAM)}
+    except (OSError, UnicodeError):
+        return name
+    return found.pop() if len(found) == 1 else name
+
+
+@functools.cache
+def ipv4(address: str) -> str:
+    """Anything but a DNS name is returned as it is. All tasks of a run get the first answer, which Ansible's temporary directory keeps as a link."""
+    if not NAME.fullmatch(address):
+        return address
+    link = os.path.join(run_directory(), f"address-{address[:240]}")
+    if not os.path.islink(link):
+        with contextlib.suppress(FileExistsError):
+            os.symlink(ask_dns(address), link)
+    return os.readlink(link)
+
+
+def addresses(hosts: t.Any, hostvars: t.Any) -> list[str]:
+    """Return the address of each host, in order."""
+    if isinstance(hosts, str) or not hasattr(hosts, "__iter__"):
+        raise AnsibleFilterError(f"addresses expects a list of inventory host names, got {hosts!r}")
+    result = []
+    for host in hosts:
+        try:
+            variables = hostvars[host]
+        except KeyError:
+            raise AnsibleFilterError(f"addresses: {host!r} is not a host of this inventory") from None
+        name = next((name for name in ("platform_address", "ansible_host") if name in variables), "")
+        result.append(ipv4(str(variables[name] if name else host)))
+    return result
+
+
+# The virtual address of a single edge host that has no spare one. Only that host uses it.
+LOCAL_VIP = "198.19.255.1"

@@ -1,0 +1,101 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the descriptors of the collection's roles, and of those in platform_extra_tiers."""
+
+from __future__ import annotations
+
+import functools
+import importlib
+import os
+import re
+import typing as t
+
+import yaml
+from ansible import constants as C
+from ansible.errors import AnsibleError
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import problems
+
+COLLECTION = "novacorrente.platform"
+ROLES = os.path.normpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "..", "roles"))
+DESCRIPTOR_FILE = os.path.join("meta", "tier.yml")
+TIER_NAME = re.compile(r"[a-z][a-z0-9_]{0,31}")
+
+
+class CatalogError(AnsibleError):
+    """The variable ``variable`` of the inventory, whose value is ``value``, does not give a tier."""
+
+    def __init__(self, variable: str, value: object, problem: str, accepted: str) -> None:
+        super().__init__(f"{variable} is {value!r}: {problem}. Accepted is {accepted}.")
+        self.variable, self.value, self.problem, self.accepted = variable, value, problem, accepted
+
+
+def read_source(name: str, role: str, path: str) -> Source:
+    with open(os.path.join(path, DESCRIPTOR_FILE), encoding="utf-8") as stream:
+        descriptor = yaml.load(stream, Loader=LOADER)
+    tasks = os.path.join(path, "tasks")
+    hooks = sorted(file.removesuffix(".yml") for file in os.listdir(tasks) if file.endswith(".yml")) if os.path.isdir(tasks) else []
+    return Source(name, role, path, {} if descriptor is None else descriptor, tuple(hooks))
+
+
+@functools.cache
+def own_sources() -> tuple[Source, ...]:
+    """The tiers of this collection. A unit test checks their descriptors."""
+    names = sorted(name for name in os.listdir(ROLES) if os.path.isfile(os.path.join(ROLES, name, DESCRIPTOR_FILE)))
+    return tuple(read_source(name, f"{COLLECTION}.{name}", os.path.join(ROLES, name)) for name in names)
+
+
+@functools.cache
+def shared_defaults() -> dict[str, t.Any]:
+    """The defaults of the role platform, which hostvars lacks."""
+    with open(os.path.join(ROLES, "platform", "defaults", "main.yml"), encoding="utf-8") as stream:
+        return dict(yaml.load(stream, Loader=LOADER))
+
+
+def find_role(role: str) -> tuple[str, str] | None:
+    """What include_role takes for a role, and its directory. Roles outside collections go by path: the playbooks are not beside them."""
+    parts = role.split(".")
+    if len(parts) == 3 and all(part.isidentifier() for part in parts):
+        try:
+            (collection, *_others) = importlib.import_module(f"ansible_collections.{parts[0]}.{parts[1]}").__path__
+        except ImportError:
+            return None
+        path = os.path.join(collection, "roles", parts[2])
+        return (role, path) if os.path.isdir(path) else None
+    for folder in ["roles", *C.config.get_config_value("DEFAULT_ROLES_PATH"), "."]:
+        path = os.path.abspath(os.path.join(folder, os.path.expanduser(role)))
+        if os.path.isdir(path):
+            return path, path
+    return None
+
+
+@functools.cache
+def extra_source(name: str, role: str) -> Source:
+    """A tier from a role outside the collection."""
+    variable = f"platform_extra_tiers.{name}"
+    if not TIER_NAME.fullmatch(name) or any(name == source.name for source in own_sources()):
+        raise CatalogError(variable, role, f"{name!r} cannot name a tier", "a new name of at most 32 small letters, digits and underscores")
+    found = find_role(role)
+    if found is None:
+        raise CatalogError(variable, role, "there is no such role", "a role in ./roles or roles_path, a role of a collection, or a path")
+    try:
+        source = read_source(name, *found)
+        wrong = problems(source.descriptor)
+    except (OSError, yaml.YAMLError) as error:
+        raise CatalogError(variable, role, f"its {DESCRIPTOR_FILE} cannot be read ({error})", "a role with a tier descriptor") from error
+    if not wrong and source.descriptor.get("kind") != "service":
+        wrong = [f"the role has no tasks/{hook}.yml" for hook in ("main", "gate") if hook not in source.hooks]
+    if not wrong and (source.descriptor.get("backup") or {}).get("driver"):
+        wrong = ["backup.driver names the driver of one of the collection's own tiers"]
+    if wrong:
+        raise CatalogError(variable, role, f"its {DESCRIPTOR_FILE} is not valid ({'; '.join(wrong)})", "a descriptor as in docs/reference/tier-descriptor.md")
+    return source
+
+
+def extra_sources(extra: t.Any) -> list[Source]:
+    if not isinstance(extra, t.Mapping):
+        raise CatalogError("platform_extra_tiers", extra, "that is no dictionary", "a dictionary of tier names and roles")
+    return [extra_source(str(name), str(role)) for name, role in extra.items()]

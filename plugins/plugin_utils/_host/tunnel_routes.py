@@ -1,0 +1,79 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which host's SSH connection leads to which address. module_utils/_base/tunnel.py uses the result.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import ipaddress
+import json
+import os
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import tunnel
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, write_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ssh
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, managed_hosts
+
+
+def is_public(address: str) -> bool:
+    try:
+        return ipaddress.ip_address(address).is_global
+    except ValueError:
+        return True
+
+
+def routes_of(own: t.Mapping[str, str], shared: t.Iterable[str], edge: t.Sequence[str], ops: t.Sequence[str]) -> dict[str, list[str]]:
+    """``own`` has each host's address, which is reached on that host itself. ``shared`` are the virtual addresses before the edge.
+
+    A public one is asked directly, as its clients do: a connection through a host would end when that host reboots.
+    """
+    routes = {address: [host] for host, address in own.items()}
+    # The virtual address of a single edge host may exist only there.
+    through = list(edge) if len(edge) == 1 else list(dict.fromkeys([*ops, *edge]))
+    for address in shared:
+        if through and not is_public(address):
+            routes.setdefault(address, through)
+    return routes
+
+
+def routes_file(inventory: Inventory, catalog: Catalog) -> str:
+    """Written once a run."""
+    folder = os.path.join(run_directory(), "tunnel")
+    path = os.path.join(folder, "routes.json")
+    if os.path.exists(path):
+        return path
+    hostvars = inventory.variables["hostvars"]
+    managed = list(managed_hosts(catalog, inventory.groups))
+    hosts = []
+    for name in managed:
+        command = ssh.command(hostvars[name])
+        sockets = os.path.expanduser(str(ssh.setting("control_path_dir", hostvars[name])))
+        os.makedirs(sockets, 0o700, exist_ok=True)
+        # The path of a socket has at most about 100 characters.
+        key = hashlib.sha256(json.dumps([os.getcwd(), command]).encode()).hexdigest()[:10]
+        hosts.append(tunnel.Host(name, command, os.path.join(sockets, f"t{key}"))._asdict())
+    edge = [host for entry in catalog.values() if entry["kind"] == "edge" for host in entry["hosts"]]
+    shared = [str(inventory.value(name, "")) for name in ("platform_vip", "platform_s3_address")]
+    routes = routes_of(dict(zip(managed, addresses(managed, hostvars), strict=True)), shared, edge, inventory.groups.get("ops", ()))
+    os.makedirs(folder, exist_ok=True)
+    with contextlib.suppress(FileExistsError):
+        os.symlink(os.path.realpath(tunnel.__file__), os.path.join(folder, "sitecustomize.py"))
+    # Paths in the inventory's SSH options are relative to the project, and modules run in another directory.
+    write_file(path, TreeFile("routes.json", json.dumps({"hosts": hosts, "routes": routes, "directory": os.getcwd()}).encode(), "0600"), None)
+    return path
+
+
+def environment_of(file: str) -> dict[str, str]:
+    """With it, a Python process connects through the tunnel, and past any HTTP proxy."""
+    paths = [os.path.dirname(file), *filter(None, [os.environ.get("PYTHONPATH")])]
+    direct = [*tunnel.tunnel_of(file, os.getpid()).routes, *filter(None, [os.environ.get("no_proxy") or os.environ.get("NO_PROXY")])]
+    return {tunnel.VARIABLE: file, "PYTHONPATH": os.pathsep.join(paths), "no_proxy": ",".join(direct), "NO_PROXY": ",".join(direct)}

@@ -1,7 +1,0 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
-# SPDX-License-Identifier: GPL-3.0-or-later
-"""What operators write in an inventory, turned into what roles and generated files need.
-
-Private to this collection.
-"""

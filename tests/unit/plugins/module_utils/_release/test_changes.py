@@ -1,0 +1,70 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a plan says about changed files."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe, describe_tree
+
+OLD, NEW = "a" * 64, "b" * 64
+COMPOSE = """# Managed by somebody
+services:
+  mongodb:
+    image: {image}
+    mem_limit: {memory}
+    ports: ["192.0.2.1:80:80"]
+    volumes:
+      - ./config:/config:ro
+{volume}    environment:
+      SETTING: "{setting}"
+      MONGODB_PASSWORD: {password}
+"""
+
+
+def compose(image=f"192.0.2.1:5000/mongodb@sha256:{OLD}", memory="512m", volume="", setting="one", password="hunter1"):
+    return COMPOSE.format(image=image, memory=memory, volume=volume, setting=setting, password=password)
+
+
+@pytest.mark.parametrize(
+    ("path", "old", "new", "reasons"),
+    [
+        ("compose.yml", compose(), compose(image=f"192.0.2.1:5000/mongodb@sha256:{NEW}"), ["image mongodb aaaaaaaaaaaa -> bbbbbbbbbbbb"]),
+        (
+            "compose.yml",
+            compose(image=f"r.example:5000/x/mongodb:8.0.3@sha256:{OLD}"),
+            compose(image=f"r.example:5000/x/mongodb:8.0.4@sha256:{NEW}", memory="1g"),
+            ["image mongodb 8.0.3 (aaaaaaaaaaaa) -> 8.0.4 (bbbbbbbbbbbb)", "compose.yml: mongodb.mem_limit 512m -> 1g"],
+        ),
+        ("compose.yml", compose(image="mongo:8.0.3"), compose(image="mongo:8.0.4"), ["image mongodb mongo:8.0.3 -> mongo:8.0.4"]),
+        ("compose.yml", compose(), compose(volume="      - ./data:/data\n"), ["compose.yml: mongodb.volumes with ./data:/data"]),
+        ("compose.yml", compose(volume="      - ./data:/data\n"), compose(), ["compose.yml: mongodb.volumes without ./data:/data"]),
+        ("compose.yml", compose(), compose(setting="two"), ["compose.yml: mongodb.environment.SETTING one -> two"]),
+        ("compose.yml", compose(), compose(password="hunter2"), ["compose.yml: mongodb.environment.MONGODB_PASSWORD changed"]),
+        ("config/redis.conf", "maxmemory 256mb\nsave 1\n", "maxmemory 200mb\nsave 1\n", ["config/redis.conf: maxmemory 256mb -> 200mb"]),
+        ("config/redis.conf", 'save ""\n', "save 60 1\n", ["config/redis.conf: save (empty) -> 60 1"]),
+        ("config/redis.conf", "requirepass hunter1\n", "requirepass hunter2\n", ["config/redis.conf: requirepass changed"]),
+        ("users.conf", "default on >hunter1\n", "default on >hunter2\n", ["users.conf: default changed"]),
+        ("x.conf", "uri = mongodb://a:hunter1@h\n", "uri = mongodb://a:hunter2@h\n", ["x.conf: uri changed"]),
+        ("x.yml", "login: {name: a, password: hunter1}\n", "login: {name: a, password: hunter2}\n", ["x.yml: login changed"]),
+        ("x.yml", "a:\n- b: 1\n- b: 2\nc: 1\n", "a:\n- b: 1\n- b: 3\nc: 1\n", ["x.yml: a.b 2 -> 3"]),
+        ("mongod.conf", "storage:\n  wiredTiger:\n    size: 1\n", "storage:\n  wiredTiger:\n    size: 2\n", ["mongod.conf: storage.wiredTiger.size 1 -> 2"]),
+        ("x.conf", "a 1\nb 1\nc 1\nd 1\ne 1\n", "a 2\nb 2\nc 2\nd 2\ne 2\n", ["x.conf: a 1 -> 2, b 1 -> 2, c 1 -> 2, and 2 more"]),
+        ("x.yml", "a:\n- 1\n- 2\nb: 1\n", "a:\n- 2\n- 1\nb: 2\n", ["x.yml: a in another order, b 1 -> 2"]),
+        ("x.conf", "a 1\n# one\n", "a 1\n# two\n", ["x.conf: 2 lines"]),
+        ("x.conf", "a 1\n", f"a {'2' * 60}\n", [f"x.conf: a 1 -> {'2' * 37}..."]),
+        ("start.sh", "a 1\n", "a 2\n", ["start.sh: 2 lines"]),
+        ("x.conf", "a 1\n", "a 2\n" * 20000, ["x.conf: 2 lines"]),
+    ],
+)
+def test_reasons(path, old, new, reasons):
+    found = describe(path, old.encode(), new.encode())
+    assert "hunter" not in str(found)
+    assert found == reasons
+
+
+def test_a_tree_is_compared_file_by_file():
+    before = [TreeFile("a.conf", b"x 1\n"), TreeFile("gone", b""), TreeFile("secrets/key", b"old", "0400", True), TreeFile("same", b"1")]
+    after = [TreeFile("a.conf", b"x 2\n"), TreeFile("secrets/key", b"new", "0400", True), TreeFile("same", b"1"), TreeFile("come", b"")]
+    assert describe_tree(before, after) == ["a.conf: x 1 -> 2", "secrets/key: changed", "come: new", "gone: removed"]

@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a host takes from an image's files: assets, the first content of a volume, and a user's name."""
+
+from __future__ import annotations
+
+import io
+import os
+import tarfile
+import zipfile
+
+import pytest
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import tree
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import assets, volumes
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.from_image import with_entry
+
+ME = tree.Owner(os.getuid(), os.getgid())
+
+
+def archive(*entries):
+    """Each entry is a name, and bytes for a file, None for a directory, or the target of a link."""
+    stream = io.BytesIO()
+    with tarfile.open(fileobj=stream, mode="w") as made:
+        for name, content in entries:
+            item = tarfile.TarInfo(name)
+            item.mode = 0o4755
+            if isinstance(content, bytes):
+                item.size = len(content)
+            else:
+                item.type, item.linkname = (tarfile.SYMTYPE, content) if content else (tarfile.DIRTYPE, "")
+            made.addfile(item, io.BytesIO(content) if isinstance(content, bytes) else None)
+    return tarfile.open(fileobj=io.BytesIO(stream.getvalue()), mode="r|")
+
+
+@pytest.mark.parametrize(
+    "path",
+    [
+        "usr/share/nginx/html/assets/index-BxK3_a9f.js",
+        "usr/share/nginx/html/assets/About-qwertzui.js",
+        "usr/share/nginx/html/assets/logo-D-1xAb_c.svg",
+        "usr/share/nginx/html/chunk-ABCD2345.js",
+        "app/build/static/js/main.3f2a9c1b.chunk.js",
+        "app/.next/static/chunks/app/[slug]/page-abc123def4567890.js",
+        "app/.next/static/css/abc123def4567890.css",
+        "app/.output/public/_nuxt/BxK3_a9f.js",
+        "app/build/client/_app/immutable/chunks/BxK3_a9f.js",
+        "srv/server/staticfiles/admin/css/base.3f2a9c1b4d5e.css",
+        "var/www/html/public/vendor/x/app.3f2a9c1b4d5e.css",
+        f"rails/public/assets/application-{'a1' * 32}.js",
+    ],
+)
+def test_hashed_files_of_the_usual_frameworks_are_kept(path):
+    assert assets.key_of(path) == os.path.basename(path)
+
+
+@pytest.mark.parametrize(
+    "path",
+    [
+        "usr/share/nginx/html/main.js",
+        "app/static/bootstrap.min.css",
+        "app/public/users-20240101.json",
+        "app/dist/ValidationError.js",
+        "app/dist/auth.Services.js",
+        "app/build/oauth2Config.js",
+        "usr/share/nodejs/jest/build/chunk-ABCD2345.js",
+        "app/dist/assets/index-BxK3_a9f.js.map",
+        "app/.next/server/chunks/abc123def4567890.js",
+        "app/build/server/assets/index-BxK3_a9f.js",
+        "app/node_modules/vite/dist/chunks/dep-BxK3_a9f.js",
+        "usr/lib/python3/site-packages/x/static/app.3f2a9c1b4d5e.js",
+        "etc/keys/service-account-3f2a9c1b4d5e.json",
+    ],
+)
+def test_other_files_are_not(path):
+    assert assets.key_of(path) == ""
+
+
+def test_the_store_has_the_files_of_the_images_that_are_left(tmp_path, monkeypatch):
+    monkeypatch.setattr(assets, "ROOT", ME)
+    jar = io.BytesIO()
+    with zipfile.ZipFile(jar, "w") as made:
+        made.writestr("BOOT-INF/classes/static/main.22222222.js", "two")
+    both, build = ("html/both.33333333.js", b"both"), ("app/.next/static/AbCdEfGhIjKlMnOpQrStU/_buildManifest.js", b"next")
+    store = assets.Store(str(tmp_path))
+    store.add("a@sha256:1", archive(("html/main.11111111.js", b"one"), both, ("html/link.44444444.js", "/etc/shadow")))
+    store.add("a@sha256:2", archive(("app/app.jar", jar.getvalue()), both, build, ("app/broken.jar", b"no")))
+    assert len(os.listdir(store.files)) == 4
+    store.keep_only(["a@sha256:2"])
+    kept = {path.name: path.read_text() for path in (tmp_path / "assets/files").iterdir()}
+    assert kept == {"main.22222222.js": "two", "both.33333333.js": "both", "AbCdEfGhIjKlMnOpQrStU--_buildManifest.js": "next"}
+    assert (store.has("a@sha256:1"), store.has("a@sha256:2")) == (False, True)
+
+
+def test_a_volume_is_there_whole_or_not_at_all_and_nothing_leaves_it(tmp_path):
+    outside, directory = tmp_path / "outside", tmp_path / "data/themes"
+    outside.mkdir()
+    entries = [("themes", None), ("themes/a", None), ("themes/a/b", b"b"), ("themes/out", str(outside)), ("themes/out/c", b"c"), ("themes/../../d", b"d")]
+    volumes.NewVolume(str(directory), ME).fill(archive(("themes", None), ("themes/half", b"")), as_root=False)
+    assert not directory.exists()
+    volume = volumes.NewVolume(str(directory), ME)
+    volume.fill(archive(*entries, ("themes/out", b"over the link")), as_root=False)
+    volume.finish()
+    assert sorted(str(path.relative_to(tmp_path)) for path in tmp_path.rglob("*")) == [
+        "data",
+        *(f"data/themes{below}" for below in ("", "/a", "/a/b", "/out")),
+        "outside",
+    ]
+    assert (directory / "a/b").stat().st_mode & 0o7777 == 0o755
+
+
+@pytest.mark.parametrize(
+    ("text", "added"),
+    [("root:x:0:0::/:/sh", "\napp:x:7:rest\n"), ("app:x:1:1::/:/sh\n", "platform-app:x:7:rest\n"), ("node:x:7:7::/:/sh\n", "")],
+)
+def test_a_user_gets_a_name_that_is_free(text, added):
+    assert with_entry(text, "7", "rest") == text + added

@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which members stop.yml, rebuild.yml and remove_host.yml take down."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.stores import backups
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import build, unplaced
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import teardown
+
+GROUPS = {"edge": ["a"], "api": ["a"], "ops": ["c"], **dict.fromkeys(["mongodb", "redis", "neo4j", "minio"], ["b"])}
+CATALOG = build(own_sources(), GROUPS)
+
+
+@pytest.mark.parametrize(
+    ("asked", "tiers"),
+    [(["neo4j"], ["neo4j", "applier"]), (["minio", "edge"], ["edge", "minio"]), (["all"], ["api", "edge", "neo4j", "applier", "mongodb", "redis", "minio"])],
+)
+def test_clients_stop_first(asked, tiers):
+    assert teardown.stop(CATALOG, asked) == {"problems": [], "tiers": tiers}
+
+
+@pytest.mark.parametrize(("asked", "told"), [([], "stop_tier is not set"), (["redis", "mongo"], "stop_tier is redis, mongo. Accepted are all, or")])
+def test_a_tier_to_stop_must_exist(asked, told):
+    assert told in teardown.stop(CATALOG, asked)["problems"][0]
+
+
+@pytest.mark.parametrize(
+    ("outbox", "asked", "tiers", "refused"),
+    [
+        (True, ["mongodb"], ["neo4j", "mongodb"], False),
+        (False, ["mongodb"], ["mongodb"], False),
+        (True, ["minio"], ["minio"], False),
+        (True, ["neo4j"], ["neo4j"], True),
+        (True, [], [], True),
+        (True, ["edge"], [], True),
+    ],
+)
+def test_a_graph_is_emptied_only_where_it_follows_from_the_rebuilt_tier(outbox, asked, tiers, refused):
+    answer = teardown.rebuild(CATALOG, backups(CATALOG, lambda _name: outbox, lambda _host, _name: None), asked)
+    assert (answer["tiers"], bool(answer["problems"])) == (tiers, refused)
+
+
+def removal(host, *present):
+    return teardown.removal(unplaced(own_sources()), CATALOG, GROUPS, host, present)
+
+
+def test_a_member_of_mongodb_runs_until_its_set_lets_it_go():
+    answer = removal("d", "mongodb", "redis", "shop", "edge")
+    assert (answer["problems"], answer["first"], answer["forget"]) == ([], ["edge", "shop", "redis"], ["redis"])
+    assert {"docker-registry.service", "platform-exporter.service"} <= set(answer["units"])
+
+
+@pytest.mark.parametrize(("host", "present", "told"), [("a", [], "groups edge, api."), ("c", [], "groups ops."), ("d", ["minio"], "can be replaced")])
+def test_a_host_that_cannot_go(host, present, told):
+    assert told in removal(host, *present)["problems"][0]
