@@ -10,7 +10,7 @@ import typing as t
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.preflight import judge_clock
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import judge_clock
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import check_preflight_result

@@ -262,6 +262,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate import
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import fetch as mongodb_fetch
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import gate as mongodb
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import snapshot as mongodb_snapshot
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.settings import key_file_keys
 
 
@@ -309,13 +310,13 @@ def main() -> t.NoReturn:
         login = {"username": params["login_user"], "password": params["login_password"], "authSource": params["login_database"]} if params["login_user"] else {}
         look = mongodb_fetch.Fetcher(members, login, *common)
 
-    def evaluate(snapshot: mongodb.Snapshot, question: contract.Question, earlier: contract.Earlier[mongodb.Snapshot]) -> contract.Evaluation:
+    def evaluate(snapshot: mongodb_snapshot.Snapshot, question: contract.Question, earlier: contract.Earlier[mongodb_snapshot.Snapshot]) -> contract.Evaluation:
         seen = mongodb.evaluate(snapshot, question, earlier, limits)
         if module.check_mode and params["probe"]:
             return dataclasses.replace(seen, observed={**seen.observed, "probe": "left out in check mode"})
         return seen
 
-    def fetch() -> mongodb.Snapshot:
+    def fetch() -> mongodb_snapshot.Snapshot:
         return look.look_and_probe(gate.question_of(params), limits, params["probe_database"])
 
     try:

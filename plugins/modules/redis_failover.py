@@ -130,201 +130,16 @@ masters:
     queue: {old: data1, new: data3, outage: 1.312}
 """
 
-import contextlib
 import functools
 import os
-import time
-import typing as t
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.addresses import split
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._redis import fetch
-from ansible_collections.novacorrente.platform.plugins.module_utils._redis.gate import MASTER, Limits, Snapshot, View, is_candidate, is_fit, trouble, view_of
-
-if not fetch.REDIS_ERROR:
-    from redis.exceptions import RedisError, ResponseError
-
-# Seconds for which the old master holds back writes at most. It is told anew while the change lasts, so they count from the end of this module.
-PAUSE = 15.0
-# Seconds that replicas have for the last bytes, while no writes are made.
-CATCH_UP = 3.0
-# Seconds that the Sentinels have to make a replica the master. They give up after their failover-timeout, 10 s in role redis.
-PROMOTION = 12.0
-# Seconds until all replicas are in sync, before and after.
-PATIENCE = 60.0
-# Seconds until they are in a rehearsal, long before the member's turn. One that is late for a moment is no reason to refuse a rollout.
-REHEARSAL = 10.0
-POLL = 0.05
-CHANNEL = "platform:hand-over"
-PROBE_KEY = "platform:gate"
-LIMITS = Limits()
-
-
-class FailoverError(Exception):
-    """The master was not changed, or not to its end; the text is for the user."""
-
-
-class Failover:
-    """Has another server than ``member`` be the master of the replication ``name``. ``members`` are addresses by name."""
-
-    def __init__(self, name: str, member: str, members: t.Mapping[str, str], look: fetch.Look, notice: float = 0.0) -> None:
-        self.notice = notice
-        self.name = name
-        self.member = member
-        self.members = members
-        self.look = look
-        self.own = look.servers[member]
-        self.new = ""
-
-    def run(self, check: bool) -> dict[str, t.Any] | None:
-        """None where there is nothing to give away, or nobody to take it. Raises FailoverError."""
-        if len(self.members) == 1:
-            return None
-        own = self.look.server(self.member)
-        if not own.answered and not own.refused:
-            # One that hangs has nothing to give away once the Sentinels have replaced it.
-            self.wait(self.unreplaced, PATIENCE)
-        if own.role != MASTER:
-            return None
-        if check:
-            self.wait(self.unready, REHEARSAL)
-            return {"old": self.member, "new": self.new, "outage": 0.0}
-        try:
-            self.wait(self.unready, PATIENCE)
-            with self.announced():
-                begin = time.monotonic()
-                self.pause()
-                if not self.new:
-                    self.hand_over()
-                self.follow()
-            self.wait(self.unwritable, PATIENCE)
-            outage = time.monotonic() - begin
-            self.wait(self.unsettled, PATIENCE)
-        except (RedisError, OSError) as exc:
-            raise FailoverError(fetch.plain(exc)) from exc
-        return {"old": self.member, "new": self.new, "outage": round(outage, 3)}
-
-    @contextlib.contextmanager
-    def announced(self) -> t.Iterator[None]:
-        """Proxies count the subscribers of a channel. That concerns this server only, and ends with this process."""
-        with contextlib.closing(self.own.pubsub()) as subscription:
-            if self.notice:
-                subscription.subscribe(CHANNEL)
-                subscription.get_message(timeout=CATCH_UP)
-                time.sleep(self.notice)
-            yield
-
-    def pause(self) -> None:
-        self.own.execute_command("CLIENT", "PAUSE", int(PAUSE * 1000), "WRITE")
-
-    def hand_over(self) -> None:
-        """Have the Sentinels change the master, once no replica misses anything. Where they do not, the old one goes on."""
-        try:
-            self.wait(self.behind, CATCH_UP)
-            snapshot = self.look.fetch()
-            fit = [sentinel.name for sentinel in snapshot.sentinels if is_fit(sentinel, view_of(snapshot))]
-            try:
-                # The one that leads the change tells clients of it last, and clients ask the first of the list first.
-                self.look.sentinels[fit[-1]].execute_command("SENTINEL", "FAILOVER", self.name)
-            except ResponseError as exc:
-                # One that is under way already will do.
-                if "INPROG" not in str(exc):
-                    raise
-            self.wait(self.unnamed, PROMOTION)
-        finally:
-            if not self.new:
-                with contextlib.suppress(RedisError, OSError):
-                    self.own.execute_command("CLIENT", "UNPAUSE")
-
-    def follow(self) -> None:
-        """Make the old master a replica, and have its clients look for the new one.
-
-        A Sentinel does the same, but only 8 to 18 seconds later, and until then the old master must not take writes.
-        """
-        host, port = split(self.members[self.new])
-        with self.own.pipeline(transaction=True) as pipeline:
-            pipeline.execute_command("REPLICAOF", host, port)
-            pipeline.execute_command("CONFIG", "REWRITE")
-            pipeline.execute_command("CLIENT", "KILL", "TYPE", "normal")
-            pipeline.execute_command("CLIENT", "KILL", "TYPE", "pubsub")
-            pipeline.execute_command("CLIENT", "UNPAUSE")
-            pipeline.execute()
-
-    def see(self) -> tuple[Snapshot, View]:
-        snapshot = self.look.fetch()
-        return snapshot, view_of(snapshot)
-
-    # What is waited for: each says what is missing.
-
-    def unreplaced(self) -> str:
-        _snapshot, view = self.see()
-        return f"{self.member} does not answer, and the Sentinels have it as the master" if view.named == self.member else ""
-
-    def unready(self) -> str:
-        snapshot, view = self.see()
-        if not view.named:
-            return "the Sentinels name no master, or different ones"
-        if view.named != self.member:
-            # They made another the master, and this one has not heard of it: an earlier run may have been killed here.
-            self.new = view.named if view.named in self.members else ""
-            return "" if self.new else f"the Sentinels' master {view.named} is none of the members"
-        replicas = [server for server in snapshot.servers if server.answered and server.name != self.member]
-        for server in replicas:
-            for _code, text in trouble(server, view, LIMITS):
-                return f"{server.name} {text[0].lower()}{text[1:].rstrip('.')}"
-        known = [sentinel for sentinel in snapshot.sentinels if is_fit(sentinel, view)]
-        if not all(any(is_candidate(sentinel.replicas.get(server.name)) for server in replicas) for sentinel in known):
-            return "the Sentinels have no replica that they would make the master"
-        return ""
-
-    def behind(self) -> str:
-        self.pause()
-        snapshot, _view = self.see()
-        own = next(server for server in snapshot.servers if server.name == self.member)
-        late = [server.name for server in snapshot.servers if server.answered and (server.offset < own.offset or not own.answered)]
-        return f"{', '.join(late)} does not have all of the master's data" if late else ""
-
-    def unnamed(self) -> str:
-        self.pause()
-        _snapshot, view = self.see()
-        if view.named in ("", self.member) or view.named not in [master.name for master in view.masters]:
-            return "the Sentinels have made no other server the master"
-        self.new = view.named
-        return ""
-
-    def unwritable(self) -> str:
-        try:
-            self.look.servers[self.new].set(PROBE_KEY, "", px=1000)
-        except (RedisError, OSError) as exc:
-            return f"the new master {self.new} takes no writes: {fetch.plain(exc)}"
-        return ""
-
-    def unsettled(self) -> str:
-        snapshot, view = self.see()
-        for sentinel in snapshot.sentinels:
-            if sentinel.answered and (sentinel.master != self.new or "failover_in_progress" in sentinel.flags):
-                return f"the Sentinel of {sentinel.name} is not through with the change"
-        if view.master is None:
-            return f"{self.new} is not the only master"
-        for server in snapshot.servers:
-            for _code, text in trouble(server, view, LIMITS):
-                return f"{server.name} {text[0].lower()}{text[1:].rstrip('.')}"
-        return ""
-
-    def wait(self, missing: t.Callable[[], str], seconds: float) -> None:
-        """Until nothing is missing. Raises FailoverError with the last words."""
-        deadline = time.monotonic() + seconds
-        while True:
-            text = missing()
-            if not text:
-                return
-            if time.monotonic() >= deadline:
-                raise FailoverError(f"after {seconds:g} s {text}")
-            time.sleep(POLL)
+from ansible_collections.novacorrente.platform.plugins.module_utils._redis.drain import Failover, attempt
 
 
 def main() -> None:
@@ -378,14 +193,6 @@ def main() -> None:
     else:
         said = [f"{result['new']} is the master of {name}; {result['outage']:g} s without one." for name, result in done.items()]
     module.exit_json(changed=bool(done), msg=" ".join(said) or f"{params['member']} has nothing to give away.", masters=done)
-
-
-def attempt(failover: Failover, check: bool) -> dict[str, t.Any] | str | None:
-    """What came of it, or why not: one that fails must not hide the others."""
-    try:
-        return failover.run(check)
-    except FailoverError as exc:
-        return str(exc)
 
 
 if __name__ == "__main__":

@@ -13,7 +13,7 @@ from templates import render
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.processors import capped
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.preflight import judge_memory, judge_size
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import judge_memory, judge_size
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec, tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sizes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import build, unplaced

@@ -25,7 +25,9 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import AFTER, PASS, UNKNOWN, WAIT, Earlier, Question, apply_policy
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.gate import (
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.gate import Limits, Scene, evaluate, needs_probe
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.server import ARBITER, AUTHENTICATION_FAILED, PRIMARY, SECONDARY, brief
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.snapshot import (
     EXPELLED,
     REFUSED,
     UNINITIATED,
@@ -33,19 +35,14 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.gat
     Facts,
     Hello,
     InitialSync,
-    Limits,
     Member,
     Optime,
     Probe,
-    Scene,
     Seat,
     Snapshot,
     Status,
     View,
-    evaluate,
-    needs_probe,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.server import ARBITER, AUTHENTICATION_FAILED, PRIMARY, SECONDARY, brief
 
 try:
     import bson

@@ -4,7 +4,7 @@
 """What must hold of a MongoDB replica set before a member may go, after it came back, and at the end. Pure: snapshot in, verdict out.
 
 Sources, unless a line names another: the manual's pages of replSetGetStatus, replSetGetConfig, hello, replSetStepDown, setFeatureCompatibilityVersion
-and "Replica Set Member States" (https://www.mongodb.com/docs/manual/reference/replica-states/). mongodb_fetch.py makes the snapshots.
+and "Replica Set Member States" (https://www.mongodb.com/docs/manual/reference/replica-states/). fetch.py makes the snapshots.
 
 Private to this collection.
 """
@@ -42,6 +42,18 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.ser
     STARTUP2,
     state_name,
 )
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.snapshot import (
+    EXPELLED,
+    REFUSED,
+    UNINITIATED,
+    UNREACHED,
+    Facts,
+    Member,
+    Seat,
+    Snapshot,
+    Status,
+    View,
+)
 
 # States out of which a member comes by itself.
 TRANSIENT = (STARTUP, RECOVERING, STARTUP2, ROLLBACK)
@@ -49,136 +61,8 @@ TRANSIENT = (STARTUP, RECOVERING, STARTUP2, ROLLBACK)
 # Bytes that a member with all its data is ahead of one that copies them, in what tells its progress.
 COPYING = 1e9
 
-# Why a member's status was not seen.
-UNREACHED = "unreached"
-REFUSED = "refused"
-UNINITIATED = "uninitiated"
-EXPELLED = "expelled"
 
-Optime = t.Tuple[int, int, int]
 """Term, seconds since the epoch, number within the second; they compare in this order."""
-
-
-@dataclasses.dataclass(frozen=True)
-class View:
-    """What one member thinks of another, from heartbeats that may be some seconds old."""
-
-    address: str
-    state: int
-    healthy: bool
-    uptime: float = 0.0
-
-
-@dataclasses.dataclass(frozen=True)
-class InitialSync:
-    failed_attempts: int
-    bytes_total: int
-    bytes_copied: int
-
-
-@dataclasses.dataclass(frozen=True)
-class Status:
-    """A member's own answer to replSetGetStatus. Times are seconds.
-
-    ``config`` is the configuration's term and version, ``elected_for`` how long a primary has been one, ``clock`` how far the member's clock is
-    ahead of the gate's, give or take ``clock_error``.
-    """
-
-    set_name: str
-    address: str
-    state: int
-    term: int
-    config: tuple[int, int]
-    applied: Optime
-    views: tuple[View, ...]
-    sync_source: str = ""
-    too_stale: bool = False
-    initial_sync: InitialSync | None = None
-    elected_for: float | None = None
-    heartbeat: float = 2.0
-    clock: float = 0.0
-    clock_error: float = 0.0
-
-
-@dataclasses.dataclass(frozen=True)
-class Hello:
-    """A member's answer to hello, which it gives without a password."""
-
-    set_name: str = ""
-    address: str = ""
-    writable: bool = False
-    arbiter: bool = False
-    primary: str = ""
-
-
-@dataclasses.dataclass(frozen=True)
-class Facts:
-    """What changes seldom; None where it was not seen.
-
-    ``started`` is in seconds since the epoch, by the gate's clock; ``oplog`` the time that the oplog spans, or will span once it is full;
-    ``disk_free`` a share of 1.
-    """
-
-    version: str | None = None
-    started: float | None = None
-    rollbacks: int | None = None
-    fcv: str | None = None
-    fcv_changing: bool = False
-    oplog: float | None = None
-    disk_free: float | None = None
-    index_builds: int | None = None
-
-
-@dataclasses.dataclass(frozen=True)
-class Member:
-    """A member that was asked: name in the inventory, address as in the set's configuration, what it answered, or why it did not."""
-
-    name: str
-    address: str
-    hello: Hello | None = None
-    status: Status | None = None
-    facts: Facts = dataclasses.field(default_factory=Facts)
-    error: str = ""
-    kind: str = ""
-
-
-@dataclasses.dataclass(frozen=True)
-class Seat:
-    """One line of the set's configuration; ``delay`` in seconds."""
-
-    address: str
-    votes: int = 1
-    priority: float = 1.0
-    hidden: bool = False
-    arbiter: bool = False
-    delay: float = 0.0
-
-    @property
-    def data_voter(self) -> bool:
-        return self.votes > 0 and not self.arbiter
-
-    @property
-    def electable(self) -> bool:
-        """Whether it should become primary. The server forbids a priority to hidden and delayed members."""
-        return self.votes > 0 and self.priority > 0 and not (self.arbiter or self.hidden or self.delay)
-
-
-@dataclasses.dataclass(frozen=True)
-class Probe:
-    """A write that was to reach the members: whether it did, and if not why."""
-
-    verdict: str
-    text: str = ""
-
-
-@dataclasses.dataclass(frozen=True)
-class Snapshot:
-    """One look at all members. ``time`` is in seconds since the epoch. ``probe`` is None where none was made."""
-
-    time: float
-    members: tuple[Member, ...]
-    seats: tuple[Seat, ...] | None = None
-    probe: Probe | None = None
 
 
 @dataclasses.dataclass(frozen=True)

@@ -12,8 +12,8 @@ import contextlib
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.accounts import quoted
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import Cluster, Session
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.settings import quoted
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.upgrade_checks import Database
 
 STATEMENT_TIMEOUT = 24 * 3600.0

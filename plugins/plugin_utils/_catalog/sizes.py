@@ -13,7 +13,7 @@ from __future__ import annotations
 import math
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.preflight import has_memory
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import has_memory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.sizes import MIB, in_bytes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry
 

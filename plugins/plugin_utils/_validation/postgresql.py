@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import accounts
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import settings
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.gate import slot_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values, mebibytes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql.parameters import BACKUP_SLOT, BY_VARIABLE, RESERVED
@@ -75,10 +75,10 @@ def wrong_settings(values: Values, first: Values) -> t.Iterator[tuple[str, str, 
         elif not isinstance(value, (str, int, float)):
             yield f"postgresql_parameters.{key}", show(value), f"The parameter {parameter} has no plain value.", "a text, a number, true or false"
     given = values.get("postgresql_accounts")
-    defaults = {"name": "", "password": "", "kind": accounts.OWNER, "database": "", "extensions": [], "state": "present"}
+    defaults = {"name": "", "password": "", "kind": settings.OWNER, "database": "", "extensions": [], "state": "present"}
     users = [{**defaults, **user} for user in (given if isinstance(given, list) else ()) if isinstance(user, t.Mapping)]
     users = [user for user in users if all(isinstance(user[key], type(value)) for key, value in defaults.items() if key != "password")]
     taken = [f"The platform uses the name {user['name']!r}." for user in users if user["name"] in OWN_USERS or user["name"].startswith("app_")]
     taken += ["The backups use the database 'ledger'." for user in users if user["database"] == "ledger"]
-    for problem in [*taken, *accounts.problems([{**user, "extensions": [str(each) for each in user["extensions"]]} for user in users])]:
+    for problem in [*taken, *settings.problems([{**user, "extensions": [str(each) for each in user["extensions"]]} for user in users])]:
         yield "postgresql_accounts", show([user["name"] for user in users]), problem, "users with a name, a password and a database of their own"

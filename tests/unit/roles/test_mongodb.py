@@ -105,8 +105,8 @@ def test_the_indexes_are_those_that_the_app_makes(monkeypatch: pytest.MonkeyPatc
     exec(f"{names.group()}\n{data.group().removesuffix('CONSTRAINTS')}", scope)  # noqa: S102 - our own source
     app = {(name, model.document["name"]): model.document for name, models in scope["INDEXES"].items() for model in models}
 
+    from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.configure import index_document
     from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.settings import index_of
-    from ansible_collections.novacorrente.platform.plugins.modules.mongodb_settings import index_document
 
     wanted = variables().template(trust_as_template("{{ mongodb_indexes }}"))
     defaults = {"unique": False, "sparse": False, "expire_after_seconds": None}

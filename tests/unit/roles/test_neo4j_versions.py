@@ -9,8 +9,8 @@ import typing as t
 import pytest
 from templates import render
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j.configure import COMPONENTS
 from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j.fetch import CommunityFetcher
-from ansible_collections.novacorrente.platform.plugins.modules.neo4j_settings import COMPONENTS
 
 
 class Server:

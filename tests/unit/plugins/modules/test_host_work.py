@@ -13,7 +13,7 @@ import typing as t
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.modules import host_work
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import maintenance
 
 ENGINE_UPGRADE = """\
 Inst docker.io [26.1.5+dfsg1-9] (26.1.6+lab1 local [amd64])
@@ -65,9 +65,9 @@ def machine(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
         "PREFERENCES": preferences, "ENGINE_PENDING": tmp_path / "docker-pending", "REBOOT_PENDING": tmp_path / "reboot-pending",
         "REBOOT_REQUIRED": tmp_path / "reboot-required", "UNFINISHED": tmp_path / "updates",
     }.items():  # fmt: skip
-        monkeypatch.setattr(host_work, name, str(path))
-    monkeypatch.setattr(host_work, "LISTS", (str(tmp_path / "lists"),))
-    monkeypatch.setattr(host_work, "newer_kernel", lambda running, images: "")
+        monkeypatch.setattr(maintenance, name, str(path))
+    monkeypatch.setattr(maintenance, "LISTS", (str(tmp_path / "lists"),))
+    monkeypatch.setattr(maintenance, "newer_kernel", lambda running, images: "")
     monkeypatch.setattr(AnsibleModule, "run_command", lambda module, words, **options: machine.run_command(module, words, **options))
     readlink = os.readlink
     links = {f"/proc/{name}/exe": name for name in machine.programs}
@@ -118,7 +118,7 @@ def test_a_reboot_that_was_asked_for_is_due_until_it_has_come_about(machine: Mac
 
 
 def test_a_kernel_that_a_reboot_has_not_brought_is_passed_over(machine: Machine, run_module, monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(host_work, "newer_kernel", lambda running, images: installed)
+    monkeypatch.setattr(maintenance, "newer_kernel", lambda running, images: installed)
     exists = os.path.exists
     monkeypatch.setattr(os.path, "exists", lambda path: path != "/run/systemd/container" and exists(path))
     warned: list[str] = []
@@ -141,7 +141,7 @@ def test_a_kernel_that_a_reboot_has_not_brought_is_passed_over(machine: Machine,
 def test_the_host_that_the_playbook_runs_on_is_not_rebooted(machine: Machine, run_module, monkeypatch: pytest.MonkeyPatch, controller: str, reboots: bool):
     (machine.root / "machine-id").write_text("5f3c\n")
     (machine.root / "boot-id").write_text("1\n")
-    monkeypatch.setattr(host_work, "IDENTITY", (str(machine.root / "machine-id"), str(machine.root / "boot-id")))
+    monkeypatch.setattr(maintenance, "IDENTITY", (str(machine.root / "machine-id"), str(machine.root / "boot-id")))
     (machine.root / "reboot-required").touch()
     answer = run_module("host_work", controller=controller)
     assert answer["due"]["reboot"] == (["a package asks for it"] if reboots else [])
@@ -205,4 +205,4 @@ def test_old_package_lists_are_fetched_but_not_by_a_dry_run(machine: Machine, ru
     ],
 )
 def test_a_kernel_waits_where_a_newer_one_is_installed(running: str, installed: list[str], newer: str):
-    assert host_work.newer_kernel(running, [f"/boot/vmlinuz-{release}" for release in installed]) == newer
+    assert maintenance.newer_kernel(running, [f"/boot/vmlinuz-{release}" for release in installed]) == newer

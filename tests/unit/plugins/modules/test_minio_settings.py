@@ -17,8 +17,8 @@ from minio.lifecycleconfig import Expiration, NoncurrentVersionExpiration, Rule
 from minio.replicationconfig import DeleteMarkerReplication, ReplicationConfig, SourceSelectionCriteria
 from minio.xml import marshal, unmarshal
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._minio.configure import is_ours, lifecycle_of, replica_of, replication_rule, rules_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._minio.settings import RULE_ID, Lifecycle, Replica
-from ansible_collections.novacorrente.platform.plugins.modules.minio_settings import is_ours, lifecycle_of, replica_of, replication_rule, rules_of
 
 
 @pytest.mark.parametrize(

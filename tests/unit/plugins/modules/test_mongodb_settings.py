@@ -20,8 +20,7 @@ pytest.importorskip("pymongo")
 from authority import Authority
 from mongodb_servers import SETTINGS, VERSION, VERSION_BEFORE, Member, wait_for
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import settings as core
-from ansible_collections.novacorrente.platform.plugins.modules import mongodb_settings
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import configure, replica_set
 
 pytestmark = pytest.mark.servers
 
@@ -123,7 +122,7 @@ def test_from_empty_servers_to_five_members_and_back(servers: Set):
         assert list(client.platform.outbox.index_information()) == ["_id_", "change_id"]
     with servers.client("applier", USERS[2]["password"]) as client:
         assert client.platform.outbox.find_one()["change_id"] == 1
-        with pytest.raises(mongodb_settings.OperationFailure):
+        with pytest.raises(configure.OperationFailure):
             client.platform.outbox.insert_one({"change_id": 2})
 
     servers.add(2)
@@ -246,7 +245,7 @@ def test_passwords_roles_indexes_and_profilers(servers: Set):
     assert not servers.settle(0, **wanted)["changed"]
     with servers.client("admin", "a-new-admin-password-here") as client:
         assert client.platform.command("profile", -1)["was"] == 1
-    with pytest.raises(mongodb_settings.OperationFailure), servers.client("admin", USERS[0]["password"]) as client:
+    with pytest.raises(configure.OperationFailure), servers.client("admin", USERS[0]["password"]) as client:
         client.admin.command("replSetGetStatus")
 
     other = {**INDEXES[0], "unique": False}
@@ -270,7 +269,7 @@ def test_an_oplog_is_enlarged_and_never_shrunk(servers: Set):
 def test_a_user_that_no_majority_has_is_not_called_made(servers: Set, monkeypatch: pytest.MonkeyPatch):
     servers.add(2)
     servers.settle(0, 1)
-    monkeypatch.setitem(mongodb_settings.MAJORITY, "wtimeout", 1000)
+    monkeypatch.setitem(configure.MAJORITY, "wtimeout", 1000)
     servers.members[1 - servers.primary()].fail("stopReplProducer")
     said = servers.settle(0, 1, ok=False, users=[{"name": "more", "password": "more-password-of-this-test"}])
     assert said["verdict"] == "unknown" and "No majority of the members has confirmed createUser" in said["msg"]
@@ -360,8 +359,11 @@ def seen(run_module: t.Callable[..., dict[str, t.Any]], tmp_path: pathlib.Path, 
     """The module where no server runs, and of two members the second one has this state and problem."""
 
     def run(state: int, problem: str = "", **params: t.Any) -> dict[str, t.Any]:
-        nodes = {"a:1": core.Node("a:1", initialised=True, writable=True, states={"a:1": 1, "b:1": state}), "b:1": core.Node("b:1", problem=problem)}
-        monkeypatch.setattr(mongodb_settings.MongodbSettings, "look", lambda self: nodes)
+        nodes = {
+            "a:1": replica_set.Node("a:1", initialised=True, writable=True, states={"a:1": 1, "b:1": state}),
+            "b:1": replica_set.Node("b:1", problem=problem),
+        }
+        monkeypatch.setattr(configure.MongodbSettings, "look", lambda self: nodes)
         (tmp_path / "keyfile").write_text("a-key")
         members = [{"host": host} for host in nodes]
         return run_module("mongodb_settings", set_name="rs", ca_file="ca", key_file=str(tmp_path / "keyfile"), members=members, **params)
@@ -370,17 +372,17 @@ def seen(run_module: t.Callable[..., dict[str, t.Any]], tmp_path: pathlib.Path, 
 
 
 def test_a_member_that_still_copies_its_data_is_no_fault_of_a_release(seen: t.Callable[..., dict[str, t.Any]], monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(mongodb_settings.MongodbSettings, "settle_set", lambda self: self.wait_for_members())
+    monkeypatch.setattr(configure.MongodbSettings, "settle_set", lambda self: self.wait_for_members())
     said = seen(5, sync_timeout=0)
     assert (said["failed"], said["verdict"]) == (True, "unknown") and "b:1 is STARTUP2" in said["msg"], said
 
 
 def test_a_member_that_is_away_gets_its_profiler_later(seen: t.Callable[..., dict[str, t.Any]], monkeypatch: pytest.MonkeyPatch):
-    def command(self: mongodb_settings.Servers, host: str, *_rest: t.Any) -> dict[str, t.Any]:
+    def command(self: configure.Servers, host: str, *_rest: t.Any) -> dict[str, t.Any]:
         assert host == "a:1"
         return {"was": 0}
 
-    monkeypatch.setattr(mongodb_settings.MongodbSettings, "settle_set", lambda self: "a:1")
-    monkeypatch.setattr(mongodb_settings.Servers, "command", command)
+    monkeypatch.setattr(configure.MongodbSettings, "settle_set", lambda self: "a:1")
+    monkeypatch.setattr(configure.Servers, "command", command)
     said = seen(8, problem="does not answer", profilers=[{"database": "platform", "level": 1}])
     assert [action.partition(":")[0] for action in said["actions"]] == ["set_profiler platform on a"], said

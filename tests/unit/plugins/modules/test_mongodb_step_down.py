@@ -17,7 +17,7 @@ pytest.importorskip("pymongo")
 
 from mongodb_servers import Cluster, Ledger, Member, wait_for
 
-from ansible_collections.novacorrente.platform.plugins.modules import mongodb_step_down
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import drain
 
 pytestmark = pytest.mark.servers
 
@@ -121,13 +121,13 @@ def test_who_copies_from_a_member_that_goes_is_told_to_copy_from_the_primary(ser
 
 
 def test_a_primary_that_dies_instead_of_answering(servers: Set, monkeypatch: pytest.MonkeyPatch):
-    old, ask = servers.primary, mongodb_step_down.StepDown.ask
+    old, ask = servers.primary, drain.StepDown.ask
 
-    def killed(self: mongodb_step_down.StepDown) -> str:
+    def killed(self: drain.StepDown) -> str:
         old.kill()
         return ask(self)
 
-    monkeypatch.setattr(mongodb_step_down.StepDown, "ask", killed)
+    monkeypatch.setattr(drain.StepDown, "ask", killed)
     said = servers.step_down(old)
     assert (said["rc"], said["old"]) == (0, servers.name(old)), said
     assert servers.name(servers.primary) == said["new"] != said["old"]
@@ -148,7 +148,7 @@ def test_a_dry_run_names_the_successor_and_changes_nothing(servers: Set):
 
 
 def test_nobody_is_caught_up(servers: Set, monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(mongodb_step_down, "PATIENCE", 3.0)
+    monkeypatch.setattr(drain, "PATIENCE", 3.0)
     old = servers.primary
     for member in servers.secondaries:
         member.fail("stopReplProducer")
@@ -158,7 +158,7 @@ def test_nobody_is_caught_up(servers: Set, monkeypatch: pytest.MonkeyPatch):
         def far() -> bool:
             client.step_down.late.insert_one({})
             newest, *others = (member.status()["optimes"]["appliedOpTime"]["ts"].time for member in (old, *servers.secondaries))
-            return len(others) == 2 and newest - max(others) > mongodb_step_down.NEAR.max_lag
+            return len(others) == 2 and newest - max(others) > drain.NEAR.max_lag
 
         wait_for(far, "the secondaries are behind")
     # A rehearsal, long before the member's turn, does not mind.
@@ -170,7 +170,7 @@ def test_nobody_is_caught_up(servers: Set, monkeypatch: pytest.MonkeyPatch):
 
 
 def test_a_primary_that_refuses_is_asked_three_times_and_not_forced(servers: Set, monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(mongodb_step_down, "PAUSES", (0.0, 0.1, 0.1))
+    monkeypatch.setattr(drain, "PAUSES", (0.0, 0.1, 0.1))
     old = servers.primary
     old.refuse("replSetStepDown", errorCode=262)
     said = servers.step_down(old)

@@ -19,7 +19,7 @@ pytest.importorskip("redis")
 import redis
 from redis_servers import INSTALLED, NAMES, SECRET, Replication, addresses, wait_for
 
-from ansible_collections.novacorrente.platform.plugins.modules import redis_failover
+from ansible_collections.novacorrente.platform.plugins.module_utils._redis import drain
 
 pytestmark = [pytest.mark.servers, pytest.mark.skipif(not INSTALLED, reason="redis-server and redis-sentinel are not installed")]
 
@@ -170,7 +170,7 @@ def test_a_run_that_was_killed_after_the_failover_is_finished(platform: Platform
 
 
 def test_no_replica_that_would_do(platform: Platform, monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(redis_failover, "PATIENCE", 2.0)
+    monkeypatch.setattr(drain, "PATIENCE", 2.0)
     old = platform.master("queue")
     for name in NAMES:
         if name != old:

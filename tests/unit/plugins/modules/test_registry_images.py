@@ -16,7 +16,7 @@ import typing as t
 import pytest
 from authority import Authority
 
-from ansible_collections.novacorrente.platform.plugins.modules.registry_images import Image, RegistryError, RegistryImages, beside_proxy, copy_command
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.registry import Image, RegistryError, RegistryImages, beside_proxy, copy_command
 
 HELD, MISSING, BROKEN = (f"sha256:{letter * 64}" for letter in "abc")
 ANSWERS = {HELD: 200, MISSING: 404, BROKEN: 500}

@@ -17,8 +17,8 @@ import pytest
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import Owner, TreeError, devices_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import data_directories, engine
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.member import Release
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Container
-from ansible_collections.novacorrente.platform.plugins.modules.release import Release
 
 
 class Module:

@@ -15,7 +15,7 @@ import pytest
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError, TreeFile, encode_payload
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import starts
-from ansible_collections.novacorrente.platform.plugins.modules.release import Release
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.member import Release
 
 DEFAULTS: dict[str, t.Any] = {
     "tier": "api", "owner": "0", "directories": [], "images": [], "validate": [], "reload": [], "services": ["api"], "slots": {"a": 8001, "b": 8002},

@@ -12,8 +12,8 @@ from backup_program import code, part
 from plays import REPOSITORY
 
 from ansible_collections.novacorrente.platform.plugins.filter.postgresql_config import postgresql_config
-from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import accounts, cluster
-from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.accounts import Database, Role
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import cluster, settings
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.settings import Database, Role
 
 ROLE = REPOSITORY / "roles" / "postgresql"
 EMPTY, RUNS = {"empty": True}, {"members": [{"name": "b"}]}
@@ -122,7 +122,7 @@ ROLES = {"owner_shop": Role(), "app": Role(login=True, verifier=PENCIL, groups=(
     ],
 )
 def test_only_what_differs_is_changed(wanted, databases, texts):
-    found = accounts.changes([wanted], ROLES, databases, lambda password: "verifier")
+    found = settings.changes([wanted], ROLES, databases, lambda password: "verifier")
     assert [change.text for change in found] == texts and not any(wanted["password"] in change.statement for change in found)
 
 
@@ -130,7 +130,7 @@ def test_only_what_differs_is_changed(wanted, databases, texts):
     "wrong", [{"name": 'a"; DROP'}, {"name": "postgres"}, {"name": "owner_shop"}, {"password": None}, {"database": "template1"}, {"extensions": ["a b"]}]
 )
 def test_a_wrong_user_is_refused(wrong):
-    assert (len(list(accounts.problems([user(**wrong)]))), list(accounts.problems([user()]))) == (1, [])
+    assert (len(list(settings.problems([user(**wrong)]))), list(settings.problems([user()]))) == (1, [])
 
 
 @pytest.mark.parametrize(

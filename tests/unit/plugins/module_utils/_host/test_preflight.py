@@ -16,7 +16,8 @@ import typing as t
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import preflight
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import checks, preflight
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import facts as host_facts
 
 DEBIAN = 'PRETTY_NAME="Debian GNU/Linux 13 (trixie)"\nNAME="Debian GNU/Linux"\nVERSION_ID="13"\nID=debian\n# comment\n'
 UBUNTU = "ID=ubuntu\nVERSION_ID='24.04'\n"
@@ -52,7 +53,7 @@ Local:
 IF_INET6 = "00000000000000000000000000000001 01 80 10 80       lo\n20010db8000000000000000000000001 02 40 00 80     eth0\n"
 
 
-def codes(findings: list[preflight.Finding]) -> list[str]:
+def codes(findings: list[checks.Finding]) -> list[str]:
     for finding in findings:
         assert set(finding) == {"code", "level", "message", "variable", "value", "accepted", "mend"}
         assert all(finding.values())
@@ -71,7 +72,7 @@ def codes(findings: list[preflight.Finding]) -> list[str]:
     ],
 )
 def test_operating_system(text: str, expected: list[str]) -> None:
-    findings = preflight.judge_os(preflight.parse_os_release(text), preflight.SUPPORTED)
+    findings = checks.judge_os(host_facts.parse_os_release(text), checks.SUPPORTED)
     assert codes(findings) == expected
     if findings:
         assert findings[0]["accepted"] == "debian 13"
@@ -89,7 +90,7 @@ def test_operating_system(text: str, expected: list[str]) -> None:
     ],
 )
 def test_machine(architecture: str, python: tuple[int, ...], init: str, expected: list[str]) -> None:
-    assert codes(preflight.judge_machine(architecture, python, init)) == expected
+    assert codes(checks.judge_machine(architecture, python, init)) == expected
 
 
 @pytest.mark.parametrize(
@@ -102,28 +103,28 @@ def test_machine(architecture: str, python: tuple[int, ...], init: str, expected
     ],
 )
 def test_processor(architecture: str, flags: list[str], tiers: list[str], expected: list[str]) -> None:
-    assert codes(preflight.judge_processor(architecture, flags, tiers)) == expected
+    assert codes(checks.judge_processor(architecture, flags, tiers)) == expected
 
 
 @pytest.mark.skipif(sys.byteorder != "little", reason="recorded on a little-endian machine")
 def test_listeners() -> None:
-    assert preflight.parse_listeners(TCP) == [preflight.Listener("0.0.0.0", 9000, 4711), preflight.Listener("127.0.0.1", 6379, 4713)]
-    assert preflight.parse_listeners(TCP6) == [preflight.Listener("::", 80, 4714), preflight.Listener("2001:db8::1", 443, 4715)]
-    assert preflight.parse_listeners("") == []
+    assert host_facts.parse_listeners(TCP) == [host_facts.Listener("0.0.0.0", 9000, 4711), host_facts.Listener("127.0.0.1", 6379, 4713)]
+    assert host_facts.parse_listeners(TCP6) == [host_facts.Listener("::", 80, 4714), host_facts.Listener("2001:db8::1", 443, 4715)]
+    assert host_facts.parse_listeners("") == []
 
 
 def test_addresses() -> None:
-    own = preflight.parse_local_addresses(FIB_TRIE, IF_INET6)
+    own = host_facts.parse_local_addresses(FIB_TRIE, IF_INET6)
     assert own == {"192.0.2.31", "127.0.0.1", "::1", "2001:db8::1"}
-    assert codes(preflight.judge_address("192.0.2.31", own)) == []
-    assert codes(preflight.judge_address("2001:0db8::1", own)) == []
-    assert codes(preflight.judge_address("192.0.2.255", own)) == ["ADDRESS_NOT_ON_HOST"]
-    assert codes(preflight.judge_address("data1.example.org", own)) == []
-    assert codes(preflight.judge_address(None, own)) == []
+    assert codes(checks.judge_address("192.0.2.31", own)) == []
+    assert codes(checks.judge_address("2001:0db8::1", own)) == []
+    assert codes(checks.judge_address("192.0.2.255", own)) == ["ADDRESS_NOT_ON_HOST"]
+    assert codes(checks.judge_address("data1.example.org", own)) == []
+    assert codes(checks.judge_address(None, own)) == []
 
 
 def test_meminfo() -> None:
-    assert preflight.parse_meminfo("MemTotal:        8143948 kB\nMemAvailable:  10 kB\nHugePages_Total:       0\nnonsense\n") == {
+    assert host_facts.parse_meminfo("MemTotal:        8143948 kB\nMemAvailable:  10 kB\nHugePages_Total:       0\nnonsense\n") == {
         "MemTotal": 8143948,
         "MemAvailable": 10,
         "HugePages_Total": 0,
@@ -146,47 +147,47 @@ def test_meminfo() -> None:
     ],
 )
 def test_cgroups(process: str, init: str, container: str | None, unit: str | None) -> None:
-    assert preflight.container_of(process, init) == container
-    assert preflight.unit_of(process) == unit
+    assert host_facts.container_of(process, init) == container
+    assert host_facts.unit_of(process) == unit
 
 
 MINIO = {"port": 9000, "tier": "minio", "purpose": "S3", "variable": "minio_port"}
 REGISTRY = {"port": 5000, "tier": "registry", "purpose": "image registry", "variable": ""}
 ALERTMANAGER = {"port": 9093, "tier": "prometheus", "purpose": "Alertmanager", "variable": ""}
 EXPORTER = {"port": 9110, "tier": "exporter", "purpose": "metrics of the host", "variable": ""}
-ANY = preflight.Listener("0.0.0.0", 9000, 1)
-OWN_MEMBER = preflight.Container(INNER, "minio-minio-1", "minio", (9000,))
-STRANGER = preflight.Container(INNER, "blog", None, (9000,))
+ANY = host_facts.Listener("0.0.0.0", 9000, 1)
+OWN_MEMBER = host_facts.Container(INNER, "minio-minio-1", "minio", (9000,))
+STRANGER = host_facts.Container(INNER, "blog", None, (9000,))
 
 
 @pytest.mark.parametrize(
     ("port", "listener", "holder", "containers", "text"),
     [
         (MINIO, None, None, None, None),
-        (MINIO, preflight.Listener("0.0.0.0", 9001, 1), preflight.Holder(9, "nginx"), None, None),
-        (MINIO, ANY, preflight.Holder(812, "nginx", "nginx.service"), None, "nginx (process 812, unit nginx.service) on 0.0.0.0"),
-        (MINIO, ANY, preflight.Holder(812, "python3"), None, "python3 (process 812)"),
+        (MINIO, host_facts.Listener("0.0.0.0", 9001, 1), host_facts.Holder(9, "nginx"), None, None),
+        (MINIO, ANY, host_facts.Holder(812, "nginx", "nginx.service"), None, "nginx (process 812, unit nginx.service) on 0.0.0.0"),
+        (MINIO, ANY, host_facts.Holder(812, "python3"), None, "python3 (process 812)"),
         (MINIO, ANY, None, None, "cannot be seen"),
-        (MINIO, ANY, preflight.Holder(7, "minio", None, INNER), [OWN_MEMBER], None),
-        (MINIO, ANY, preflight.Holder(7, "minio", None, INNER), None, None),
-        (MINIO, ANY, preflight.Holder(7, "minio", None, INNER), [STRANGER], "container blog"),
-        (MINIO, ANY, preflight.Holder(7, "docker-proxy", "docker.service"), [OWN_MEMBER], None),
-        (MINIO, ANY, preflight.Holder(7, "docker-proxy", "docker.service"), [STRANGER], "container blog"),
-        (MINIO, ANY, preflight.Holder(7, "dockerd", "docker.service"), None, None),
-        (REGISTRY, preflight.Listener("::", 5000, 1), preflight.Holder(5, "docker-registry", "docker-registry.service"), None, None),
-        (MINIO, ANY, preflight.Holder(5, "docker-registry", "docker-registry.service"), None, "docker-registry"),
-        (ALERTMANAGER, preflight.Listener("::", 9093, 1), preflight.Holder(5, "prometheus-aler", "prometheus-alertmanager.service"), None, None),
-        (EXPORTER, preflight.Listener("::", 9110, 1), preflight.Holder(5, "prometheus-node", "platform-exporter.service"), None, None),
+        (MINIO, ANY, host_facts.Holder(7, "minio", None, INNER), [OWN_MEMBER], None),
+        (MINIO, ANY, host_facts.Holder(7, "minio", None, INNER), None, None),
+        (MINIO, ANY, host_facts.Holder(7, "minio", None, INNER), [STRANGER], "container blog"),
+        (MINIO, ANY, host_facts.Holder(7, "docker-proxy", "docker.service"), [OWN_MEMBER], None),
+        (MINIO, ANY, host_facts.Holder(7, "docker-proxy", "docker.service"), [STRANGER], "container blog"),
+        (MINIO, ANY, host_facts.Holder(7, "dockerd", "docker.service"), None, None),
+        (REGISTRY, host_facts.Listener("::", 5000, 1), host_facts.Holder(5, "docker-registry", "docker-registry.service"), None, None),
+        (MINIO, ANY, host_facts.Holder(5, "docker-registry", "docker-registry.service"), None, "docker-registry"),
+        (ALERTMANAGER, host_facts.Listener("::", 9093, 1), host_facts.Holder(5, "prometheus-aler", "prometheus-alertmanager.service"), None, None),
+        (EXPORTER, host_facts.Listener("::", 9110, 1), host_facts.Holder(5, "prometheus-node", "platform-exporter.service"), None, None),
     ],
 )
 def test_ports(
     port: dict[str, t.Any],
-    listener: preflight.Listener | None,
-    holder: preflight.Holder | None,
-    containers: list[preflight.Container] | None,
+    listener: host_facts.Listener | None,
+    holder: host_facts.Holder | None,
+    containers: list[host_facts.Container] | None,
     text: str | None,
 ) -> None:
-    findings = preflight.judge_ports([port], [listener] if listener else [], {1: holder} if holder else {}, containers)
+    findings = checks.judge_ports([port], [listener] if listener else [], {1: holder} if holder else {}, containers)
     assert codes(findings) == (["PORT_TAKEN"] if text else [])
     if text:
         assert text in findings[0]["message"] and findings[0]["value"] == str(port["port"])
@@ -204,27 +205,27 @@ def test_ports(
     ],
 )
 def test_tiers_without_their_group(groups: list[str] | None, running: list[str | None] | None, left: list[str]) -> None:
-    containers = running and [preflight.Container("1", "name", tier) for tier in running]
-    findings = preflight.judge_left(groups, containers)
+    containers = running and [host_facts.Container("1", "name", tier) for tier in running]
+    findings = checks.judge_left(groups, containers)
     assert codes(findings) == ["TIER_LEFT"] * len(left)
     assert [finding["variable"] for finding in findings] == [f"group {tier}" for tier in left]
 
 
 def test_a_tier_from_outside_can_be_left_and_an_application_cannot() -> None:
     labels = [{"novacorrente.tier": "cache"}, {"novacorrente.tier": "api", "novacorrente.app": "api"}, {"novacorrente.tier": "redis"}]
-    containers = preflight.parse_containers(json.dumps([{"Id": OUTER, "Labels": each} for each in labels]))
-    assert [finding["variable"] for finding in preflight.judge_left([], containers, ["api", "cache"])] == ["group cache"]
+    containers = host_facts.parse_containers(json.dumps([{"Id": OUTER, "Labels": each} for each in labels]))
+    assert [finding["variable"] for finding in checks.judge_left([], containers, ["api", "cache"])] == ["group cache"]
 
 
 @pytest.mark.parametrize(("processes", "found"), [(["memcached"], []), (None, ["PORT_TAKEN"])])
 def test_a_process_that_the_descriptor_names_may_hold_its_port(processes, found) -> None:
-    assert codes(preflight.judge_ports([{**MINIO, "processes": processes}], [ANY], {1: preflight.Holder(812, "memcached")}, None)) == found
+    assert codes(checks.judge_ports([{**MINIO, "processes": processes}], [ANY], {1: host_facts.Holder(812, "memcached")}, None)) == found
 
 
 def test_how_to_free_a_port() -> None:
-    unit = preflight.judge_ports([MINIO], [ANY], {1: preflight.Holder(812, "nginx", "nginx.service")}, None)[0]
+    unit = checks.judge_ports([MINIO], [ANY], {1: host_facts.Holder(812, "nginx", "nginx.service")}, None)[0]
     assert "systemctl disable --now nginx.service" in unit["mend"]
-    process = preflight.judge_ports([MINIO], [ANY], {1: preflight.Holder(812, "python3")}, None)[0]
+    process = checks.judge_ports([MINIO], [ANY], {1: host_facts.Holder(812, "python3")}, None)[0]
     assert "minio_port" in process["mend"]
 
 
@@ -233,9 +234,9 @@ def test_the_real_owner_of_a_socket_is_found(tmp_path: pathlib.Path) -> None:
         listener.bind(("127.0.0.1", 0))
         listener.listen()
         number = listener.getsockname()[1]
-        found = [item for item in preflight.parse_listeners(pathlib.Path("/proc/net/tcp").read_text(encoding="ascii")) if item.port == number]
+        found = [item for item in host_facts.parse_listeners(pathlib.Path("/proc/net/tcp").read_text(encoding="ascii")) if item.port == number]
         assert [item.address for item in found] == ["127.0.0.1"]
-        holders = preflight.find_holders(item.inode for item in found)
+        holders = host_facts.find_holders(item.inode for item in found)
         assert holders[found[0].inode].pid == os.getpid()
 
 
@@ -262,45 +263,45 @@ def test_the_engine_is_asked(tmp_path: pathlib.Path) -> None:
     path = str(tmp_path / "s")
     with socketserver.UnixStreamServer(path, Engine) as server:
         threading.Thread(target=server.handle_request, daemon=True).start()
-        assert preflight.ask_engine(path) == [preflight.Container(INNER, "minio-minio-1", "minio", (9000,)), preflight.Container(OUTER, "?", None, ())]
-    assert preflight.ask_engine(str(tmp_path / "none")) is None
+        assert host_facts.ask_engine(path) == [host_facts.Container(INNER, "minio-minio-1", "minio", (9000,)), host_facts.Container(OUTER, "?", None, ())]
+    assert host_facts.ask_engine(str(tmp_path / "none")) is None
 
 
 @pytest.mark.parametrize(
     ("spaces", "expected"),
     [
-        ([preflight.Space("/srv/platform", "/", 1, 50.0, 10**6)], []),
-        ([preflight.Space("/srv/platform", "/", 1, 4.9, 10**6)], ["DISK_FULL"]),
-        ([preflight.Space("/srv/platform", "/", 1, 50.0, 10)], ["INODES_FULL"]),
-        ([preflight.Space("/srv/platform", "/", 1, 50.0, None)], []),
-        ([preflight.Space("/srv/platform", "/", 1, 1.0, 5), preflight.Space("/var/lib/docker", "/", 1, 1.0, 5)], ["DISK_FULL", "INODES_FULL"]),
-        ([preflight.Space("/srv/platform", "/srv", 1, 1.0, None), preflight.Space("/var/lib/docker", "/", 2, 1.0, None)], ["DISK_FULL", "DISK_FULL"]),
+        ([host_facts.Space("/srv/platform", "/", 1, 50.0, 10**6)], []),
+        ([host_facts.Space("/srv/platform", "/", 1, 4.9, 10**6)], ["DISK_FULL"]),
+        ([host_facts.Space("/srv/platform", "/", 1, 50.0, 10)], ["INODES_FULL"]),
+        ([host_facts.Space("/srv/platform", "/", 1, 50.0, None)], []),
+        ([host_facts.Space("/srv/platform", "/", 1, 1.0, 5), host_facts.Space("/var/lib/docker", "/", 1, 1.0, 5)], ["DISK_FULL", "INODES_FULL"]),
+        ([host_facts.Space("/srv/platform", "/srv", 1, 1.0, None), host_facts.Space("/var/lib/docker", "/", 2, 1.0, None)], ["DISK_FULL", "DISK_FULL"]),
     ],
 )
-def test_disk(spaces: list[preflight.Space], expected: list[str]) -> None:
-    assert codes(preflight.judge_disk(spaces, 5, 100000)) == expected
+def test_disk(spaces: list[host_facts.Space], expected: list[str]) -> None:
+    assert codes(checks.judge_disk(spaces, 5, 100000)) == expected
 
 
 def test_a_full_disk_names_the_images_of_the_registry_on_it(tmp_path: pathlib.Path) -> None:
     root = f"{tmp_path}/"
-    assert preflight.space_of_images(root) is None
+    assert host_facts.space_of_images(root) is None
     config = tmp_path / "etc/docker/registry/config.yml"
     config.parent.mkdir(parents=True)
     config.write_text(f"storage:\n  filesystem:\n    rootdirectory: {tmp_path}/images\n", encoding="utf-8")
-    images = preflight.space_of_images(root)
+    images = host_facts.space_of_images(root)
     assert images and images.path == f"{tmp_path}/images"
-    full = [preflight.Space("/srv/platform", "/", device, 1.0, None) for device in (images.device, images.device + 1)]
-    assert [images.path in finding["mend"] for finding in preflight.judge_disk(full, 5, 100000, images)] == [True, False]
+    full = [host_facts.Space("/srv/platform", "/", device, 1.0, None) for device in (images.device, images.device + 1)]
+    assert [images.path in finding["mend"] for finding in checks.judge_disk(full, 5, 100000, images)] == [True, False]
 
 
 def test_space_of_a_directory_that_is_not_there_yet(tmp_path: pathlib.Path) -> None:
-    space = preflight.space_of(str(tmp_path / "not" / "yet"))
+    space = host_facts.space_of(str(tmp_path / "not" / "yet"))
     assert space.free_gib > 0 and os.path.ismount(space.mount)
 
 
 @pytest.mark.parametrize(("total", "needed", "expected"), [(8000, 4000, []), (3900, 4000, []), (3000, 4000, ["MEMORY_TOO_SMALL"]), (100, 0, [])])
 def test_memory(total: int, needed: int, expected: list[str]) -> None:
-    findings = preflight.judge_memory(total, needed, {"minio_memory_limit": 2048})
+    findings = checks.judge_memory(total, needed, {"minio_memory_limit": 2048})
     assert codes(findings) == expected
     if findings:
         assert "minio_memory_limit 2048 MiB" in findings[0]["message"]
@@ -319,23 +320,23 @@ def test_memory(total: int, needed: int, expected: list[str]) -> None:
     ],
 )
 def test_clock(host: float, before: float, after: float, expected: str | None) -> None:
-    findings = preflight.judge_clock(host, before, after, 5)
+    findings = checks.judge_clock(host, before, after, 5)
     assert codes(findings) == (["CLOCK_OFF"] if expected else [])
     if expected:
         assert expected in findings[0]["message"]
 
 
 def test_kernel_and_user() -> None:
-    assert codes(preflight.judge_kernel({"overlay": True, "nf_tables": False})) == ["KERNEL_FEATURE_MISSING"]
-    assert codes(preflight.judge_user(0)) == []
-    assert codes(preflight.judge_user(1000)) == ["BECOME_FAILED"]
+    assert codes(checks.judge_kernel({"overlay": True, "nf_tables": False})) == ["KERNEL_FEATURE_MISSING"]
+    assert codes(checks.judge_user(0)) == []
+    assert codes(checks.judge_user(1000)) == ["BECOME_FAILED"]
 
 
 def test_a_dry_run_needs_a_package_that_a_real_one_installs(tmp_path: pathlib.Path) -> None:
-    assert codes(preflight.judge_dry_run(preflight.installed(["python3-apt"], str(tmp_path)))) == ["DRY_RUN_WITHOUT_APT"]
+    assert codes(checks.judge_dry_run(host_facts.installed(["python3-apt"], str(tmp_path)))) == ["DRY_RUN_WITHOUT_APT"]
     (tmp_path / "var/lib/dpkg/info").mkdir(parents=True)
     (tmp_path / "var/lib/dpkg/info/python3-apt.md5sums").touch()
-    assert codes(preflight.judge_dry_run(preflight.installed(["python3-apt"], str(tmp_path)))) == []
+    assert codes(checks.judge_dry_run(host_facts.installed(["python3-apt"], str(tmp_path)))) == []
 
 
 def test_all_codes_are_known_with_their_level() -> None:
@@ -345,7 +346,7 @@ def test_all_codes_are_known_with_their_level() -> None:
     names = {line.strip().strip('",') for line in source.splitlines() if line.strip().startswith('"') and line.strip().strip('",').isupper()}
     names = {name for name in names if "_" in name}
     assert len(names) >= 12 and names <= set(CODES)
-    assert preflight.judge_kernel({"overlay": False})[0]["level"] == CODES["KERNEL_FEATURE_MISSING"].level
+    assert checks.judge_kernel({"overlay": False})[0]["level"] == CODES["KERNEL_FEATURE_MISSING"].level
 
 
 @pytest.mark.parametrize(
@@ -367,9 +368,9 @@ def test_what_is_in_the_way_of_the_platforms_own(tmp_path: pathlib.Path, files: 
     for name, content in files.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(content, encoding="utf-8")
-    firewalls, engine = preflight.other_firewalls(str(tmp_path)), preflight.foreign_engine(str(tmp_path))
+    firewalls, engine = host_facts.other_firewalls(str(tmp_path)), host_facts.foreign_engine(str(tmp_path))
     assert firewalls + engine == expected
-    found = codes(preflight.judge_firewalls(firewalls) + preflight.judge_engine(engine))
+    found = codes(checks.judge_firewalls(firewalls) + checks.judge_engine(engine))
     assert found == ["FIREWALL_FOREIGN"] * len(firewalls) + ["ENGINE_FOREIGN"] * len(engine)
 
 
@@ -394,8 +395,8 @@ def test_this_machine_can_be_read() -> None:
     ],
 )
 def test_kernels_on_which_mongodb_does_not_start(release: str, found: bool) -> None:
-    assert [item["code"] for item in preflight.judge_kernel_release(release, ["mongodb"])] == ["KERNEL_BREAKS_MONGODB"] * found
-    assert preflight.judge_kernel_release(release, ["redis"]) == []
+    assert [item["code"] for item in checks.judge_kernel_release(release, ["mongodb"])] == ["KERNEL_BREAKS_MONGODB"] * found
+    assert checks.judge_kernel_release(release, ["redis"]) == []
 
 
 SNAPSHOTTER = '{"DockerRootDir": "/mnt/docker", "DriverStatus": [["driver-type", "io.containerd.snapshotter.v1"]]}'

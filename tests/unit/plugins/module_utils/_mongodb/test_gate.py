@@ -19,7 +19,9 @@ from hypothesis import strategies as st
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import SEVERITY, Dials, Earlier, Question, apply_policy, wait_for
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import fetch, gate
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.gate import Facts, Limits, Member, Probe, Snapshot
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import snapshot as mongodb_snapshot
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.gate import Limits
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.snapshot import Facts, Member, Probe, Snapshot
 
 NOW = 1_790_000_000
 OLD, NEW = "7.0.14", "7.0.20"
@@ -593,7 +595,7 @@ def test_a_member_that_copies_its_data_is_no_fault_of_the_release():
 @pytest.mark.parametrize("kind", ["refused", "uninitiated"])
 def test_a_server_that_is_still_to_be_added_stands_in_nobodys_way(kind):
     snapshot = Documents().snapshot()
-    added = Member("data4", address("data4"), hello=gate.Hello(), error="Authentication failed.", kind=kind)
+    added = Member("data4", address("data4"), hello=mongodb_snapshot.Hello(), error="Authentication failed.", kind=kind)
     grown = dataclasses.replace(snapshot, members=(*snapshot.members, added))
     assert ask(grown, "before", "data2").verdict == "pass"
     assert codes(ask(grown, "final")) == {f"MDB_{kind.upper()} data4"}

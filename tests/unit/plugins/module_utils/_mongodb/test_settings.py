@@ -13,6 +13,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.steps import diff
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import replica_set
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import settings as m
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.server import ARBITER, DOWN, PRIMARY, SECONDARY
 
@@ -20,37 +21,39 @@ NAME = "platform"
 A, B, C, D, E, F, G, H = (f"192.0.2.{number}:27017" for number in range(31, 39))
 
 
-def config_of(*members: m.Member, identity: str = "one", **fields: t.Any) -> dict[str, t.Any]:
+def config_of(*members: replica_set.Member, identity: str = "one", **fields: t.Any) -> dict[str, t.Any]:
     """A configuration as replSetGetConfig tells it."""
-    documents = [{"buildIndexes": True, "arbiterOnly": member.arbiter, **m.document_of(member, number)} for number, member in enumerate(members)]
+    documents = [{"buildIndexes": True, "arbiterOnly": member.arbiter, **replica_set.document_of(member, number)} for number, member in enumerate(members)]
     return {"_id": NAME, "version": 7, "term": 3, "members": documents, "settings": {"replicaSetId": identity, "electionTimeoutMillis": 10000}, **fields}
 
 
-def members(*hosts: str, **fields: t.Any) -> list[m.Member]:
-    return [m.Member(host, **fields) for host in hosts]
+def members(*hosts: str, **fields: t.Any) -> list[replica_set.Member]:
+    return [replica_set.Member(host, **fields) for host in hosts]
 
 
-def cluster(config: dict[str, t.Any], primary: str = A, down: t.Collection[str] = (), new: t.Collection[str] = (), **states: int) -> dict[str, m.Node]:
+def cluster(
+    config: dict[str, t.Any], primary: str = A, down: t.Collection[str] = (), new: t.Collection[str] = (), **states: int
+) -> dict[str, replica_set.Node]:
     """All members of a set and some new servers. ``states`` by letter where a member is neither primary nor secondary."""
     named = {globals()[letter]: state for letter, state in states.items()}
-    hosts = list(m.members_of(config))
+    hosts = list(replica_set.members_of(config))
     view = {host: DOWN if host in down else named.get(host, PRIMARY if host == primary else SECONDARY) for host in hosts}
     nodes = {
-        host: m.Node(host, "does not answer")
+        host: replica_set.Node(host, "does not answer")
         if host in down
-        else m.Node(host, initialised=True, config=config, writable=host == primary, term=config["term"], states=view)
+        else replica_set.Node(host, initialised=True, config=config, writable=host == primary, term=config["term"], states=view)
         for host in hosts
     }
-    return {**nodes, **{host: m.Node(host) for host in new}}
+    return {**nodes, **{host: replica_set.Node(host) for host in new}}
 
 
 def plan(
-    wanted: t.Sequence[m.Member], config: dict[str, t.Any], nodes: dict[str, m.Node] | None = None, wants: dict[str, t.Any] | None = None
+    wanted: t.Sequence[replica_set.Member], config: dict[str, t.Any], nodes: dict[str, replica_set.Node] | None = None, wants: dict[str, t.Any] | None = None
 ) -> list[tuple[str, str]]:
-    nodes = nodes or cluster(config, new=[member.host for member in wanted if member.host not in m.members_of(config)])
-    primary = m.primary_of(nodes.values())
+    nodes = nodes or cluster(config, new=[member.host for member in wanted if member.host not in replica_set.members_of(config)])
+    primary = replica_set.primary_of(nodes.values())
     assert primary
-    return [(step.action, step.name) for step in m.set_steps(wanted, wants or {}, config, nodes, primary)]
+    return [(step.action, step.name) for step in replica_set.set_steps(wanted, wants or {}, config, nodes, primary)]
 
 
 THREE = config_of(*members(A, B, C))
@@ -67,8 +70,8 @@ def test_a_grown_set_gets_its_members_without_votes_before_it_gets_the_votes_one
 
 def test_a_new_member_cannot_vote_or_be_elected_and_keeps_all_else():
     nodes = cluster(THREE, new=[D])
-    wanted = [*members(A, B, C), m.Member(D, priority=2, tags={"zone": "b"})]
-    first, second = m.set_steps(wanted, {}, THREE, nodes, nodes[A])
+    wanted = [*members(A, B, C), replica_set.Member(D, priority=2, tags={"zone": "b"})]
+    first, second = replica_set.set_steps(wanted, {}, THREE, nodes, nodes[A])
     assert first.config
     assert first.config["version"] == 8
     assert first.config["members"][:3] == THREE["members"]
@@ -82,11 +85,11 @@ def test_a_new_member_cannot_vote_or_be_elected_and_keeps_all_else():
         "tags": {"zone": "b"},
     }
     assert (first.awaits, second.awaits) == ("", D)
-    assert second.config and m.members_of(second.config)[D] == wanted[3]
+    assert second.config and replica_set.members_of(second.config)[D] == wanted[3]
 
 
 def test_a_member_that_came_without_vote_in_a_killed_run_gets_it():
-    config = config_of(*members(A, B, C), m.Member(D, priority=0, votes=0))
+    config = config_of(*members(A, B, C), replica_set.Member(D, priority=0, votes=0))
     assert plan(members(A, B, C, D), config) == [(m.GRANT_VOTE, D)]
 
 
@@ -113,7 +116,7 @@ def test_a_number_is_not_used_again():
     config = config_of(*members(A, B, C))
     config["members"][2]["_id"] = 9
     nodes = cluster(config, new=[D])
-    step = m.set_steps(members(A, B, C, D), {}, config, nodes, nodes[A])[0]
+    step = replica_set.set_steps(members(A, B, C, D), {}, config, nodes, nodes[A])[0]
     assert step.config and step.config["members"][-1]["_id"] == 10
 
 
@@ -135,13 +138,13 @@ def test_changes_of_members(change: dict[str, dict[str, t.Any]], steps: list[tup
 
 def test_settings_that_are_not_named_stay():
     nodes = cluster(THREE)
-    (step,) = m.set_steps(members(A, B, C), {"chainingAllowed": False}, THREE, nodes, nodes[A])
+    (step,) = replica_set.set_steps(members(A, B, C), {"chainingAllowed": False}, THREE, nodes, nodes[A])
     assert step.config and step.config["settings"] == {"replicaSetId": "one", "electionTimeoutMillis": 10000, "chainingAllowed": False}
     assert plan(members(A, B, C), THREE, wants={"electionTimeoutMillis": 10000}) == []
 
 
 def test_an_arbiter_that_somebody_made_is_removed():
-    config = config_of(*members(A, B), m.Member(C, priority=0, arbiter=True), *members(D))
+    config = config_of(*members(A, B), replica_set.Member(C, priority=0, arbiter=True), *members(D))
     assert plan(members(A, B, D), config, cluster(config, C=ARBITER)) == [(m.REMOVE_MEMBER, C)]
 
 
@@ -150,23 +153,23 @@ def test_an_arbiter_that_somebody_made_is_removed():
     [
         # Somebody who stays, or is to come, is silent.
         (members(A, B, C, D), THREE, cluster(THREE, down=[C], new=[D]), f"{C} does not answer"),
-        (members(A, B, C, D), THREE, {**cluster(THREE), D: m.Node(D, "does not answer")}, f"{D} does not answer"),
-        (members(A, B, C, D), THREE, {**cluster(THREE), D: m.Node(D, "runs with another key file")}, "another key file"),
+        (members(A, B, C, D), THREE, {**cluster(THREE), D: replica_set.Node(D, "does not answer")}, f"{D} does not answer"),
+        (members(A, B, C, D), THREE, {**cluster(THREE), D: replica_set.Node(D, "runs with another key file")}, "another key file"),
         # The votes that are left would not be a majority.
         (members(A, B), THREE, cluster(THREE, B=3), "1 of 2 votes"),
         (members(A, B, C), FIVE, cluster(FIVE, B=3, C=5, D=9), "2 of 5 votes at hand, of which it needs 3"),
         # Only arbiters would be left to acknowledge.
         (
             members(A, B, D),
-            config_of(*members(A, B), m.Member(C, priority=0, arbiter=True)),
-            {**cluster(config_of(*members(A, B), m.Member(C, priority=0, arbiter=True)), B=3, C=ARBITER), D: m.Node(D)},
+            config_of(*members(A, B), replica_set.Member(C, priority=0, arbiter=True)),
+            {**cluster(config_of(*members(A, B), replica_set.Member(C, priority=0, arbiter=True)), B=3, C=ARBITER), D: replica_set.Node(D)},
             "votes at hand",
         ),
         # Nobody could be elected.
-        ([m.Member(A, priority=0), *members(B), m.Member(C, priority=0)], THREE, cluster(THREE, B=3), "0 members that may be elected"),
+        ([replica_set.Member(A, priority=0), *members(B), replica_set.Member(C, priority=0)], THREE, cluster(THREE, B=3), "0 members that may be elected"),
     ],
 )
-def test_changes_that_are_refused(wanted: list[m.Member], config: dict[str, t.Any], nodes: dict[str, m.Node], text: str):
+def test_changes_that_are_refused(wanted: list[replica_set.Member], config: dict[str, t.Any], nodes: dict[str, replica_set.Node], text: str):
     with pytest.raises(m.Refusal, match=text.replace("[", r"\[")):
         plan(wanted, config, nodes)
 
@@ -182,47 +185,51 @@ def test_a_member_in_initial_sync_does_not_keep_another_from_being_added():
 # --- Which set it is ---
 
 
-def empty(*hosts: str) -> dict[str, m.Node]:
-    return {host: m.Node(host) for host in hosts}
+def empty(*hosts: str) -> dict[str, replica_set.Node]:
+    return {host: replica_set.Node(host) for host in hosts}
 
 
 def test_empty_servers_that_all_answer_make_a_set():
-    assert m.the_set(NAME, [A, B, C], empty(A, B, C)) is None
+    assert replica_set.the_set(NAME, [A, B, C], empty(A, B, C)) is None
 
 
 def test_an_empty_member_joins_the_set_that_another_knows():
-    nodes = {**empty(A), B: m.Node(B, initialised=True, config=THREE), C: m.Node(C, "does not answer")}
-    assert m.the_set(NAME, [A, B, C], nodes) == THREE
+    nodes = {**empty(A), B: replica_set.Node(B, initialised=True, config=THREE), C: replica_set.Node(C, "does not answer")}
+    assert replica_set.the_set(NAME, [A, B, C], nodes) == THREE
 
 
 def test_the_newest_configuration_counts():
     newer = {**THREE, "version": 9}
     later_term = {**THREE, "version": 8, "term": 4}
-    nodes = {host: m.Node(host, initialised=True, config=config) for host, config in ((A, THREE), (B, later_term), (C, newer))}
-    assert m.the_set(NAME, [A, B, C], nodes) == later_term
+    nodes = {host: replica_set.Node(host, initialised=True, config=config) for host, config in ((A, THREE), (B, later_term), (C, newer))}
+    assert replica_set.the_set(NAME, [A, B, C], nodes) == later_term
 
 
 @pytest.mark.parametrize(
     ("nodes", "text"),
     [
-        ({**empty(A, B), C: m.Node(C, "does not answer: timed out")}, f"{C} does not answer: timed out"),
-        ({**empty(A, B), C: m.Node(C, initialised=True)}, "members of a set that no server knows"),
-        ({**empty(A, B), C: m.Node(C, initialised=True, config={**THREE, "_id": "other"})}, "belongs to the set 'other'"),
+        ({**empty(A, B), C: replica_set.Node(C, "does not answer: timed out")}, f"{C} does not answer: timed out"),
+        ({**empty(A, B), C: replica_set.Node(C, initialised=True)}, "members of a set that no server knows"),
+        ({**empty(A, B), C: replica_set.Node(C, initialised=True, config={**THREE, "_id": "other"})}, "belongs to the set 'other'"),
         (
-            {**empty(A), B: m.Node(B, initialised=True, config=THREE), C: m.Node(C, initialised=True, config=config_of(*members(C), identity="two"))},
+            {
+                **empty(A),
+                B: replica_set.Node(B, initialised=True, config=THREE),
+                C: replica_set.Node(C, initialised=True, config=config_of(*members(C), identity="two")),
+            },
             "different sets",
         ),
     ],
 )
-def test_a_set_is_neither_made_nor_joined(nodes: dict[str, m.Node], text: str):
+def test_a_set_is_neither_made_nor_joined(nodes: dict[str, replica_set.Node], text: str):
     with pytest.raises(m.Refusal, match=text):
-        m.the_set(NAME, [A, B, C], nodes)
+        replica_set.the_set(NAME, [A, B, C], nodes)
 
 
 def test_of_two_primaries_the_one_of_the_newer_term_counts():
-    old, new = m.Node(A, writable=True, term=4), m.Node(B, writable=True, term=5)
-    assert m.primary_of([new, old, m.Node(C)]) == new
-    assert m.primary_of(empty(A).values()) is None
+    old, new = replica_set.Node(A, writable=True, term=4), replica_set.Node(B, writable=True, term=5)
+    assert replica_set.primary_of([new, old, replica_set.Node(C)]) == new
+    assert replica_set.primary_of(empty(A).values()) is None
 
 
 @pytest.mark.parametrize(
@@ -232,16 +239,16 @@ def test_of_two_primaries_the_one_of_the_newer_term_counts():
         (members(A, A), "named twice"),
         (members(*(f"192.0.2.{n}:27017" for n in range(1, 9))), "8 of which 8 vote"),
         (members(*(f"192.0.2.{n}:27017" for n in range(1, 52)), votes=0, priority=0), "51 of which 0 vote"),
-        ([*members(A), m.Member(B, votes=2)], "votes are 0 or 1"),
-        ([*members(A), m.Member(B, hidden=True)], "priority 0"),
-        ([*members(A), m.Member(B, delay=60)], "priority 0"),
-        ([*members(A), m.Member(B, votes=0)], "priority 0"),
+        ([*members(A), replica_set.Member(B, votes=2)], "votes are 0 or 1"),
+        ([*members(A), replica_set.Member(B, hidden=True)], "priority 0"),
+        ([*members(A), replica_set.Member(B, delay=60)], "priority 0"),
+        ([*members(A), replica_set.Member(B, votes=0)], "priority 0"),
         (members(A, priority=0), "none may become primary"),
     ],
 )
-def test_members_that_no_server_accepts(wanted: list[m.Member], text: str):
+def test_members_that_no_server_accepts(wanted: list[replica_set.Member], text: str):
     with pytest.raises(m.Refusal, match=text):
-        m.check_wanted(wanted)
+        replica_set.check_wanted(wanted)
 
 
 # --- Properties ---
@@ -252,13 +259,13 @@ KINDS = st.sampled_from(
 
 
 @st.composite
-def sets(draw: st.DrawFn) -> tuple[list[m.Member], dict[str, t.Any], dict[str, m.Node]]:
+def sets(draw: st.DrawFn) -> tuple[list[replica_set.Member], dict[str, t.Any], dict[str, replica_set.Node]]:
     """A set with a primary, some of its members down or not healthy, and another one that is wanted."""
 
-    def some(least: int) -> list[m.Member]:
+    def some(least: int) -> list[replica_set.Member]:
         hosts = draw(st.lists(st.sampled_from([A, B, C, D, E, F, G, H]), min_size=least, max_size=7, unique=True))
-        found = [m.Member(host, **draw(KINDS)) for host in hosts]
-        return found if any(member.priority for member in found) else [m.Member(hosts[0]), *found[1:]]
+        found = [replica_set.Member(host, **draw(KINDS)) for host in hosts]
+        return found if any(member.priority for member in found) else [replica_set.Member(hosts[0]), *found[1:]]
 
     there, wanted = some(1), some(1)
     config = config_of(*there)
@@ -269,21 +276,21 @@ def sets(draw: st.DrawFn) -> tuple[list[m.Member], dict[str, t.Any], dict[str, m
     nodes = cluster(config, primary=primary, down=down)
     view = {**nodes[primary].states, **{host: state for host, state in states.items() if host not in down}}
     nodes = {host: dataclasses.replace(node, states=view) if not node.problem else node for host, node in nodes.items()}
-    nodes.update({member.host: m.Node(member.host) for member in wanted if member.host not in nodes})
+    nodes.update({member.host: replica_set.Node(member.host) for member in wanted if member.host not in nodes})
     return wanted, config, nodes
 
 
 def votes(config: t.Mapping[str, t.Any]) -> set[str]:
-    return {host for host, member in m.members_of(config).items() if member.votes}
+    return {host for host, member in replica_set.members_of(config).items() if member.votes}
 
 
 @given(sets())
-def test_every_configuration_on_the_way_keeps_the_rules_of_the_server(case: tuple[list[m.Member], dict[str, t.Any], dict[str, m.Node]]):
+def test_every_configuration_on_the_way_keeps_the_rules_of_the_server(case: tuple[list[replica_set.Member], dict[str, t.Any], dict[str, replica_set.Node]]):
     wanted, config, nodes = case
-    primary = m.primary_of(nodes.values())
+    primary = replica_set.primary_of(nodes.values())
     assert primary
     try:
-        steps = m.set_steps(wanted, {}, config, nodes, primary)
+        steps = replica_set.set_steps(wanted, {}, config, nodes, primary)
     except m.Refusal:
         return
     up = {host for host, state in primary.states.items() if state in (PRIMARY, SECONDARY) and not nodes[host].problem}
@@ -296,30 +303,30 @@ def test_every_configuration_on_the_way_keeps_the_rules_of_the_server(case: tupl
             continue
         assert step.config
         if step.awaits:
-            assert step.awaits in m.members_of(before) or step.awaits in {member.host for member in wanted}
+            assert step.awaits in replica_set.members_of(before) or step.awaits in {member.host for member in wanted}
             up.add(step.awaits)
         assert len(votes(before) ^ votes(step.config)) <= 1
-        assert len(set(m.members_of(before)) ^ set(m.members_of(step.config))) <= 1
-        assert len(votes(step.config)) <= m.MAX_VOTERS
+        assert len(set(replica_set.members_of(before)) ^ set(replica_set.members_of(step.config))) <= 1
+        assert len(votes(step.config)) <= replica_set.MAX_VOTERS
         assert len(votes(step.config) & up) > len(votes(step.config)) // 2
         assert len({item["_id"] for item in step.config["members"]}) == len(step.config["members"])
-        kept = m.members_of(step.config)
+        kept = replica_set.members_of(step.config)
         assert any(member.priority and host in up for host, member in kept.items())
         if leader:
             assert kept[leader].priority > 0
         before = step.config
-    assert m.members_of(before) == {member.host: member for member in wanted}
+    assert replica_set.members_of(before) == {member.host: member for member in wanted}
 
 
 @given(sets())
-def test_the_first_steps_one_after_the_other_arrive(case: tuple[list[m.Member], dict[str, t.Any], dict[str, m.Node]]):
+def test_the_first_steps_one_after_the_other_arrive(case: tuple[list[replica_set.Member], dict[str, t.Any], dict[str, replica_set.Node]]):
     """As the module goes: one step, another look, a plan anew. A step-down makes any healthy candidate the primary."""
     wanted, config, nodes = case
     for _turn in range(60):
-        primary = m.primary_of(nodes.values())
+        primary = replica_set.primary_of(nodes.values())
         assert primary
         try:
-            steps = m.set_steps(wanted, {}, config, nodes, primary)
+            steps = replica_set.set_steps(wanted, {}, config, nodes, primary)
         except m.Refusal:
             assert _turn == 0, "refused after something had been changed"
             return
@@ -327,7 +334,7 @@ def test_the_first_steps_one_after_the_other_arrive(case: tuple[list[m.Member], 
             break
         step, leader, states = steps[0], primary.host, dict(primary.states)
         if step.action == m.STEP_DOWN:
-            candidates = [host for host, member in m.members_of(config).items() if member.priority and host != leader and states[host] == SECONDARY]
+            candidates = [host for host, member in replica_set.members_of(config).items() if member.priority and host != leader and states[host] == SECONDARY]
             if not candidates:
                 return
             states.update({leader: SECONDARY, candidates[0]: PRIMARY})
@@ -335,24 +342,24 @@ def test_the_first_steps_one_after_the_other_arrive(case: tuple[list[m.Member], 
         else:
             assert step.config
             config = dict(step.config)
-        hosts = set(m.members_of(config))
+        hosts = set(replica_set.members_of(config))
         if step.awaits:
             states[step.awaits] = SECONDARY
         view = {host: states.get(host, SECONDARY) for host in hosts}
         nodes = {
             host: node
             if node.problem
-            else m.Node(host, initialised=host in hosts, config=config if host in hosts else None, writable=host == leader, states=view)
+            else replica_set.Node(host, initialised=host in hosts, config=config if host in hosts else None, writable=host == leader, states=view)
             for host, node in nodes.items()
         }
-    assert m.members_of(config) == {member.host: member for member in wanted}
+    assert replica_set.members_of(config) == {member.host: member for member in wanted}
 
 
 @given(st.permutations([A, B, C]), st.sets(st.sampled_from([A, B, C]), min_size=1))
 def test_a_set_is_never_made_beside_a_silent_server(order: list[str], silent: set[str]):
-    nodes = {host: m.Node(host, "does not answer") if host in silent else m.Node(host) for host in order}
+    nodes = {host: replica_set.Node(host, "does not answer") if host in silent else replica_set.Node(host) for host in order}
     with pytest.raises(m.Refusal):
-        m.the_set(NAME, order, nodes)
+        replica_set.the_set(NAME, order, nodes)
 
 
 # --- Roles, users, indexes, profilers ---

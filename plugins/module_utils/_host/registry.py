@@ -1,0 +1,185 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copies images into the registry."""
+
+from __future__ import annotations
+
+import base64
+import dataclasses
+import functools
+import http.client
+import json
+import os
+import re
+import shutil
+import ssl
+import subprocess
+import tempfile
+import typing as t
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import tunnel
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
+
+DIGEST = re.compile(r"sha256:[0-9a-f]{64}")
+NAME = re.compile(r"[a-z0-9]+(?:[._/-]+[a-z0-9]+)*")
+MANIFEST_TYPES = (
+    "application/vnd.oci.image.index.v1+json",
+    "application/vnd.oci.image.manifest.v1+json",
+    "application/vnd.docker.distribution.manifest.list.v2+json",
+    "application/vnd.docker.distribution.manifest.v2+json",
+)
+ADVICE = "Its firewall admits platform_operations_networks. With platform_ssh_tunnel: true, the host's SSH server must allow TCP forwarding instead."
+
+
+class RegistryError(Exception):
+    """The registry, or an image, is not as it must be; the message is meant for the operator."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Image:
+    """An image that the registry must hold."""
+
+    name: str
+    tag: str
+    digest: str
+    source: str
+
+    def reference(self, registry: str) -> str:
+        return f"{registry}/{self.name}@{self.digest}"
+
+
+def copy_command(
+    skopeo: str, image: Image, registry: str, auth_file: str, cert_dir: str | None, source_authfile: str | None, preserves: bool = True
+) -> list[str]:
+    """The arguments of skopeo that copy one image with all its platforms. `preserves` tells whether it knows --preserve-digests."""
+    command = [skopeo, "copy", "--quiet", "--all", "--retry-times", "2", "--dest-authfile", auth_file]
+    if cert_dir:
+        command += ["--dest-cert-dir", cert_dir]
+    if source_authfile:
+        command += ["--src-authfile", source_authfile]
+    if preserves:
+        return [*command, "--preserve-digests", image.source, f"docker://{registry}/{image.name}:{image.tag}"]
+    # skopeo before 1.6 (Ubuntu 22.04) would compress layers anew for a tag, which gives another digest. What goes to a digest it leaves as it is.
+    return [*command, image.source, f"docker://{image.reference(registry)}"]
+
+
+def linux_beside_windows(manifest: str) -> list[str]:
+    """Architecture and digest of each Linux image in an index that has Windows images too."""
+    try:
+        entries = [(entry.get("platform") or {}, entry["digest"]) for entry in json.loads(manifest)["manifests"]]
+    except (ValueError, KeyError, TypeError):
+        return []
+    if not any(platform.get("os") == "windows" for platform, _digest in entries):
+        return []
+    return [f"{platform.get('architecture')} {digest}" for platform, digest in entries if platform.get("os") == "linux"]
+
+
+class RegistryImages:
+    def __init__(self, module: AnsibleModule) -> None:
+        self.module = module
+        params = module.params
+        self.registry: str = params["registry"]
+        self.ca: str | None = params["ca_certificate"]
+        self.images = [Image(**row) for row in params["images"]]
+        self.token = base64.b64encode(f"{params['username']}:{params['password']}".encode()).decode("ascii")
+        for image in self.images:
+            if not NAME.fullmatch(image.name):
+                raise RegistryError(f"images: the name {image.name!r} is none a registry takes; expected lower case letters, digits and . _ - /.")
+            if not DIGEST.fullmatch(image.digest):
+                raise RegistryError(f"images: the digest of {image.name!r} is {image.digest!r}; expected 'sha256:' and 64 hexadecimal digits.")
+
+    def run(self) -> dict[str, t.Any]:
+        try:
+            missing = self.missing()
+        except OSError as exc:
+            if not self.module.check_mode:
+                raise RegistryError(f"The registry {self.registry} does not answer: {exc}. {ADVICE}") from exc
+            missing = list(self.images)
+        if missing and not self.module.check_mode:
+            self.copy(missing)
+        held = [image.reference(self.registry) for image in self.images if image not in missing]
+        pushed = [image.reference(self.registry) for image in missing]
+        return {"changed": bool(pushed), "pushed": pushed, "diff": {"before": _lines(held), "after": _lines(held + pushed)}}
+
+    def missing(self) -> list[Image]:
+        """The images whose manifest the registry does not hold."""
+        context = ssl.create_default_context(cadata=self.ca)
+        held = together({image: functools.partial(self.holds, image, context) for image in self.images}, limit=8)
+        return [image for image, there in held.items() if not there]
+
+    def holds(self, image: Image, context: ssl.SSLContext) -> bool:
+        connection = http.client.HTTPSConnection(self.registry, timeout=self.module.params["timeout"], context=context)
+        try:
+            headers = {"Accept": ", ".join(MANIFEST_TYPES), "Authorization": f"Basic {self.token}"}
+            connection.request("HEAD", f"/v2/{image.name}/manifests/{image.digest}", headers=headers)
+            status = connection.getresponse().status
+        finally:
+            connection.close()
+        if status in (401, 403):
+            if self.module.check_mode:  # a new password reaches the registry by the real run
+                return False
+            raise RegistryError(f"The registry {self.registry} refuses the user {self.module.params['username']!r} (HTTP {status}); is the password right?")
+        if status not in (200, 404):
+            raise RegistryError(f"The registry {self.registry} answers HTTP {status} when asked for {image.name}@{image.digest}.")
+        return status == 200
+
+    def copy(self, images: list[Image]) -> None:
+        skopeo = shutil.which(self.module.params["skopeo"])
+        if skopeo is None:
+            raise RegistryError(f"{self.module.params['skopeo']!r} is not on the controller; install the package skopeo to push images.")
+        with tempfile.TemporaryDirectory(prefix="platform-registry-") as folder:
+            registry = tunnel.reachable(self.registry, os.environ.get(tunnel.VARIABLE, ""))
+            auth_file = os.path.join(folder, "auth.json")
+            with open(os.open(auth_file, os.O_WRONLY | os.O_CREAT, 0o600), "w", encoding="utf-8") as stream:
+                json.dump({"auths": {registry: {"auth": self.token}}}, stream)
+            cert_dir = None
+            if self.ca:
+                cert_dir = os.path.join(folder, "certs")
+                os.mkdir(cert_dir)
+                with open(os.path.join(cert_dir, "ca.crt"), "w", encoding="utf-8") as stream:
+                    stream.write(self.ca)
+            preserves = "--preserve-digests" in subprocess.run([skopeo, "copy", "--help"], capture_output=True, text=True, check=False).stdout
+            for image in images:
+                self.warn_of_windows(skopeo, image)
+                self.copy_one(image, copy_command(skopeo, image, registry, auth_file, cert_dir, self.module.params["source_authfile"], preserves))
+        context = ssl.create_default_context(cadata=self.ca)
+        for image in images:
+            if not self.holds(image, context):
+                raise RegistryError(
+                    f"{image.source} was copied to {self.registry}/{image.name}:{image.tag}, but its digest is not {image.digest}. "
+                    "Give the digest of what the source holds now, or the source that has this digest."
+                )
+
+    def warn_of_windows(self, skopeo: str, image: Image) -> None:
+        """A registry refuses an index without all of its images, and a shorter index has another digest. So only the user can leave them out."""
+        login = ["--authfile", self.module.params["source_authfile"]] if self.module.params["source_authfile"] else []
+        command = [skopeo, "inspect", "--raw", *login, image.source]
+        try:
+            done = subprocess.run(command, capture_output=True, text=True, timeout=self.module.params["timeout"], check=False)
+        except subprocess.TimeoutExpired:
+            return
+        linux = linux_beside_windows(done.stdout)
+        if linux:
+            self.module.warn(f"{image.source} includes Windows images, which are copied too. Use a tag for Linux only, or one of: {', '.join(linux)}.")
+
+    def copy_one(self, image: Image, command: list[str]) -> None:
+        environment = beside_proxy(os.environ, self.registry)
+        try:
+            done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=self.module.params["copy_timeout"], check=False)
+        except subprocess.TimeoutExpired as exc:
+            raise RegistryError(f"Copying {image.source} took longer than {self.module.params['copy_timeout']} seconds.") from exc
+        if done.returncode != 0:
+            raise RegistryError(f"skopeo cannot copy {image.source} to {self.registry}/{image.name}:{image.tag}: {done.stderr.strip()}")
+
+
+def beside_proxy(environment: t.Mapping[str, str], registry: str) -> dict[str, str]:
+    """The environment of a program that may ask a proxy for all but the registry, which is the platform's own."""
+    exceptions = ",".join(filter(None, [environment.get("NO_PROXY") or environment.get("no_proxy"), registry.rpartition(":")[0] or registry]))
+    return {**environment, "NO_PROXY": exceptions, "no_proxy": exceptions}
+
+
+def _lines(references: list[str]) -> str:
+    return "".join(f"{reference}\n" for reference in sorted(references))
