@@ -60,11 +60,11 @@ output:
 """
 
 import os
-import subprocess
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import advice, shown
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, read_file, write_file
@@ -81,33 +81,25 @@ class Command:
         self.container = f"{self.project}-app"
         self.file = os.path.join(releases.path(release), "before_deploy.yml")
 
-    def docker(self, *words: str, timeout: int | None = None) -> tuple[int | None, str]:
-        """Exit code and output. The code is None after the timeout."""
-        try:
-            done = subprocess.run(["docker", *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=timeout, check=False)
-        except subprocess.TimeoutExpired:
-            return None, ""
-        return done.returncode, done.stdout.decode("utf-8", "replace")
-
-    def compose(self, *words: str) -> tuple[int | None, str]:
-        return self.docker("compose", "--project-name", self.project, "--file", self.file, *words)
+    def compose(self, *words: str) -> docker.Answer:
+        return docker.run("compose", "--project-name", self.project, "--file", self.file, *words, merged=True)
 
     def clear(self) -> None:
-        self.docker("stop", self.container)
-        self.docker("rm", "--force", "--volumes", self.container)
+        docker.run("stop", self.container)
+        docker.run("rm", "--force", "--volumes", self.container)
         self.compose("down", "--remove-orphans")
 
     def run(self, timeout: int) -> tuple[str, str]:
         """Why it failed, if it did, and what it wrote."""
-        self.docker("wait", self.container, timeout=timeout)
+        docker.run("wait", self.container, timeout=timeout)
         self.clear()
         try:
-            code, said = self.compose("run", "--detach", "--name", self.container, "-T", "app")
+            code, said, err = self.compose("run", "--detach", "--name", self.container, "-T", "app")
             if code != 0:
-                return "could not be started", said
-            code, status = self.docker("wait", self.container, timeout=timeout)
-            output = self.docker("logs", "--tail", str(LINES), self.container)[1]
-            if code is None:
+                return "could not be started", said + err
+            code, status, _err = docker.run("wait", self.container, timeout=timeout)
+            output = docker.run("logs", "--tail", str(LINES), self.container, merged=True).out
+            if code == docker.TIMED_OUT:
                 return f"did not end within {timeout} s (before_deploy_seconds)", output
             return ("" if (code, status.strip()) == (0, "0") else f"ended with code {status.strip()}"), output
         finally:

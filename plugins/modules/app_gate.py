@@ -198,9 +198,7 @@ def main() -> t.NoReturn:
         supports_check_mode=True,
     )
     params = module.params
-    engine = container.Fetcher(
-        module.get_bin_path("docker") or "docker", params["tier"], params["root"], [], [], params["phase"] == contract.PREFLIGHT, LOG_LINES
-    )
+    engine = container.Fetcher(params["tier"], params["root"], [], [], params["phase"] == contract.PREFLIGHT, LOG_LINES)
     try:
         fetcher = fetcher_of(params, engine)
     except AddressError as exc:

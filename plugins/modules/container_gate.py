@@ -206,7 +206,6 @@ def main() -> t.NoReturn:
         live_restore=params["live_restore"],
     )
     look = container.Fetcher(
-        module.get_bin_path("docker") or "docker",
         params["tier"] or "",
         params["root"],
         params["containers"] or [],

@@ -136,7 +136,7 @@ class Upgrade:
         return self.params["image"] in self.releases.recorded(release).get("images", [])
 
     def server_container(self) -> str:
-        for container in Engine(self.module, self.releases).containers():
+        for container in Engine(self.releases, self.module.check_mode).containers():
             steps = os.path.join(self.releases.path(container.release), "config", "upgrade_steps.py")
             if container.service == "server" and self.has_image(container.release) and os.path.exists(steps):
                 return container.name

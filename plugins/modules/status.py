@@ -117,6 +117,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import recorded_problems
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_TIER
@@ -174,18 +175,12 @@ def backups(directory: str) -> dict[str, str]:
 
 def inspect(module: AnsibleModule) -> dict[str, list[Service]]:
     """All containers of the platform, those that do not run too."""
-    docker = module.get_bin_path("docker")
-    if not docker:
+    if not module.get_bin_path("docker"):
         return {}
-    code, out, err = module.run_command([docker, "ps", "--all", "--quiet", "--no-trunc", "--filter", f"label={LABEL_TIER}"])
-    if code != 0:
-        module.fail_json(msg=f"The Docker engine does not answer: {err.strip()}")
-    identities = out.split()
-    if not identities:
-        return {}
-    # One of them may have gone meanwhile: what is left is still printed.
-    _code, out, err = module.run_command([docker, "inspect", "--type", "container", *identities])
-    return services_by_tier(json.loads(out or "[]"))
+    try:
+        return services_by_tier(docker.inspect_labelled(LABEL_TIER))
+    except docker.EngineError as exc:
+        module.fail_json(msg=f"The Docker engine does not answer: {exc}")
 
 
 def member(module: AnsibleModule, releases: Releases, services: list[Service]) -> dict[str, t.Any]:

@@ -1,14 +1,70 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Docker engine of this host."""
+"""The client of this host's Docker engine."""
 
 from __future__ import annotations
 
 import json
+import os
 import re
+import socket
+import subprocess
+import typing as t
 
 CONTAINERD_CONFIG = "/etc/containerd/config.toml"
+
+
+# Exit codes as a shell and timeout(1) have them.
+TIMED_OUT, NOT_STARTED = 124, 127
+
+
+class EngineError(Exception):
+    """The engine did not answer; the text is for the user."""
+
+
+class Answer(t.NamedTuple):
+    code: int
+    out: str
+    err: str
+
+
+def run(*words: str, timeout: float | None = None, environment: t.Mapping[str, str] | None = None, merged: bool = False) -> Answer:
+    """Runs `docker` and never raises. With ``merged``, its errors are part of its output, in their order."""
+    try:
+        done = subprocess.run(
+            ["docker", *words],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT if merged else subprocess.PIPE,
+            env={**os.environ, **(environment or {})},
+            timeout=timeout,
+            check=False,
+        )
+    except subprocess.TimeoutExpired:
+        return Answer(TIMED_OUT, "", f"the Docker engine gave no answer within {timeout:g} s.")
+    except FileNotFoundError:
+        return Answer(NOT_STARTED, "", "docker is not installed")
+    except OSError as exc:
+        return Answer(NOT_STARTED, "", f"docker cannot be run: {exc.strerror}")
+    return Answer(done.returncode, done.stdout.decode("utf-8", "replace"), (done.stderr or b"").decode("utf-8", "replace"))
+
+
+def output(*words: str, timeout: float | None = None) -> str:
+    """Raises EngineError if the command fails."""
+    code, out, err = run(*words, timeout=timeout)
+    if code:
+        raise EngineError(f"docker {words[0]} failed: {err.strip()}")
+    return out
+
+
+def inspect_labelled(label: str, timeout: float | None = None) -> list[dict[str, t.Any]]:
+    """The containers with this label, stopped ones too. Raises EngineError."""
+    identities = output("ps", "--all", "--quiet", "--no-trunc", "--filter", f"label={label}", timeout=timeout).split()
+    if not identities:
+        return []
+    # If one has gone meanwhile, the others are still printed.
+    return list(json.loads(run("inspect", "--type", "container", *identities, timeout=timeout).out or "[]"))
 
 
 def engine_directories(info: str, containerd_config: str) -> list[str]:
@@ -24,3 +80,22 @@ def engine_directories(info: str, containerd_config: str) -> list[str]:
         root = re.search(r"""(?m)^\s*root\s*=\s*["'](/[^"']*)""", top)
         found.append(root[1] if root else "/var/lib/containerd")
     return found
+
+
+def engine_answer(resource: str, path: str = "/var/run/docker.sock", timeout: float = 3) -> str:
+    """The body of the engine's answer, or an empty text where it gives none."""
+    try:
+        with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as connection:
+            connection.settimeout(timeout)
+            connection.connect(path)
+            connection.sendall(f"GET {resource} HTTP/1.0\r\nHost: docker\r\n\r\n".encode())
+            data = b""
+            while True:
+                chunk = connection.recv(65536)
+                if not chunk:
+                    break
+                data += chunk
+        head, _separator, body = data.partition(b"\r\n\r\n")
+        return body.decode("utf-8") if b" 200 " in head.split(b"\r\n", 1)[0] else ""
+    except (OSError, ValueError):
+        return ""

@@ -16,6 +16,7 @@ import json
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import https
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import EngineError
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import advice
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import container, pages
@@ -238,6 +239,6 @@ class BesideFetcher:
             return proxy
         try:
             _code, out, _err = self.member.engine.call("exec", f"{project}-proxy-1", BUSYBOX, "sh", "-c", SHOW_PAGES)
-        except container.EngineError:
+        except EngineError:
             return proxy
         return dataclasses.replace(proxy, by_page=pages.parse(out))

@@ -17,11 +17,11 @@ import contextlib
 import dataclasses
 import json
 import os
-import subprocess
 import time
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import CONTAINERD_CONFIG, engine_directories
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import CONTAINERD_CONFIG, EngineError, engine_directories
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import (
     AFTER,
@@ -305,10 +305,6 @@ def read_container(document: t.Mapping[str, t.Any], digests: tuple[str, ...] | N
     )
 
 
-class EngineError(Exception):
-    """The engine did not answer; the text is for the user."""
-
-
 class Fetcher:
     """Asks the engine of this host.
 
@@ -316,8 +312,8 @@ class Fetcher:
     host too: whether it has ``images``, how much room, and the engine's settings.
     """
 
-    def __init__(self, docker: str, tier: str, root: str, containers: t.Sequence[str], images: t.Sequence[str], full: bool, log_lines: int) -> None:
-        self.docker, self.tier, self.names, self.images, self.log_lines = docker, tier, list(containers), list(dict.fromkeys(images)), log_lines
+    def __init__(self, tier: str, root: str, containers: t.Sequence[str], images: t.Sequence[str], full: bool, log_lines: int) -> None:
+        self.tier, self.names, self.images, self.log_lines = tier, list(containers), list(dict.fromkeys(images)), log_lines
         self.environment = os.path.join(root, tier, "current", ".env")
         self.full = full
         self.digests: dict[str, tuple[str, ...]] = {}
@@ -384,15 +380,12 @@ class Fetcher:
             "live_restore": info.get("LiveRestoreEnabled"),
         }
 
-    def call(self, *words: str) -> tuple[int, str, str]:
-        """Runs the command line; an engine that hangs is one that does not answer. Raises EngineError."""
-        try:
-            done = subprocess.run([self.docker, *words], capture_output=True, timeout=TIMEOUT, check=False)
-        except subprocess.TimeoutExpired as exc:
-            raise EngineError(f"the Docker engine gave no answer within {TIMEOUT:g} s.") from exc
-        except OSError as exc:
-            raise EngineError(f"docker cannot be run: {exc.strerror}") from exc
-        return done.returncode, done.stdout.decode("utf-8", "replace"), done.stderr.decode("utf-8", "replace")
+    def call(self, *words: str) -> docker.Answer:
+        """An engine that hangs is one that does not answer. Raises EngineError."""
+        answer = docker.run(*words, timeout=TIMEOUT)
+        if answer.code in (docker.TIMED_OUT, docker.NOT_STARTED):
+            raise EngineError(answer.err)
+        return answer
 
 
 def least_free(info: str) -> float | None:

@@ -79,7 +79,7 @@ class Converged:
             return None
         if not releases.holds(here.release, releases.files_of(here.release, files, record), owner):
             return None
-        live, data, engine = LiveFiles(releases.base), DataDirectories(releases.base), Engine(self.module, releases)
+        live, data, engine = LiveFiles(releases.base), DataDirectories(releases.base), Engine(releases, self.module.check_mode)
         staged = read_tree(live.staged)
         seen = Seen(here.release, engine.sighted(engine.containers(), data.disks()), live.differ(staged, owner), live.reload_owed(), None, here.slot)
         if judge(Wanted(here.release, record["services"]), seen)[0] != CURRENT:

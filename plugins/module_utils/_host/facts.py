@@ -14,6 +14,8 @@ import socket
 import sys
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import engine_answer
+
 DAEMON = "/etc/docker/daemon.json"
 
 
@@ -179,25 +181,6 @@ def parse_containers(answer: str) -> list[Container]:
         labels = item.get("Labels") or {}
         found.append(Container(item["Id"], name, labels.get("novacorrente.tier"), ports, "novacorrente.app" in labels))
     return found
-
-
-def engine_answer(resource: str, path: str = "/var/run/docker.sock", timeout: float = 3) -> str:
-    """The body of the engine's answer, or an empty text where it gives none."""
-    try:
-        with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as connection:
-            connection.settimeout(timeout)
-            connection.connect(path)
-            connection.sendall(f"GET {resource} HTTP/1.0\r\nHost: docker\r\n\r\n".encode())
-            data = b""
-            while True:
-                chunk = connection.recv(65536)
-                if not chunk:
-                    break
-                data += chunk
-        head, _separator, body = data.partition(b"\r\n\r\n")
-        return body.decode("utf-8") if b" 200 " in head.split(b"\r\n", 1)[0] else ""
-    except (OSError, ValueError):
-        return ""
 
 
 def ask_engine(path: str = "/var/run/docker.sock", timeout: float = 3) -> list[Container] | None:

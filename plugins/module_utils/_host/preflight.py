@@ -14,7 +14,7 @@ import platform
 import sys
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import CONTAINERD_CONFIG, engine_directories
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import CONTAINERD_CONFIG, engine_answer, engine_directories
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.processors import processors
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import (
     SUPPORTED,
@@ -38,7 +38,6 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.facts import (
     _read,
     ask_engine,
-    engine_answer,
     find_holders,
     foreign_engine,
     has_nf_tables,

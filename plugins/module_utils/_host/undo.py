@@ -9,9 +9,9 @@ closed by :func:`repair`. Private to this collection.
 
 from __future__ import annotations
 
-import subprocess
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._haproxy.client import Haproxy
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_PROJECT, parse_containers
@@ -27,18 +27,11 @@ def haproxy(journal: Journal, inverse: dict[str, t.Any]) -> None:
 
 def containers(_journal: Journal, inverse: dict[str, t.Any]) -> None:
     """Containers of a Compose ``project`` that were stopped. What is missing altogether is noticed when its release is staged."""
-    rows = _docker("ps", "--all", f"--filter=label={LABEL_PROJECT}={inverse['project']}", "--format={{json .}}")
+    rows = docker.output("ps", "--all", f"--filter=label={LABEL_PROJECT}={inverse['project']}", "--format={{json .}}", timeout=PATIENCE)
     # What was to replace another one would want the same port.
     found = [container.name for container in parse_containers(rows) if not container.left_over]
     if found:
-        _docker("start", *found)
-
-
-def _docker(*words: str) -> str:
-    done = subprocess.run(["docker", *words], capture_output=True, text=True, check=False, timeout=PATIENCE)
-    if done.returncode:
-        raise RuntimeError(f"docker {words[0]} failed: {done.stderr.strip()}")
-    return done.stdout
+        docker.output("start", *found, timeout=PATIENCE)
 
 
 KINDS: dict[str, t.Callable[[Journal, dict[str, t.Any]], None]] = {"haproxy": haproxy, "containers": containers}

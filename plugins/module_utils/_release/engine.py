@@ -15,8 +15,8 @@ import signal
 import time
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
-
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import Answer
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import advice, excerpt, shown
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError, devices_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import starts
@@ -36,24 +36,21 @@ PULL_TRIES = 3
 LOG_LINES = 30
 POLL_SECONDS, LONGEST_POLL_SECONDS = 0.4, 20
 
-# Exit code, output and errors of a command.
-Answer = t.Tuple[int, str, str]
-
 
 class Engine:
     """The engine of this host, for the member whose ``releases`` these are."""
 
-    def __init__(self, module: AnsibleModule, releases: Releases) -> None:
-        self.module, self.releases, self.tier = module, releases, releases.tier
+    def __init__(self, releases: Releases, check_mode: bool) -> None:
+        self.releases, self.tier, self.check_mode = releases, releases.tier, check_mode
 
     # Containers
 
     def containers(self) -> list[Container]:
         """All containers of the member, in either slot."""
-        code, out, err = self.docker(["ps", "--all", "--no-trunc", "--filter", f"label={LABEL_TIER}={self.tier}", "--format", "{{json .}}"])
+        code, out, err = docker.run("ps", "--all", "--no-trunc", "--filter", f"label={LABEL_TIER}={self.tier}", "--format", "{{json .}}")
         if code == 0:
             return parse_containers(out)
-        if self.module.check_mode:
+        if self.check_mode:
             return []
         raise TreeError(f"The Docker engine does not answer on this host; the docker role installs and starts it: {err.strip()}")
 
@@ -61,7 +58,7 @@ class Engine:
         """The same containers, with the time of their start."""
         if not containers:
             return []
-        _code, out, _err = self.docker(["inspect", "--type", "container", "--format", "{{.Name}} {{.State.StartedAt}}", *(c.name for c in containers)])
+        _code, out, _err = docker.run("inspect", "--type", "container", "--format", "{{.Name}} {{.State.StartedAt}}", *(c.name for c in containers))
         rows = [line.lstrip("/").split(" ") for line in out.splitlines() if line.startswith("/")]
         times = {name: moment(text) for name, text in rows}
         return [dataclasses.replace(c, started=times.get(c.name)) for c in containers]
@@ -75,7 +72,7 @@ class Engine:
             return containers
         here, blind = devices_of("self"), {}
         template = "[{{json .Name}}, {{.State.Pid}}, {{json .Mounts}}]"
-        _code, out, _err = self.docker(["inspect", "--type", "container", "--format", template, *(c.name for c in containers)])
+        _code, out, _err = docker.run("inspect", "--type", "container", "--format", template, *(c.name for c in containers))
         for name, pid, volumes in map(json.loads, out.splitlines()):
             there = devices_of(pid)
             for volume in volumes:
@@ -89,7 +86,7 @@ class Engine:
         # Compose would fail by its name, or start it under that.
         left_over = [c.name for c in self.containers() if c.slot == place.slot and c.left_over]
         if left_over:
-            self.docker(["rm", *left_over])
+            docker.run("rm", *left_over)
         if recreate:
             self.compose(place, ["rm", "--force", "--stop", *recreate])
         deadline = time.monotonic() + timeout
@@ -113,12 +110,12 @@ class Engine:
             pause = min(max(POLL_SECONDS, 3 * (time.monotonic() - asked)), LONGEST_POLL_SECONDS)
 
     def starting(self, names: list[str]) -> list[starts.Starting]:
-        return starts.parse(self.docker(["inspect", "--type", "container", "--format", starts.TEMPLATE, *names])[1]) if names else []
+        return starts.parse(docker.run("inspect", "--type", "container", "--format", starts.TEMPLATE, *names)[1]) if names else []
 
     def refusal(self, place: Place, cause: str, container: str = "") -> TreeError:
         """The first line has the cause and what may help. The log is that of one container, or of all."""
         tail = ["--tail", str(LOG_LINES)]
-        _code, out, err = self.docker(["logs", *tail, container]) if container else self.compose(place, ["logs", "--no-color", *tail])
+        _code, out, err = docker.run("logs", *tail, container) if container else self.compose(place, ["logs", "--no-color", *tail])
         log = shown(out + err, self.releases.root).strip()
         first = f"tier {self.tier}: release {place.release} did not become healthy: {shown(cause, self.releases.root).rstrip('.')}."
         return TreeError(first + self.advice(place.release, log) + (f"\nLast lines of its log:\n{excerpt(log)}" if log else ""))
@@ -127,7 +124,7 @@ class Engine:
         return advice(log, self.releases.recorded(release).get("hints", {}))
 
     def stop(self, containers: list[Container]) -> None:
-        code, out, err = self.docker(["stop", *(c.name for c in containers)])
+        code, out, err = docker.run("stop", *(c.name for c in containers))
         if code != 0:
             raise TreeError(f"tier {self.tier}: its containers could not be stopped: {(err or out).strip()[-1500:]}")
 
@@ -141,7 +138,7 @@ class Engine:
     def remove_all(self) -> None:
         """Remove the containers and networks of both slots, also where their release is no longer on disk."""
         for slot in SLOTS:
-            code, out, err = self.docker(["compose", "--project-name", project_of(self.tier, slot), "down", "--remove-orphans"])
+            code, out, err = docker.run("compose", "--project-name", project_of(self.tier, slot), "down", "--remove-orphans")
             if code != 0:
                 raise TreeError(f"tier {self.tier}: what runs in slot {slot} could not be removed: {(err or out).strip()[-1500:]}")
 
@@ -165,12 +162,12 @@ class Engine:
         """
         code, out, err = self.compose(place, ["ps", "--quiet", service])
         if code == 0:
-            code, out, err = self.docker(["inspect", "--format", "{{.State.Pid}}", *out.split()])
+            code, out, err = docker.run("inspect", "--format", "{{.State.Pid}}", *out.split())
         if code == 0:
             # 0 is what the engine tells of one that does not run.
             for pid in filter(None, map(int, out.split())):
                 os.kill(pid, signal.Signals[f"SIG{name}"])
-        return code, out, err
+        return Answer(code, out, err)
 
     # Images
 
@@ -178,14 +175,14 @@ class Engine:
         """Environment variables by reference of those images that are on the host."""
         if not images:
             return {}
-        _code, out, _err = self.docker(["image", "inspect", "--format", "[{{json .RepoDigests}}, {{json .Config.Env}}]", *images])
+        _code, out, _err = docker.run("image", "inspect", "--format", "[{{json .RepoDigests}}, {{json .Config.Env}}]", *images)
         found = [json.loads(line) for line in out.splitlines() if line.startswith("[")]
         return {image: environment or [] for references, environment in found for image in images if repo_digest(image) in (references or ())}
 
     def pull(self, images: list[str]) -> None:
         for image in images:
             for attempt in range(1, PULL_TRIES + 1):
-                code, _out, err = self.docker(["pull", "--quiet", image])
+                code, _out, err = docker.run("pull", "--quiet", image)
                 if code == 0:
                     break
                 if attempt == PULL_TRIES:
@@ -195,19 +192,13 @@ class Engine:
     def remove_images(self, images: list[str]) -> None:
         """Remove images. One that a container uses stays, as the engine refuses."""
         if images:
-            self.docker(["image", "rm", *images])
+            docker.run("image", "rm", *images)
 
-    # The programs
+    # Compose
 
     def compose(self, place: Place, words: list[str], environment: dict[str, str] | None = None) -> Answer:
         base = self.releases.path(place.release)
         slots = self.releases.slots(place.release)
         project = ["--project-name", project_of(self.tier, place.slot), "--project-directory", base, "--file", os.path.join(base, "compose.yml")]
         port = {"SLOT_PORT": str(slots[place.slot])} if slots else {}
-        return self.docker(["compose", *project, *words], {**port, **(environment or {})} or None)
-
-    def docker(self, words: list[str], environment: dict[str, str] | None = None) -> Answer:
-        if not self.module.get_bin_path("docker"):
-            return 127, "", "docker is not installed"
-        code, out, err = self.module.run_command(["docker", *words], handle_exceptions=False, environ_update=environment)
-        return int(code), str(out), str(err)
+        return docker.run("compose", *project, *words, environment={**port, **(environment or {})})

@@ -16,6 +16,7 @@ import tarfile
 import tempfile
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, Owner, TreeError, TreeFile, write_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.assets import Store
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.engine import Engine
@@ -81,7 +82,7 @@ class FromImage:
         """The running container that has an anonymous volume at the path, as releases before format 3 got for an image's VOLUME."""
         for container in self.engine.containers():
             if container.slot == self.releases.here().slot:
-                _code, out, _err = self.engine.docker(["inspect", "--type", "container", "--format", "{{json .Mounts}}", container.name])
+                _code, out, _err = docker.run("inspect", "--type", "container", "--format", "{{json .Mounts}}", container.name)
                 if any(mount["Type"] == "volume" and mount["Destination"] == path for mount in json.loads(out or "null") or ()):
                     return container.name
         return ""
@@ -127,16 +128,16 @@ class FromImage:
         """One that is never started. Its name is fixed, so that the next run removes what a killed one has left."""
         name = f"{self.releases.tier}.image"
         words = ["create", "--name", name, "--network", "none", "--pull", "never", "--entrypoint", "none", image]
-        code, _out, err = self.engine.docker(words)
+        code, _out, err = docker.run(*words)
         if code != 0:
-            self.engine.docker(["rm", "--volumes", name])
-            code, _out, err = self.engine.docker(words)
+            docker.run("rm", "--volumes", name)
+            code, _out, err = docker.run(*words)
         if code != 0:
             raise TreeError(f"from_image: the files of {image} cannot be read: {err.strip()}")
         try:
             yield name
         finally:
-            self.engine.docker(["rm", "--volumes", name])
+            docker.run("rm", "--volumes", name)
 
     @contextlib.contextmanager
     def archive(self, words: list[str]) -> t.Iterator[tarfile.TarFile | None]:

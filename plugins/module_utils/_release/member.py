@@ -65,7 +65,7 @@ class Release:
         self.live = LiveFiles(self.releases.base)
         self.loaded = LoadedConfiguration(self.releases)
         self.data = DataDirectories(self.releases.base)
-        self.engine = Engine(module, self.releases)
+        self.engine = Engine(self.releases, module.check_mode)
         self.journal = Journal(self.params["root"])
 
     # States

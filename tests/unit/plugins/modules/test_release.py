@@ -15,6 +15,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import Owner, TreeError, devices_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import data_directories, engine
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.member import Release
@@ -31,23 +32,23 @@ class Module:
         self.docker: list[list[str]] = []
         self.answers: dict[str, str] = {}
 
-    def get_bin_path(self, name: str) -> str:
-        return f"/usr/bin/{name}"
+    def run_docker(self, *words: str, environment: t.Any = None) -> docker.Answer:
+        self.docker.append(list(words))
+        return docker.Answer(0, next((answer for name, answer in self.answers.items() if name in words), ""), "")
 
-    def run_command(self, words: list[str], cwd: str | None = None, handle_exceptions: bool = True, environ_update: t.Any = None) -> tuple[int, str, str]:
-        if words[0] == "docker":
-            self.docker.append(words)
-            return 0, next((answer for name, answer in self.answers.items() if name in words), ""), ""
+    def run_command(self, words: list[str], cwd: str | None = None) -> tuple[int, str, str]:
         done = subprocess.run(words, cwd=cwd, capture_output=True, text=True, check=False)
         return done.returncode, done.stdout, done.stderr
 
 
 @pytest.fixture
-def module(tmp_path: pathlib.Path) -> Module:
+def module(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> Module:
     (tmp_path / "demo" / "releases" / "r1" / "config").mkdir(parents=True)
     (tmp_path / "demo" / "current").symlink_to("releases/r1")
     (tmp_path / "demo" / "reload-pending").touch()
-    return Module(tmp_path)
+    found = Module(tmp_path)
+    monkeypatch.setattr(docker, "run", found.run_docker)
+    return found
 
 
 def reload(module: Module, **step: t.Any) -> None:

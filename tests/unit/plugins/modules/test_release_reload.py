@@ -8,6 +8,7 @@ import os
 
 import pytest
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError, TreeFile, encode_payload
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import Converged
 
@@ -48,6 +49,7 @@ def host(tmp_path, monkeypatch):
     monkeypatch.setattr(os, "rename", host.before(os.rename))
     monkeypatch.setattr(os, "unlink", host.before(os.unlink))
     monkeypatch.setattr(os, "fsync", lambda _handle: None)
+    monkeypatch.setattr(docker, "run", host.run_docker)
     assert host.roll("first") == "new"
     host.first = host.containers["api"]
     return host

@@ -13,6 +13,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError, TreeFile, encode_payload
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import starts
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.member import Release
@@ -60,14 +61,12 @@ class Host:
 
         return stepped
 
-    def get_bin_path(self, name: str) -> str:
-        return f"/usr/bin/{name}"
-
-    def run_command(self, words: list[str], handle_exceptions: bool = True, environ_update: dict[str, str] | None = None) -> tuple[int, str, str]:
+    def run_docker(self, *given: str, environment: dict[str, str] | None = None) -> docker.Answer:
+        words = ["docker", *given]
         self.step()
-        answer = self.compose(words, environ_update or {}) if words[1] == "compose" else self.engine(words)
+        answer = self.compose(words, environment or {}) if words[1] == "compose" else self.engine(words)
         self.step()
-        return answer
+        return docker.Answer(*answer)
 
     def engine(self, words: list[str]) -> tuple[int, str, str]:
         if words[1] == "logs":
@@ -158,6 +157,7 @@ def host(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> Host:
     monkeypatch.setattr(os, "rename", host.before(os.rename))
     monkeypatch.setattr(os, "unlink", host.before(os.unlink))
     monkeypatch.setattr(os, "fsync", lambda _handle: None)
+    monkeypatch.setattr(docker, "run", host.run_docker)
     return host
 
 

@@ -96,11 +96,11 @@ def test_a_container_that_was_to_replace_another_one_is_not_started_beside_it(jo
     rows = [json.dumps({"Names": name, "State": state, "Labels": "com.docker.compose.project=edge"}) for name, state in names.items()]
     started: list[str] = []
 
-    def docker(command: str, *words: str) -> str:
+    def docker(command: str, *words: str, timeout: float) -> str:
         started.extend(words if command == "start" else ())
         return "\n".join(rows)
 
-    monkeypatch.setattr(_undo, "_docker", docker)
+    monkeypatch.setattr(_undo.docker, "output", docker)
     journal.begin("edge.handover", "containers", "a test", project="edge")
     assert _undo.repair(journal)[1] == []
     assert started == ["edge-nginx-1", "edge-haproxy-1"]
