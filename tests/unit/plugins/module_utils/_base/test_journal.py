@@ -35,7 +35,7 @@ def test_a_host_is_changed_by_one_at_a_time(tmp_path: pathlib.Path):
     script = f"""
 import sys, time
 sys.path[:0] = {sys.path!r}
-from ansible_collections.novacorrente.platform.plugins.module_utils._journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
 Journal({str(tmp_path)!r}).claim()
 print("claimed", flush=True)
 sys.stdin.read()

@@ -342,7 +342,7 @@ def test_a_dry_run_needs_a_package_that_a_real_one_installs(tmp_path: pathlib.Pa
 def test_all_codes_are_known_with_their_level() -> None:
     from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import CODES
 
-    source = pathlib.Path(preflight.__file__).read_text(encoding="utf-8")
+    source = pathlib.Path(checks.__file__).read_text(encoding="utf-8")
     names = {line.strip().strip('",') for line in source.splitlines() if line.strip().startswith('"') and line.strip().strip('",').isupper()}
     names = {name for name in names if "_" in name}
     assert len(names) >= 12 and names <= set(CODES)
