@@ -22,7 +22,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, build, unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import existing, files, first_login, images, images_fetch, machines, notes
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import NEW_USER, Answers, Refused, read
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import NEW_USER, Answers, InitError, read
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import files as secret_files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets, required_variables
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import closest
@@ -89,7 +89,7 @@ class ActionModule(ActionBase):
             entries = machines.variables_of(answers, hosts)
             if hosts and answers.from_root:
                 self._replace_root(answers, hosts)
-        except Refused as refused:
+        except InitError as refused:
             return {**result, "failed": True, "msg": ["Nothing was written.", *refused.args]}
         try:
             result.update(self._write(answers, inventory, entries, secrets))
@@ -111,10 +111,10 @@ class ActionModule(ActionBase):
         unknown = unknown_answers(variables)
         try:
             answers = read(given, [source.name for source in own_sources() if not source.descriptor.get("example")])
-        except Refused as refused:
-            raise Refused(*unknown, *refused.args) from None
+        except InitError as refused:
+            raise InitError(*unknown, *refused.args) from None
         if unknown:
-            raise Refused(*unknown)
+            raise InitError(*unknown)
         return answers
 
     def _check_controller(self, answers: Answers, catalog: Catalog) -> None:
@@ -122,7 +122,7 @@ class ActionModule(ActionBase):
         if answers.secret_store == "sops":
             needs = {**needs, "collections": [*needs["collections"], "community.sops"]}
         if missing := requirements.commands(needs):
-            raise Refused("The controller lacks packages. Install them, and run this again:", *missing)
+            raise InitError("The controller lacks packages. Install them, and run this again:", *missing)
 
     def _inspect(self, answers: Answers) -> list[machines.Facts]:
         return [first_login.inspect(login, answers.user, answers.from_root, self._known_hosts) for login in answers.hosts]

@@ -22,11 +22,12 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import inventory_files, unparsed_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.local_files import is_sops, is_time_zone, is_vaulted, read_optional
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import role_options
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number, plain, texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import origin_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry, managed_hosts, on_host, rolled, unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import with_agents
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import CatalogError, extra_sources, own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import extra_sources, own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import fingerprints
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.addresses import check_addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.app_files import check_app_files
@@ -59,14 +60,14 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import tiers_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.timeouts import check_patience
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.variables import (
-    Problem,
+    TemplateFault,
     check_format,
     check_problems,
     check_role_variables,
     check_unknown,
+    fault_from_error,
     follows_from,
     has_nested_secret,
-    problem_from_error,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import scrub, show
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import check_zones
@@ -89,7 +90,7 @@ class HostView:
         self.tiers = tiers
         self.roles = list(dict.fromkeys([*COMMON_ROLES, *map(role_name, tiers.values())]))
         self.values: dict[str, t.Any] = {}
-        self.problems: dict[str, Problem] = {}
+        self.problems: dict[str, TemplateFault] = {}
 
 
 class ActionModule(ActionBase):
@@ -165,7 +166,7 @@ class ActionModule(ActionBase):
         inventory = Inventory({**task_vars, "platform_extra_tiers": extra}, self._templar)
         try:
             catalog, misfits = survey(inventory)
-        except CatalogError as error:
+        except Problem as error:
             invalid_tier(findings, error)
             return findings, {}, set()
         for values in raw.values():
@@ -277,7 +278,7 @@ class ActionModule(ActionBase):
                 self._templar.copy_with_new_env(available_variables={**variables, **raw}).template(text)
             except Exception as error:  # filters and lookups raise anything
                 # Another variable may be the cause, which has a finding of its own.
-                return any(not name.isalnum() and (name.startswith("vault_") or name not in text) for name in problem_from_error(str(error)).undefined)
+                return any(not name.isalnum() and (name.startswith("vault_") or name not in text) for name in fault_from_error(str(error)).undefined)
             return True
 
         check_secret_templates(findings, host, raw, hidden, options, resolves)
@@ -336,16 +337,16 @@ class ActionModule(ActionBase):
                 view.values[name] = self._shared.resolve(name, variables, lambda value: plain(templar.template(value)))
             except Exception as error:  # filters and lookups raise anything; each becomes a finding
                 later = [*LATER, *([str(view.values["platform_pki_dir"])] if view.values.get("platform_pki_dir") else [])]
-                view.problems[name] = problem_from_error(str(error), later, str(variables[name]))
+                view.problems[name] = fault_from_error(str(error), later, str(variables[name]))
                 if follows_from(error, ApplicationError):
-                    view.problems[name] = Problem("", later=True)
+                    view.problems[name] = TemplateFault("", later=True)
         if role == "platform":
             for name in CONNECTION:
                 if name in variables:
                     try:
                         view.values[name] = plain(templar.template(variables[name]))
                     except Exception as error:
-                        view.problems[name] = problem_from_error(str(error), LATER)
+                        view.problems[name] = fault_from_error(str(error), LATER)
 
     def _inventory_names(self, hosts: t.Iterable[dict[str, t.Any]]) -> tuple[set[str], dict[str, str]]:
         """Names in vaulted files of the inventory, and names with the plain file each stands in."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import AppProblem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
@@ -15,7 +15,7 @@ BASE = {"image": "registry.example.org/team/backend:1.4.2", "hosts": "app"}
 DOMAIN = "example.org"
 
 
-def catalog_with(apps: t.Mapping[str, t.Any], without: t.Container[str] = (), images: t.Container[str] = ("api",)) -> tuple[Catalog, list[Problem]]:
+def catalog_with(apps: t.Mapping[str, t.Any], without: t.Container[str] = (), images: t.Container[str] = ("api",)) -> tuple[Catalog, list[AppProblem]]:
     """Each application has BASE's keys unless it says otherwise."""
     groups = {name: hosts for name, hosts in GROUPS.items() if name not in without}
     given = {name: {**BASE, **keys} if isinstance(keys, dict) else keys for name, keys in apps.items()}

@@ -13,33 +13,33 @@ import typing as t
 import zoneinfo
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import words
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import COMMANDS, App, Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import COMMANDS, App, AppProblem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import cron
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import unquoted_in
 
 TEXT_KEYS = ("env", "secrets", "secret_files", "files", "logins", "user", *COMMANDS)
 
 
-def cautions(app: App, given: t.Mapping[str, t.Any], time_zone: str, today: datetime.date) -> t.Iterator[Problem]:
+def cautions(app: App, given: t.Mapping[str, t.Any], time_zone: str, today: datetime.date) -> t.Iterator[AppProblem]:
     """``given`` is the entry that ``app`` was read from."""
     name = app["name"]
     unquoted = [part for key in TEXT_KEYS for part in unquoted_in(given.get(key), key) if not part.endswith(".executable")]
     if unquoted:
         others = f" (as do {', '.join(unquoted[1:])})" if unquoted[1:] else ""
         problem = f"arrives as written{others}, but an inventory that AWX imports has the number or boolean that YAML makes of it"
-        yield Problem(name, unquoted[0], None, problem, "a text in quotes", "APP_UNQUOTED", fix="Put quotes around each value.")
+        yield AppProblem(name, unquoted[0], None, problem, "a text in quotes", "APP_UNQUOTED", fix="Put quotes around each value.")
     for key in COMMANDS:
         if app[key] and (doubt := words.doubt(given[key], {*app["env"], *app["secrets"]})):
             problem = f"has {doubt}, which the program gets as it is, because no shell runs the command"
             fix = 'Write [sh, -c, "..."] if a shell is meant. Otherwise put that word into single quotes in a text.'
-            yield Problem(name, key, None, problem, words.WITH_SHELL, "APP_COMMAND", fix=fix)
+            yield AppProblem(name, key, None, problem, words.WITH_SHELL, "APP_COMMAND", fix=fix)
     for service, connection in app["external"].items():
         if fix := connection.tls_fix:
             problem = "has no TLS, or does not check the server's certificate"
-            yield Problem(name, f"uses.{service}.url", None, problem, "verified TLS", "APP_EXTERNAL_TLS", fix=fix)
+            yield AppProblem(name, f"uses.{service}.url", None, problem, "verified TLS", "APP_EXTERNAL_TLS", fix=fix)
     if app["schedule"] and (skipped := skipped_run(cron.parse(app["schedule"]), time_zone, today)):
         problem = f"is due on {skipped:%Y-%m-%d at %H:%M}, a time that {time_zone} leaves out, so that run does not take place"
-        yield Problem(name, "schedule", app["schedule"], problem, "a time that exists on every day", "APP_SCHEDULE", fix="Choose another hour.")
+        yield AppProblem(name, "schedule", app["schedule"], problem, "a time that exists on every day", "APP_SCHEDULE", fix="Choose another hour.")
 
 
 def skipped_run(due: cron.Schedule, time_zone: str, today: datetime.date) -> datetime.datetime | None:

@@ -16,6 +16,7 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._managed.services import PROTOCOLS, Connection
 
 ACCEPTED = f"one of {', '.join(PROTOCOLS)} with the option url, for a service outside the platform"
@@ -49,20 +50,20 @@ def own_uses(uses: t.Any) -> dict[str, dict[str, t.Any]]:
     """Reads the other entries. A URL in the wrong place is not shown."""
     try:
         found = v.uses(left_out(uses))
-    except v.Refused as refused:
+    except Problem as refused:
         for each in refused.each():
             if "://" in str(each.value):
                 each.value, each.accepted = None, f"a dictionary that has {ACCEPTED}"
         raise
     if any("://" in name for name in found):
-        raise v.Refused(None, "has a URL in place of a service's name", ACCEPTED)
+        raise Problem("", None, "has a URL in place of a service's name", ACCEPTED)
     return found
 
 
 def service_of(name: str, given: t.Any) -> Service:
     options = PROTOCOLS[name].options(given)
     if re.fullmatch(r"localhost|127(\.\d+){3}|::1", options["url"].host.lower()):
-        raise v.Refused(None, "names the application's own container", "an address that containers can reach", ".url")
+        raise Problem(".url", None, "names the application's own container", "an address that containers can reach")
     ca_file = f"{CA_DIRECTORY}/{name}.crt" if options["ca"] else ""
     found = PROTOCOLS[name].connection(options, ca_file)
     if not ca_file:
@@ -71,7 +72,7 @@ def service_of(name: str, given: t.Any) -> Service:
 
 
 def services_in(uses: t.Any) -> dict[str, Service]:
-    """Raises Refused, whose values may be secret."""
+    """Raises Problem, whose values may be secret."""
     names = [name for name in uses if is_external(name, uses[name])] if isinstance(uses, t.Mapping) else []
     found = v.parts((f".{name}", functools.partial(service_of, name), uses[name]) for name in names)
     return dict(zip(names, found, strict=True))

@@ -18,15 +18,15 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.calls import with_named
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, Problem, Unresolved
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, AppProblem, Unresolved
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.target import cluster_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import MAX_APPLICATIONS, name_faulty_file
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import Refused
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import as_written, loader_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sizes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Source, build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, CatalogError, extra_sources, own_sources, shared_defaults
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, extra_sources, own_sources, shared_defaults
 
 
 class ApplicationError(AnsibleError):
@@ -56,9 +56,9 @@ class Inventory:
         """platform_apps by name. Their keys may still be templates."""
         given = self.outer(self.variables.get("platform_apps")) or {}
         if not isinstance(given, t.Mapping):
-            raise CatalogError("platform_apps", f"a {type(given).__name__}", "that is no dictionary", "a dictionary of applications by name")
+            raise Problem("platform_apps", f"a {type(given).__name__}", "is not a dictionary", "a dictionary of applications by name")
         if len(given) > MAX_APPLICATIONS:
-            raise CatalogError("platform_apps", f"{len(given)} applications", "that is too many", f"a dictionary of at most {MAX_APPLICATIONS}")
+            raise Problem("platform_apps", f"{len(given)} applications", "has too many entries", f"a dictionary of at most {MAX_APPLICATIONS}")
         return {str(name): entry for name, entry in given.items()}
 
     def application(self, name: str, keys: t.Container[str]) -> t.Any:
@@ -117,16 +117,18 @@ def sources_of(inventory: Inventory) -> list[Source]:
     return [*own_sources(), *extra_sources(inventory.value("platform_extra_tiers", {}))]
 
 
-def clusters_of(inventory: Inventory) -> tuple[dict[str, dict[str, t.Any]], list[Problem]]:
-    """The entries of platform_kubernetes that can be read, and what is wrong with the others. Raises CatalogError."""
+def clusters_of(inventory: Inventory) -> tuple[dict[str, dict[str, t.Any]], list[AppProblem]]:
+    """The entries of platform_kubernetes that can be read, and what is wrong with the others. Raises Problem."""
     given, found, wrong = inventory.value("platform_kubernetes", {}), {}, []
     if not isinstance(given, t.Mapping):
-        raise CatalogError("platform_kubernetes", f"a {type(given).__name__}", "that is no dictionary", "a dictionary of clusters by name")
+        raise Problem("platform_kubernetes", f"a {type(given).__name__}", "is not a dictionary", "a dictionary of clusters by name")
     for name, entry in given.items():
         try:
             found[str(name)] = cluster_of(str(name), entry, str(inventory.value("platform_name", shared_defaults()["platform_name"])))
-        except Refused as refused:
-            wrong.append(Problem(str(name), refused.below.lstrip("."), refused.value, refused.problem, refused.accepted, "APP_CLUSTER", "platform_kubernetes"))
+        except Problem as refused:
+            wrong.append(
+                AppProblem(str(name), refused.variable.lstrip("."), refused.value, refused.problem, refused.accepted, "APP_CLUSTER", "platform_kubernetes")
+            )
     return found, wrong
 
 
@@ -135,8 +137,8 @@ def with_sizes(catalog: Catalog, inventory: Inventory) -> Catalog:
     return sizes.fitted(catalog, lambda host: inventory.stated(host, names), shared_defaults()[sizes.RESERVE])
 
 
-def survey(inventory: Inventory) -> tuple[Catalog, list[Problem]]:
-    """The catalog, and what is wrong with the applications as tiers. Raises CatalogError."""
+def survey(inventory: Inventory) -> tuple[Catalog, list[AppProblem]]:
+    """The catalog, and what is wrong with the applications as tiers. Raises Problem."""
     sources = sources_of(inventory)
     given = {name: inventory.application(name, SHAPING) for name in inventory.applications()}
     clusters, wrong = clusters_of(inventory)

@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services, target
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, AppProblem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import suggestion
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.routing import name_of
@@ -26,7 +26,7 @@ EDGE_PORTS = (22, 8081, 8405, 8443, 8480, 8843, 8880)
 
 def misfits(
     apps: t.Sequence[App], groups: Groups, catalog: Catalog, taken: t.Container[str], domain: str, clusters: Clusters, unread: t.Iterable[str]
-) -> t.Iterator[Problem]:
+) -> t.Iterator[AppProblem]:
     """What is wrong with applications that are right by themselves.
 
     ``taken`` are the names of the tiers that no application may replace, and ``unread`` those of the applications that have other problems.
@@ -38,17 +38,17 @@ def misfits(
         name = app["name"]
         twin = prefixes.setdefault(name.replace("-", "_"), name)
         if name in taken or name in RESERVED or twin != name:
-            yield Problem(name, "", None, f"has the name of {'the application ' + twin if twin != name else 'a part of the platform'}", "another name")
+            yield AppProblem(name, "", None, f"has the name of {'the application ' + twin if twin != name else 'a part of the platform'}", "another name")
         gateway = app["kubernetes"] and clusters.get(app["kubernetes"]["cluster"], {}).get("gateway")
         if not app["kubernetes"] and not groups.get(app["hosts"]):
             known = [group for group, hosts in groups.items() if hosts]
-            yield Problem(name, "hosts", app["hosts"], f"is no group with hosts{suggestion(app['hosts'], known)}", f"one of {', '.join(known)}", "APP_HOSTS")
+            yield AppProblem(name, "hosts", app["hosts"], f"is no group with hosts{suggestion(app['hosts'], known)}", f"one of {', '.join(known)}", "APP_HOSTS")
         for key in ("routes", "tcp_ports"):
             if app[key] and not gateway and not any(entry["kind"] == "edge" for entry in catalog.values()):
-                yield Problem(name, key, None, "needs an edge, and the inventory has none", f"{key} with hosts in the group edge", "APP_ROUTE")
+                yield AppProblem(name, key, None, "needs an edge, and the inventory has none", f"{key} with hosts in the group edge", "APP_ROUTE")
         if gateway and any(route["redirect"] or route["strip"] or route["login"] for route in app["routes"]):
             accepted = "routes with host and path only, or a cluster without a gateway"
-            yield Problem(name, "routes", None, "has redirect, strip or login, which need the platform's edge", accepted, "APP_ROUTE")
+            yield AppProblem(name, "routes", None, "has redirect, strip or login, which need the platform's edge", accepted, "APP_ROUTE")
         # One that cannot be read, or has no hosts, has a problem of its own.
         uses = {service: given for service, given in app["uses"].items() if service in providers or service not in faulty}
         yield from services.problems({**app, "uses": uses}, providers)
@@ -59,7 +59,7 @@ def misfits(
     yield from public_port_collisions(apps, catalog)
 
 
-def cluster_misfits(apps: t.Sequence[App], catalog: Catalog, clusters: Clusters) -> t.Iterator[Problem]:
+def cluster_misfits(apps: t.Sequence[App], catalog: Catalog, clusters: Clusters) -> t.Iterator[AppProblem]:
     """What is wrong between applications on Kubernetes and their clusters."""
     owners: dict[tuple[str, int], str] = {}
     providers = services.providers_of(catalog)
@@ -67,23 +67,23 @@ def cluster_misfits(apps: t.Sequence[App], catalog: Catalog, clusters: Clusters)
         name, own = app["name"], app["kubernetes"]
         if (cluster := clusters.get(own["cluster"])) is None:
             accepted = f"a name in platform_kubernetes: {', '.join(clusters) or 'there is none'}"
-            yield Problem(name, "kubernetes", own["cluster"], f"is no cluster{suggestion(own['cluster'], clusters)}", accepted, "APP_CLUSTER")
+            yield AppProblem(name, "kubernetes", own["cluster"], f"is no cluster{suggestion(own['cluster'], clusters)}", accepted, "APP_CLUSTER")
             continue
         if name not in catalog:
-            yield Problem(name, "kubernetes", None, "needs a host that keeps the platform's lock", "an inventory with a host in the group ops", "APP_HOSTS")
+            yield AppProblem(name, "kubernetes", None, "needs a host that keeps the platform's lock", "an inventory with a host in the group ops", "APP_HOSTS")
         if app["routes"] and not cluster["gateway"] and not target.entrance(app, cluster)[0]:
             accepted = "addresses of nodes that the edge can reach, or a gateway"
-            yield Problem(cluster["name"], "addresses", None, f"is missing, and {name} has routes", accepted, "APP_CLUSTER", "platform_kubernetes")
+            yield AppProblem(cluster["name"], "addresses", None, f"is missing, and {name} has routes", accepted, "APP_CLUSTER", "platform_kubernetes")
         if app["uses"] and not cluster["networks"]:
             accepted = "the networks from which its pods connect to the hosts"
-            yield Problem(cluster["name"], "networks", None, f"is missing, and {name} uses services", accepted, "APP_CLUSTER", "platform_kubernetes")
+            yield AppProblem(cluster["name"], "networks", None, f"is missing, and {name} uses services", accepted, "APP_CLUSTER", "platform_kubernetes")
         if app["kind"] == "web" and not cluster["gateway"] and (twin := owners.setdefault((cluster["name"], own["node_port"]), name)) != name:
-            yield Problem(name, "kubernetes.node_port", own["node_port"], f"is also that of {twin}", "a node_port that is free", "APP_PORT")
+            yield AppProblem(name, "kubernetes.node_port", own["node_port"], f"is also that of {twin}", "a node_port that is free", "APP_PORT")
         for service in (each for each in services.proxied(app, providers) if providers[each]["offers"]["proxy"]["listen"] == app["port"]):
-            yield Problem(name, "port", app["port"], f"is where its pod offers {service}", "another port", "APP_PORT")
+            yield AppProblem(name, "port", app["port"], f"is where its pod offers {service}", "another port", "APP_PORT")
 
 
-def route_collisions(catalog: Catalog, apps: t.Container[str], domain: str) -> t.Iterator[Problem]:
+def route_collisions(catalog: Catalog, apps: t.Container[str], domain: str) -> t.Iterator[AppProblem]:
     owners: dict[str, str] = {}
     # Applications last, so that the problem names one of them.
     for name, entry in sorted(catalog.items(), key=lambda item: item[0] in apps):
@@ -91,32 +91,34 @@ def route_collisions(catalog: Catalog, apps: t.Container[str], domain: str) -> t
             key = name_of(route, domain)
             if key in owners and name in apps:
                 shown = route["host"] + route["path"]
-                yield Problem(name, "routes", shown, f"is also a route of {owners[key]}", "a route that no other has; a longer one wins", "APP_ROUTE")
+                yield AppProblem(name, "routes", shown, f"is also a route of {owners[key]}", "a route that no other has; a longer one wins", "APP_ROUTE")
             owners.setdefault(key, name)
 
 
-def port_collisions(catalog: Catalog, apps: t.Container[str]) -> t.Iterator[Problem]:
+def port_collisions(catalog: Catalog, apps: t.Container[str]) -> t.Iterator[AppProblem]:
     owners: dict[int, list[str]] = {}
     for name, entry in sorted(catalog.items(), key=lambda item: item[0] in apps):
         ports = sorted({each["port"] for each in entry["ports"]})
         others = [(port, other) for port in ports for other in owners.get(port, ()) if set(catalog[other]["hosts"]) & set(entry["hosts"])]
         if others and name in apps:
             problem = f"takes this host port and the next, and {others[0][1]} has {others[0][0]} on the same host"
-            yield Problem(name, "host_port", ports[0], problem, "a host_port that is free, as is the one after it", "APP_PORT")
+            yield AppProblem(name, "host_port", ports[0], problem, "a host_port that is free, as is the one after it", "APP_PORT")
         for port in ports:
             owners.setdefault(port, []).append(name)
 
 
-def listener_collisions(app: App, providers: services.Providers) -> t.Iterator[Problem]:
+def listener_collisions(app: App, providers: services.Providers) -> t.Iterator[AppProblem]:
     """The proxy offers each application that it calls on that one's host port."""
     owners = dict.fromkeys(PROXY_PORTS, "the proxy itself")
     for service in services.proxied(app, providers):
         port = providers[service]["offers"]["proxy"]["listen"]
         if owners.setdefault(port, service) != service:
-            yield Problem(app["name"], f"uses.{service}", None, f"has the port {port}, as has {owners[port]}", "another host_port for one of them", "APP_PORT")
+            yield AppProblem(
+                app["name"], f"uses.{service}", None, f"has the port {port}, as has {owners[port]}", "another host_port for one of them", "APP_PORT"
+            )
 
 
-def public_port_collisions(apps: t.Sequence[App], catalog: Catalog) -> t.Iterator[Problem]:
+def public_port_collisions(apps: t.Sequence[App], catalog: Catalog) -> t.Iterator[AppProblem]:
     edge_hosts = {host for entry in catalog.values() if entry["kind"] == "edge" for host in entry["hosts"]}
     owners = dict.fromkeys(EDGE_PORTS, "the edge's host")
     for name, entry in catalog.items():
@@ -126,5 +128,5 @@ def public_port_collisions(apps: t.Sequence[App], catalog: Catalog) -> t.Iterato
         for port in app["tcp_ports"]:
             if port in owners:
                 accepted = "a port that is free on the hosts of the edge, such as {2222: 22}"
-                yield Problem(app["name"], "tcp_ports", port, f"is taken by {owners[port]}", accepted, "APP_PORT")
+                yield AppProblem(app["name"], "tcp_ports", port, f"is taken by {owners[port]}", accepted, "APP_PORT")
             owners.setdefault(port, app["name"])

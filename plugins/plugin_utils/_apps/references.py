@@ -12,8 +12,9 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, services
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import COMMANDS, VARIABLE, App, Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import COMMANDS, VARIABLE, App, AppProblem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._managed.services import PROTOCOLS
 
 # Values that every application has.
@@ -86,7 +87,7 @@ def unset_option(app: App, providers: services.Providers, name: str) -> str:
     return option if offer and option and f"{{{option}}}" in offer["values"][value] and not app["uses"][service].get(option) else ""
 
 
-def problems(app: App, providers: services.Providers) -> t.Iterator[Problem]:
+def problems(app: App, providers: services.Providers) -> t.Iterator[AppProblem]:
     """What is wrong with an application's references. Those to a service that has a problem of its own are left alone."""
     name, secret = app["name"], secret_names(app, providers)
     known = [*templates_of(app["uses"], providers), *external.values_of(app["external"])]
@@ -97,18 +98,18 @@ def problems(app: App, providers: services.Providers) -> t.Iterator[Problem]:
         service = reference.partition(".")[0]
         if reference not in known and service not in excused:
             accepted = f"{', '.join(f'${{{each}}}' for each in known)}; other services need an entry in uses, and $${{ stands for ${{"
-            yield Problem(name, key, f"${{{reference}}}", f"is not a known value{v.suggestion(reference, known)}", accepted, "APP_REFERENCE")
+            yield AppProblem(name, key, f"${{{reference}}}", f"is not a known value{v.suggestion(reference, known)}", accepted, "APP_REFERENCE")
         elif reference in known and (option := unset_option(app, providers, reference)):
             accepted = f"uses.{service}.{option} with a host name that points at the edge"
-            yield Problem(name, key, f"${{{reference}}}", "needs a public name", accepted, "APP_REFERENCE")
+            yield AppProblem(name, key, f"${{{reference}}}", "needs a public name", accepted, "APP_REFERENCE")
     for variable, text in app["env"].items():
         if is_secret(text, secret):
             try:
                 VARIABLE(variable)
-            except v.Refused as refused:
-                yield Problem(name, f"env.{variable}", None, "holds a secret, and its name does not fit one", refused.accepted)
+            except Problem as refused:
+                yield AppProblem(name, f"env.{variable}", None, "holds a secret, and its name does not fit one", refused.accepted)
     for key in COMMANDS:
         for reference in names_in(" ".join(app[key] or ())):
             if reference.partition(".")[0] in (*providers, *app["external"], "platform") and "." in reference:
                 accepted = "a command that reads the value from its environment"
-                yield Problem(name, key, f"${{{reference}}}", "is only filled in in env, secrets and files", accepted, "APP_REFERENCE")
+                yield AppProblem(name, key, f"${{{reference}}}", "is only filled in in env, secrets and files", accepted, "APP_REFERENCE")

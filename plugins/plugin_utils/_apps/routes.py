@@ -12,6 +12,7 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
 
 class Route(t.TypedDict):
@@ -46,7 +47,7 @@ def host_name(value: t.Any) -> str:
 def path_of(value: t.Any) -> str:
     path = str(PATH(value))
     if is_below(path, v.OWN_PATH):
-        raise v.Refused(path, "is a path that the platform needs", f"a path outside {v.OWN_PATH}")
+        raise Problem("", path, "is a path that the platform needs", f"a path outside {v.OWN_PATH}")
     return path
 
 
@@ -55,12 +56,12 @@ KEYS = v.record(host=(host_name, ""), path=(path_of, "/"), redirect=(TARGET, "")
 
 def route(value: t.Any) -> Route:
     if value is None or value == {}:
-        raise v.Refused(value, "is not a route", "a path, or a dictionary with host, path or both")
+        raise Problem("", value, "is not a route", "a path, or a dictionary with host, path or both")
     found: Route = KEYS(value if isinstance(value, t.Mapping) else {"path": path_of(value)})
     if found["redirect"] and (found["strip"] or found["login"]):
-        raise v.Refused(value, "redirects, so no request reaches the application", "redirect without strip and login")
+        raise Problem("", value, "redirects, so no request reaches the application", "redirect without strip and login")
     if found["redirect"] and leads_to_itself(found):
-        raise v.Refused(value, "redirects to itself", "a target outside the route")
+        raise Problem("", value, "redirects to itself", "a target outside the route")
     return {**found, "strip": found["strip"] and found["path"] != "/"}
 
 

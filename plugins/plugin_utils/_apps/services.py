@@ -16,8 +16,9 @@ import hmac
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, numbered
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, AppProblem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
 Providers = t.Mapping[str, t.Mapping[str, t.Any]]
 Fields = dict[str, t.Any]
@@ -40,13 +41,13 @@ def proxied(app: App, providers: Providers) -> list[str]:
 
 
 def options_of(name: str, given: t.Mapping[str, t.Any] | None, offer: t.Mapping[str, t.Any]) -> Fields:
-    """The options of the application ``name`` for a service, with their defaults. None is for one that is gone. Raises Refused."""
+    """The options of the application ``name`` for a service, with their defaults. None is for one that is gone. Raises Problem."""
     known = offer["options"]
     names = {"app": name.replace("-", "_"), "app_with_hyphens": name.replace("_", "-")}
 
     def read_option(key: str) -> t.Any:
         if key not in known:
-            raise v.Refused(None, f"is not an option{v.suggestion(str(key), known)}", ", ".join(known) or "no option")
+            raise Problem("", None, f"is not an option{v.suggestion(str(key), known)}", ", ".join(known) or "no option")
         default = fill(known[key]["default"], names)
         if given is None:
             return default
@@ -117,25 +118,25 @@ def account_of(offer: t.Mapping[str, t.Any], fields: Fields, state: str = "prese
     return fill(offer["account"], {**fields, "state": state})
 
 
-def problems(app: App, providers: Providers) -> t.Iterator[Problem]:
+def problems(app: App, providers: Providers) -> t.Iterator[AppProblem]:
     """What is wrong with an application's `uses`."""
     name = app["name"]
     for service, given in app["uses"].items():
         if service not in providers:
             accepted = f"a service whose tier has hosts in the inventory, or an application on hosts with a port: {', '.join(providers) or 'there is none'}"
             accepted += f"; or {external.ACCEPTED}"
-            yield Problem(name, f"uses.{service}", None, f"names a service that no tier offers{v.suggestion(service, providers)}", accepted, "APP_USES")
+            yield AppProblem(name, f"uses.{service}", None, f"names a service that no tier offers{v.suggestion(service, providers)}", accepted, "APP_USES")
             continue
         try:
             options_of(name, given, providers[service]["offers"])
-        except v.Refused as refused:
+        except Problem as refused:
             for each in refused.each():
-                yield Problem(name, f"uses.{service}{each.below}", each.value, each.problem, each.accepted, "APP_USES")
+                yield AppProblem(name, f"uses.{service}{each.variable}", each.value, each.problem, each.accepted, "APP_USES")
 
 
 def valid_options(app: App, providers: Providers) -> t.Iterator[tuple[t.Mapping[str, t.Any], Fields]]:
     """Each provider that an application uses, with its options. Those with a problem are left out."""
     for service, given in app["uses"].items():
         if service in providers:
-            with contextlib.suppress(v.Refused):
+            with contextlib.suppress(Problem):
                 yield providers[service], options_of(app["name"], given, providers[service]["offers"])

@@ -13,7 +13,7 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import numbered, services, volume_backup, volumes
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, AppProblem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import suggestion
 
 Apps = t.Mapping[str, App]
@@ -32,7 +32,7 @@ def same_image(one: App, other: App) -> bool:
     return first == second
 
 
-def volume_problems(apps: Apps, hosts: Hosts) -> t.Iterator[Problem]:
+def volume_problems(apps: Apps, hosts: Hosts) -> t.Iterator[AppProblem]:
     for app in apps.values():
         for name, volume in app["volumes"].items():
             yield from backup_problems(app, name, volume_backup.NAME in hosts)
@@ -41,49 +41,49 @@ def volume_problems(apps: Apps, hosts: Hosts) -> t.Iterator[Problem]:
             elif len(hosts.get(app["name"], ())) > 1 and not volume["per_host"]:
                 problem = f"is another directory on each of {', '.join(hosts[app['name']])}, so what one member writes is missing on the others"
                 fix = f"Keep shared files in s3, or use a group with one host. If this is meant, write {name}: {{path: {volume['path']}, per_host: true}}."
-                yield Problem(app["name"], f"volumes.{name}", None, problem, "one host, or per_host: true", "APP_VOLUME_APART", fix=fix)
+                yield AppProblem(app["name"], f"volumes.{name}", None, problem, "one host, or per_host: true", "APP_VOLUME_APART", fix=fix)
     for one, other in itertools.combinations(apps.values(), 2):
         for name, volume in other["volumes"].items():
             if name in one["volumes"] and not volume["from"] and not one["volumes"][name]["from"] and same_image(one, other):
                 problem = f"is not the directory that {one['name']} has by that name"
                 fix = f"To share it, write {name}: {{path: {volume['path']}, from: {one['name']}}}. To keep two, write from: {other['name']}."
-                yield Problem(other["name"], f"volumes.{name}", None, problem, "a volume with from", "APP_VOLUME_APART", fix=fix)
+                yield AppProblem(other["name"], f"volumes.{name}", None, problem, "a volume with from", "APP_VOLUME_APART", fix=fix)
 
 
-def borrowed(app: App, name: str, apps: Apps, hosts: Hosts) -> t.Iterator[Problem]:
+def borrowed(app: App, name: str, apps: Apps, hosts: Hosts) -> t.Iterator[AppProblem]:
     volume = app["volumes"][name]
     key, owner = f"volumes.{name}.from", volume["from"]
     if owner not in apps:
-        yield Problem(app["name"], key, owner, f"is no application{suggestion(owner, apps)}", f"one of {', '.join(apps)}", "APP_VOLUME")
+        yield AppProblem(app["name"], key, owner, f"is no application{suggestion(owner, apps)}", f"one of {', '.join(apps)}", "APP_VOLUME")
         return
     if apps[owner]["unread"] or not hosts.get(owner):
         return
     own = [each for each, given in apps[owner]["volumes"].items() if given["from"] in ("", owner)]
     if name not in own and not name.startswith(volumes.IMAGE_PREFIX):
-        yield Problem(app["name"], key, owner, f"has no volume {name}{suggestion(name, own)}", "the application that has the volume itself", "APP_VOLUME")
+        yield AppProblem(app["name"], key, owner, f"has no volume {name}{suggestion(name, own)}", "the application that has the volume itself", "APP_VOLUME")
     elif missing := sorted(set(hosts.get(app["name"], ())) - set(hosts[owner])):
-        yield Problem(app["name"], key, owner, f"does not run on {', '.join(missing)}", "an application on the same hosts", "APP_VOLUME")
+        yield AppProblem(app["name"], key, owner, f"does not run on {', '.join(missing)}", "an application on the same hosts", "APP_VOLUME")
 
 
-def backup_problems(app: App, name: str, has_backups: bool) -> t.Iterator[Problem]:
+def backup_problems(app: App, name: str, has_backups: bool) -> t.Iterator[AppProblem]:
     volume, key = app["volumes"][name], f"volumes.{name}"
     command = volume["before_backup"]
     if volume["from"] not in ("", app["name"]):
         if command is not None or not volume["backup"]:
             accepted = f"backup and before_backup in platform_apps.{volume['from']}.{key}"
-            yield Problem(app["name"], key, None, "sets the backup of another application's volume", accepted)
+            yield AppProblem(app["name"], key, None, "sets the backup of another application's volume", accepted)
     elif command == []:
-        yield Problem(app["name"], f"{key}.before_backup", None, "is empty", "a command")
+        yield AppProblem(app["name"], f"{key}.before_backup", None, "is empty", "a command")
     elif command and not volume["backup"]:
         accepted = "before_backup on the volume to which the command writes its copy"
-        yield Problem(app["name"], f"{key}.before_backup", None, "never runs with backup: false", accepted)
+        yield AppProblem(app["name"], f"{key}.before_backup", None, "never runs with backup: false", accepted)
     elif volume["backup"] and not has_backups and not app["kubernetes"]:
         fix = f"Add the group backup, or write {name}: {{path: {volume['path']}, backup: false}}."
         accepted = "a host in the group backup, or backup: false"
-        yield Problem(app["name"], key, None, "is not backed up", accepted, "APP_VOLUME_NO_BACKUP", fix=fix)
+        yield AppProblem(app["name"], key, None, "is not backed up", accepted, "APP_VOLUME_NO_BACKUP", fix=fix)
 
 
-def image_volume_problems(app: App, declared: t.Iterable[str], hosts: t.Sequence[str]) -> t.Iterator[Problem]:
+def image_volume_problems(app: App, declared: t.Iterable[str], hosts: t.Sequence[str]) -> t.Iterator[AppProblem]:
     for name, volume in volumes.of_image(app, declared).items():
         path = volume["path"]
         if app["kubernetes"]:
@@ -94,10 +94,10 @@ def image_volume_problems(app: App, declared: t.Iterable[str], hosts: t.Sequence
         else:
             continue
         accepted = "an application that lists the path in volumes or writable"
-        yield Problem(app["name"], "image", None, f"declares the volume {path}, {problem}", accepted, "APP_IMAGE_VOLUME", fix=fix)
+        yield AppProblem(app["name"], "image", None, f"declares the volume {path}, {problem}", accepted, "APP_IMAGE_VOLUME", fix=fix)
 
 
-def database_problems(apps: Apps, providers: services.Providers, separate: t.Callable[[str], bool]) -> t.Iterator[Problem]:
+def database_problems(apps: Apps, providers: services.Providers, separate: t.Callable[[str], bool]) -> t.Iterator[AppProblem]:
     """``separate`` tells of a service whether each application has a database of its own by default."""
     servers: dict[tuple[str, str, str], list[Database]] = {}
     for app in apps.values():
@@ -113,21 +113,21 @@ def database_problems(apps: Apps, providers: services.Providers, separate: t.Cal
                 yield problem
 
 
-def database_problem(own: Database, earlier: t.Sequence[Database], key: str) -> Problem | None:
+def database_problem(own: Database, earlier: t.Sequence[Database], key: str) -> AppProblem | None:
     name, number = own.app["name"], numbered.number_of(own.name)
     for other in earlier:
         if other.name != own.name and numbered.number_of(other.name) == number:
             problem = f"is database {number}, and so is that of {other.app['name']}"
             fix = f"Give the application that has no keys yet another name, or a free number from 1 to {numbered.FIRST_DERIVED - 1}."
-            return Problem(name, key, own.name, problem, "a database of its own, or the same name in both", "APP_USES", fix=fix)
+            return AppProblem(name, key, own.name, problem, "a database of its own, or the same name in both", "APP_USES", fix=fix)
     unasked = [other.app["name"] for other in earlier if other.name == own.name == numbered.SHARED and not (own.stated and other.stated)]
     if unasked:
         problem = f"is the shared database, so {name} and {', '.join(unasked)} see each other's keys and can take each other's jobs"
         fix = f"If that is meant, set {key} to {numbered.SHARED} in each. Otherwise set it to a name of its own, which starts empty."
-        return Problem(name, key, None, problem, "a stated database", "APP_KEYS_SHARED", fix=fix)
+        return AppProblem(name, key, None, problem, "a stated database", "APP_KEYS_SHARED", fix=fix)
     for other in earlier:
         if other.name != own.name and not (own.stated or other.stated) and same_image(own.app, other.app):
             problem = f"is not that of {other.app['name']}, which has the same image, so a job of one does not reach the other"
             fix = f"To share it, set {key} to {other.name}. To keep two, set it to {own.name}."
-            return Problem(name, key, None, problem, "a stated database", "APP_KEYS_APART", fix=fix)
+            return AppProblem(name, key, None, problem, "a stated database", "APP_KEYS_APART", fix=fix)
     return None

@@ -9,13 +9,13 @@ Private to this collection.
 from __future__ import annotations
 
 import copy
-import dataclasses
 import re
 import typing as t
 import zlib
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, routes, target, volumes, words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
 App = dict[str, t.Any]
 
@@ -45,7 +45,7 @@ def sticky(value: t.Any) -> str:
         return str(value)
     try:
         return "cookie" if v.boolean(value) else ""
-    except v.Refused as refused:
+    except Problem as refused:
         refused.accepted = "cookie (or true), address, or false"
         raise
 
@@ -102,29 +102,25 @@ class Unresolved(t.NamedTuple):
     cause: str
 
 
-@dataclasses.dataclass(frozen=True)
-class Problem:
-    """What is wrong with a key of an application. ``value`` is None where there is none to show."""
+class AppProblem(Problem):
+    """A problem with a key of an application, and the code and the fix of its finding."""
 
-    app: str
-    key: str
-    value: t.Any
-    problem: str
-    accepted: str
-    code: str = "APP_VALUE"
-    root: str = "platform_apps"
-    fix: str = "Correct the entry. docs/reference/applications.md lists the keys."
-
-    @property
-    def variable(self) -> str:
-        return ".".join(filter(None, [self.root, self.app, self.key]))
-
-    def __str__(self) -> str:
-        shown = "" if self.value is None else f" ({self.value!r})"
-        return f"{self.variable}{shown} {self.problem}. Accepted is {self.accepted}."
+    def __init__(
+        self,
+        app: str,
+        key: str,
+        value: t.Any,
+        problem: str,
+        accepted: str,
+        code: str = "APP_VALUE",
+        root: str = "platform_apps",
+        fix: str = "Correct the entry. docs/reference/applications.md lists the keys.",
+    ) -> None:
+        super().__init__(".".join(filter(None, [root, app, key])), value, problem, accepted)
+        self.app, self.key, self.code, self.fix = app, key, code, fix
 
 
-def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, list[Problem]]:
+def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, list[AppProblem]]:
     """An application with all defaults, and what is wrong with it. Keys outside ``only`` are not read, and keep their defaults.
 
     The application's ``unread`` has the keys with a problem.
@@ -132,76 +128,78 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
     app: App = {"name": name, "unread": list(KEYS), "external": {}, **{key: copy.copy(each.default) for key, each in KEYS.items()}}
     if not NAME.fullmatch(name) or name.endswith(("-b", "_b", "-job", "-once")):
         accepted = "at most 32 small letters, digits, - and _, beginning with a letter and not ending in -b, _b, -job or -once"
-        return app, [Problem(name, "", None, "has a name that cannot be used", accepted)]
+        return app, [AppProblem(name, "", None, "has a name that cannot be used", accepted)]
     if not isinstance(given, t.Mapping):
-        return app, [Problem(name, "", None, "is not a dictionary", "a dictionary with at least image and hosts")]
+        return app, [AppProblem(name, "", None, "is not a dictionary", "a dictionary with at least image and hosts")]
     stated = [str(key) for key, value in given.items() if value is not None]
     # A mistyped key is one fault. What follows from its absence is not reported.
     intended = [key if key in KEYS else v.meant(key, KEYS) for key in stated]
     needed = ("image",) if "kubernetes" in intended else ("image", "hosts")
-    problems = [Problem(name, key, None, "is missing", "an application with image and hosts") for key in needed if key not in intended]
+    problems = [AppProblem(name, key, None, "is missing", "an application with image and hosts") for key in needed if key not in intended]
     for key in stated:
         if key not in KEYS:
             problem = f"is not a key of an application{v.suggestion(key, KEYS)}"
-            problems.append(Problem(name, key, None, problem, f"one of {', '.join(KEYS)}", "APP_KEY_UNKNOWN"))
+            problems.append(AppProblem(name, key, None, problem, f"one of {', '.join(KEYS)}", "APP_KEY_UNKNOWN"))
         elif isinstance(given[key], Unresolved):
-            problems.append(Problem(name, key, None, f"cannot be resolved: {given[key].cause}", "a value whose variables are defined", "VARIABLE_TEMPLATE"))
+            problems.append(AppProblem(name, key, None, f"cannot be resolved: {given[key].cause}", "a value whose variables are defined", "VARIABLE_TEMPLATE"))
         elif key in only:
             try:
                 app[key] = KEYS[key].read(given[key])
-            except v.Refused as refused:
-                problems += [Problem(name, key + each.below, None if key in HIDDEN else each.value, each.problem, each.accepted) for each in refused.each()]
+            except Problem as refused:
+                problems += [
+                    AppProblem(name, key + each.variable, None if key in HIDDEN else each.value, each.problem, each.accepted) for each in refused.each()
+                ]
     if "secrets" in only:
         problems += add_external(app, given.get("uses"))
     app["unread"] = sorted({key for key in intended if key and key not in stated} | {re.split(r"[.[]", each.key)[0] for each in problems})
     if app["kubernetes"]:
         app.update(target.completed(app, stated))
         # They need all keys.
-        problems += [Problem(name, *fault) for fault in target.faults(app, stated)] if only is KEYS else []
+        problems += [AppProblem(name, *fault) for fault in target.faults(app, stated)] if only is KEYS else []
     problems += contradictions(app, intended)
     app["follows_host"] = "memory_mib" not in stated and not app["kubernetes"]
     return {**app, **derived(app, stated)}, problems
 
 
-def add_external(app: App, uses: t.Any) -> list[Problem]:
+def add_external(app: App, uses: t.Any) -> list[AppProblem]:
     """Gives the application its services outside the platform, and their files."""
     try:
         app["external"] = external.services_in(uses)
-    except v.Refused as refused:
+    except Problem as refused:
         name = app["name"]
-        return [Problem(name, f"uses{one.below}", None, one.problem, one.accepted, "APP_USES") for one in refused.each()]
+        return [AppProblem(name, f"uses{one.variable}", None, one.problem, one.accepted, "APP_USES") for one in refused.each()]
     for service in app["external"].values():
         app["files"].update({path: v.mounted_file(content) for path, content in service.files.items()})
     return []
 
 
-def contradictions(app: App, stated: t.Sequence[str]) -> t.Iterator[Problem]:
+def contradictions(app: App, stated: t.Sequence[str]) -> t.Iterator[AppProblem]:
     name = app["name"]
     for_web = [key for key in stated if key in KEYS and KEYS[key].web]
     if for_web and "port" not in stated:
-        yield Problem(name, for_web[0], None, "needs a port", f"{', '.join(for_web)} together with port, on which the application listens")
+        yield AppProblem(name, for_web[0], None, "needs a port", f"{', '.join(for_web)} together with port, on which the application listens")
     if app["schedule"] and (app["port"] or app["replicas"] > 1):
-        yield Problem(name, "port" if app["port"] else "replicas", None, "does not fit a scheduled job", "a job without port and replicas")
+        yield AppProblem(name, "port" if app["port"] else "replicas", None, "does not fit a scheduled job", "a job without port and replicas")
     for variable in sorted(set(app["env"]) & set(app["secrets"])):
-        yield Problem(name, f"secrets.{variable}", None, "is also in env", "a variable in only one of them")
+        yield AppProblem(name, f"secrets.{variable}", None, "is also in env", "a variable in only one of them")
     kept = volumes.paths_of(app)
     for key in ("writable", "files"):
         for path in sorted(set(app[key]) & set(kept)):
-            yield Problem(name, key, path, "is also a volume", "a path in only one of them")
+            yield AppProblem(name, key, path, "is also a volume", "a path in only one of them")
     for path in sorted({path for path in kept if kept.count(path) > 1}):
-        yield Problem(name, "volumes", path, "has a path twice", "another path for each volume")
+        yield AppProblem(name, "volumes", path, "has a path twice", "another path for each volume")
     for path in sorted(set(app["files"]) & {"/tmp", *app["writable"]}):
-        yield Problem(name, "files", path, "is also a writable directory", "the path of a file")
+        yield AppProblem(name, "files", path, "is also a writable directory", "the path of a file")
     if app["before_deploy"] == []:
-        yield Problem(name, "before_deploy", None, "is empty", "a command")
+        yield AppProblem(name, "before_deploy", None, "is empty", "a command")
     for path in app["probe"] or ():
         if app["routes"] and routes.route_of(app["routes"], path) is None:
-            yield Problem(name, "probe", path, "is below none of its routes", "a path that the edge passes to this application")
+            yield AppProblem(name, "probe", path, "is below none of its routes", "a path that the edge passes to this application")
     guarded = any(route["login"] for route in app["routes"])
     if guarded and "logins" not in stated:
-        yield Problem(name, "logins", None, "is missing, and a route has login", "a dictionary of user names and passwords")
+        yield AppProblem(name, "logins", None, "is missing, and a route has login", "a dictionary of user names and passwords")
     if "logins" in stated and not guarded and "routes" not in app["unread"]:
-        yield Problem(name, "logins", None, "protects no route", "logins together with a route that has login: true")
+        yield AppProblem(name, "logins", None, "protects no route", "logins together with a route that has login: true")
 
 
 def derived(app: App, stated: t.Sequence[str]) -> App:

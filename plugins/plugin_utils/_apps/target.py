@@ -15,6 +15,7 @@ import zlib
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import cron
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import REQUIRED, record
 
 Values = dict[str, t.Any]
@@ -36,7 +37,7 @@ def ipv4(kind: t.Callable[[str], t.Any], accepted: str) -> v.Reader:
         try:
             return str(kind(str(value))).removesuffix("/32")
         except ValueError:
-            raise v.Refused(value, "does not have the right form", accepted) from None
+            raise Problem("", value, "does not have the right form", accepted) from None
 
     return read
 
@@ -80,7 +81,7 @@ def target(value: t.Any) -> Values:
 
 
 def cluster_of(name: str, given: t.Any, platform: str) -> Values:
-    """An entry of platform_kubernetes with its defaults. Raises Refused."""
+    """An entry of platform_kubernetes with its defaults. Raises Problem."""
     found = CLUSTER({} if given is None else given)
     owner = re.sub(r"[^a-z0-9]+", "-", platform.lower())[:63].strip("-")
     defaults = {"context": name, "namespace": owner, "networks": found["addresses"]}

@@ -13,7 +13,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import calls, exposure, services, target, volume_backup
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.misfits import Clusters, cluster_misfits, misfits
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import KEYS, SHAPING, App, Problem, parse
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import KEYS, SHAPING, App, AppProblem, parse
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import OWN_PATH
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Flags, Groups, Source, build, unset
 
@@ -41,7 +41,7 @@ def with_applications(
     domain: str,
     flags: Flags = unset,
     clusters: Clusters | None = None,
-) -> tuple[Catalog, list[Problem]]:
+) -> tuple[Catalog, list[AppProblem]]:
     """The catalog of ``sources`` and the applications that can be read, and all problems. ``path`` is the role's. ``images`` is platform_images."""
     parsed = [parse(name, entry, SHAPING) for name, entry in given.items()]
     apps = [app for app, _problems in parsed if "kind" in app and (app["hosts"] or app["kubernetes"])]

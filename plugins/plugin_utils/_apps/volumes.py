@@ -15,6 +15,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
 # "from" is a keyword. It names the application that has the directory, and is empty where the entry does not say.
 Volume = t.TypedDict(
@@ -64,7 +65,7 @@ def of_image(app: t.Mapping[str, t.Any], declared: t.Iterable[str]) -> dict[str,
     taken = {"/tmp", *app["writable"], *paths_of(app), *app["files"]}
     found = {}
     for path in sorted(declared):
-        with contextlib.suppress(v.Refused):
+        with contextlib.suppress(Problem):
             each = volume("/" + path.lstrip("/"))
             if each["path"] not in taken:
                 found[name_for(each["path"])] = each

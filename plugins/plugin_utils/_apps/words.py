@@ -13,6 +13,7 @@ import shlex
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
 WITH_SHELL = 'a text or a list of words; for a shell\'s syntax [sh, -c, "..."]'
 OPERATORS = ("&&", "||", "|", ";", ">", ">>", "<", "&", "2>&1")
@@ -47,12 +48,12 @@ def command(value: t.Any) -> list[str]:
     try:
         words = shlex.split(joined(text))
     except ValueError as error:
-        raise v.Refused(value, f"cannot be split into words ({error})", WITH_SHELL) from None
+        raise Problem("", value, f"cannot be split into words ({error})", WITH_SHELL) from None
     bare = unquoted(text)
     if EXPANSION.search(bare):
-        raise v.Refused(value, "needs a shell to fill in $NAME, and none runs it", f"{WITH_SHELL}, and '$NAME' in single quotes for these characters")
+        raise Problem("", value, "needs a shell to fill in $NAME, and none runs it", f"{WITH_SHELL}, and '$NAME' in single quotes for these characters")
     if any(word in OPERATORS for word in bare.split()):
-        raise v.Refused(value, "needs a shell, and none runs it", WITH_SHELL)
+        raise Problem("", value, "needs a shell, and none runs it", WITH_SHELL)
     return words
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Readers for the values of an application's keys. Each returns the value in its plain form, or raises Refused. Pure.
+"""Readers for the values of an application's keys. Each returns the value in its plain form, or raises Problem. Pure.
 
 Private to this collection.
 """
@@ -15,6 +15,7 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import cron
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
 Reader = t.Callable[[t.Any], t.Any]
 
@@ -29,25 +30,13 @@ LONGEST_BYTES = 130000
 REQUIRED = object()
 
 
-class Refused(Exception):
-    """A value is not what its key accepts. ``below`` names the part of it that is wrong, and ``others`` has further parts."""
-
-    def __init__(self, value: t.Any, problem: str, accepted: str, below: str = "") -> None:
-        super().__init__(problem)
-        self.value, self.problem, self.accepted, self.below = value, problem, accepted, below
-        self.others: list[Refused] = []
-
-    def each(self) -> list[Refused]:
-        return [self, *self.others]
-
-
 def part(name: str, read: Reader, value: t.Any) -> t.Any:
     """Reads a part of a value, and names it in a refusal."""
     try:
         return read(value)
-    except Refused as refused:
+    except Problem as refused:
         for each in refused.each():
-            each.below = name + each.below
+            each.variable = name + each.variable
         raise
 
 
@@ -57,7 +46,7 @@ def parts(given: t.Iterable[tuple[str, Reader, t.Any]]) -> list[t.Any]:
     for name, read, value in given:
         try:
             found.append(part(name, read, value))
-        except Refused as refused:
+        except Problem as refused:
             wrong += refused.each()
     if wrong:
         wrong[0].others = wrong[1:]
@@ -68,9 +57,9 @@ def parts(given: t.Iterable[tuple[str, Reader, t.Any]]) -> list[t.Any]:
 def matching(pattern: str, accepted: str) -> Reader:
     def read(value: t.Any) -> str:
         if isinstance(value, bool):
-            raise Refused(value, "is read by YAML as true or false", f"{accepted}, in quotes")
+            raise Problem("", value, "is read by YAML as true or false", f"{accepted}, in quotes")
         if not isinstance(value, (str, int)) or not re.fullmatch(pattern, str(value), re.ASCII):
-            raise Refused(value, "does not have the right form", accepted)
+            raise Problem("", value, "does not have the right form", accepted)
         return str(value)
 
     return read
@@ -94,9 +83,9 @@ def number(low: float, high: float, kind: t.Callable[[str], float] = whole) -> R
         try:
             found = kind(str(value))
         except ValueError:
-            raise Refused(value, "is not a number", accepted) from None
+            raise Problem("", value, "is not a number", accepted) from None
         if not low <= found <= high:
-            raise Refused(value, "is out of range", accepted)
+            raise Problem("", value, "is out of range", accepted)
         return found
 
     return read
@@ -112,9 +101,9 @@ def boolean(value: t.Any) -> bool:
 
 def text(value: t.Any) -> str:
     if value is None:
-        raise Refused(value, "is empty", 'a text; write "" for the empty one')
+        raise Problem("", value, "is empty", 'a text; write "" for the empty one')
     if not isinstance(value, (str, int, float, datetime.date)) or re.search("[\0\ud800-\udfff]", str(value)):
-        raise Refused(value, "is not a text", "a text in UTF-8 without NUL; put quotes around one that begins with [ or {")
+        raise Problem("", value, "is not a text", "a text in UTF-8 without NUL; put quotes around one that begins with [ or {")
     return str(value).lower() if isinstance(value, bool) else str(value)
 
 
@@ -122,7 +111,7 @@ def argument(value: t.Any) -> str:
     """A text that a process gets as a variable or an argument."""
     found = text(value)
     if len(found.encode()) > LONGEST_BYTES:
-        raise Refused(None, "is too long for a process", f"at most {LONGEST_BYTES} bytes; put a longer text into files")
+        raise Problem("", None, "is too long for a process", f"at most {LONGEST_BYTES} bytes; put a longer text into files")
     return found
 
 
@@ -146,7 +135,7 @@ def dict_of(name: Reader, read: Reader) -> Reader:
 
     def read_all(value: t.Any) -> dict[t.Any, t.Any]:
         if not isinstance(value, t.Mapping):
-            raise Refused(value, "is not a dictionary", "a dictionary of names and values")
+            raise Problem("", value, "is not a dictionary", "a dictionary of names and values")
         return dict(parts(("", read_pair, pair) for pair in value.items()))
 
     return read_all
@@ -159,15 +148,15 @@ def record(**keys: tuple[Reader, t.Any]) -> Reader:
     def read_key(pair: tuple[t.Any, t.Any]) -> t.Any:
         key, given = pair
         if key not in keys:
-            raise Refused(None, f"is not a key{suggestion(str(key), keys)}", accepted)
+            raise Problem("", None, f"is not a key{suggestion(str(key), keys)}", accepted)
         reader, default = keys[key]
         if given is None and default is REQUIRED:
-            raise Refused(None, "is missing", accepted)
+            raise Problem("", None, "is missing", accepted)
         return default if given is None else reader(given)
 
     def read(value: t.Any) -> dict[str, t.Any]:
         if not isinstance(value, t.Mapping):
-            raise Refused(value, "is not a dictionary", accepted)
+            raise Problem("", value, "is not a dictionary", accepted)
         # A mistyped key is one fault, and not a missing one as well.
         names = list(value) if value.keys() - keys.keys() else list(keys)
         return dict(zip(names, parts((f".{key}", read_key, (key, value.get(key))) for key in names), strict=True))
@@ -189,7 +178,7 @@ def container_path(value: t.Any) -> str:
     accepted = f"an absolute path without ':', ',' or '$', other than / and outside {' and '.join(OWN_MOUNTS)}"
     path = posixpath.normpath(matching(r"/[^/:,$\n\0][^:,$\n\0]*", accepted)(value))
     if path == "/" or any(f"{path}/".startswith(f"{own}/") for own in OWN_MOUNTS):
-        raise Refused(value, "is a path that the platform needs", accepted)
+        raise Problem("", value, "is a path that the platform needs", accepted)
     return str(path)
 
 
@@ -208,7 +197,7 @@ def tcp_ports(value: t.Any) -> dict[int, int]:
         return dict(dict_of(port, port)(value))
     try:
         return {number: number for number in list_of(port)(value)}
-    except Refused as refused:
+    except Problem as refused:
         refused.accepted = "a list of ports, or a dictionary such as {2222: 22} with the edge's port first"
         raise
 
@@ -217,7 +206,9 @@ def schedule(value: t.Any) -> str:
     try:
         cron.parse(text(value))
     except ValueError as error:
-        raise Refused(value, f"is not a schedule: {error}", 'five fields as cron takes them, such as "0 2 * * *", or @hourly, @daily and the like') from None
+        raise Problem(
+            "", value, f"is not a schedule: {error}", 'five fields as cron takes them, such as "0 2 * * *", or @hourly, @daily and the like'
+        ) from None
     return str(value)
 
 
@@ -226,7 +217,7 @@ def uses(value: t.Any) -> dict[str, dict[str, t.Any]]:
 
     def options(given: t.Any) -> dict[str, t.Any]:
         if given is not None and not isinstance(given, t.Mapping):
-            raise Refused(given, "is not a dictionary", "a dictionary of options, which may be empty")
+            raise Problem("", given, "is not a dictionary", "a dictionary of options, which may be empty")
         return dict(given or {})
 
     return dict(dict_of(text, options)(dict.fromkeys(list_of(text)(value)) if isinstance(value, (list, str)) else value))

@@ -13,8 +13,8 @@ import typing as t
 
 import yaml
 from ansible import constants as C
-from ansible.errors import AnsibleError
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import problems
@@ -23,14 +23,6 @@ COLLECTION = "novacorrente.platform"
 ROLES = os.path.normpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "..", "roles"))
 DESCRIPTOR_FILE = os.path.join("meta", "tier.yml")
 TIER_NAME = re.compile(r"[a-z][a-z0-9_]{0,31}")
-
-
-class CatalogError(AnsibleError):
-    """The variable ``variable`` of the inventory, whose value is ``value``, does not give a tier."""
-
-    def __init__(self, variable: str, value: object, problem: str, accepted: str) -> None:
-        super().__init__(f"{variable} is {value!r}: {problem}. Accepted is {accepted}.")
-        self.variable, self.value, self.problem, self.accepted = variable, value, problem, accepted
 
 
 def read_source(name: str, role: str, path: str) -> Source:
@@ -77,25 +69,25 @@ def extra_source(name: str, role: str) -> Source:
     """A tier from a role outside the collection."""
     variable = f"platform_extra_tiers.{name}"
     if not TIER_NAME.fullmatch(name) or any(name == source.name for source in own_sources()):
-        raise CatalogError(variable, role, f"{name!r} cannot name a tier", "a new name of at most 32 small letters, digits and underscores")
+        raise Problem(variable, role, "has a key that cannot name a tier", "a new name of at most 32 small letters, digits and underscores")
     found = find_role(role)
     if found is None:
-        raise CatalogError(variable, role, "there is no such role", "a role in ./roles or roles_path, a role of a collection, or a path")
+        raise Problem(variable, role, "is no role that can be found", "a role in ./roles or roles_path, a role of a collection, or a path")
     try:
         source = read_source(name, *found)
         wrong = problems(source.descriptor)
     except (OSError, yaml.YAMLError) as error:
-        raise CatalogError(variable, role, f"its {DESCRIPTOR_FILE} cannot be read ({error})", "a role with a tier descriptor") from error
+        raise Problem(variable, role, f"has a {DESCRIPTOR_FILE} that cannot be read ({error})", "a role with a tier descriptor") from error
     if not wrong and source.descriptor.get("kind") != "service":
         wrong = [f"the role has no tasks/{hook}.yml" for hook in ("main", "gate") if hook not in source.hooks]
     if not wrong and (source.descriptor.get("backup") or {}).get("driver"):
         wrong = ["backup.driver names the driver of one of the collection's own tiers"]
     if wrong:
-        raise CatalogError(variable, role, f"its {DESCRIPTOR_FILE} is not valid ({'; '.join(wrong)})", "a descriptor as in docs/reference/tier-descriptor.md")
+        raise Problem(variable, role, f"has a {DESCRIPTOR_FILE} that is not valid ({'; '.join(wrong)})", "a descriptor as in docs/reference/tier-descriptor.md")
     return source
 
 
 def extra_sources(extra: t.Any) -> list[Source]:
     if not isinstance(extra, t.Mapping):
-        raise CatalogError("platform_extra_tiers", extra, "that is no dictionary", "a dictionary of tier names and roles")
+        raise Problem("platform_extra_tiers", extra, "is not a dictionary", "a dictionary of tier names and roles")
     return [extra_source(str(name), str(role)) for name, role in extra.items()]

@@ -8,10 +8,11 @@ Private to this collection.
 
 from __future__ import annotations
 
-import dataclasses
 import hashlib
 import re
 import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
 Values = t.Mapping[str, t.Any]
 
@@ -26,16 +27,6 @@ FIRST_RULE = 1000
 MIB = 1024 * 1024
 # With edge_waf_lenient, larger bodies go around ModSecurity.
 LENIENT_BODY_MIB = 1
-
-
-@dataclasses.dataclass(frozen=True)
-class Problem:
-    variable: str
-    value: t.Any
-    accepted: str
-
-    def __str__(self) -> str:
-        return f"{self.variable} is {self.value!r}. Accepted is {self.accepted}."
 
 
 def mode_of(value: t.Any) -> str:
@@ -55,22 +46,22 @@ def problems(settings: Values, applications: t.Collection[str]) -> t.Iterator[Pr
     modes = settings.get("edge_waf_applications")
     for name, mode in modes.items() if isinstance(modes, t.Mapping) else ():
         if name not in applications:
-            yield Problem("A key of edge_waf_applications", name, known)
+            yield Problem("A key of edge_waf_applications", name, "", known)
         if mode_of(mode) not in ENGINES:
-            yield Problem(f"edge_waf_applications.{name}", mode, "off, detect, standard or block")
+            yield Problem(f"edge_waf_applications.{name}", mode, "", "off, detect, standard or block")
     for where, entry in (*entries(settings, "edge_waf_exclusions"), *entries(settings, "edge_limits")):
         if str(entry.get("application")) not in applications:
-            yield Problem(f"{where}.application", entry.get("application"), known)
+            yield Problem(f"{where}.application", entry.get("application"), "", known)
         if entry.get("path") and not re.fullmatch(PATH, str(entry["path"])):
-            yield Problem(f"{where}.path", entry["path"], "a path of letters, digits and . _ ~ - /, which begins with /")
+            yield Problem(f"{where}.path", entry["path"], "", "a path of letters, digits and . _ ~ - /, which begins with /")
     for where, entry in entries(settings, "edge_waf_exclusions"):
         yield from exclusion_problems(where, entry)
     seen = set()
     for where, entry in entries(settings, "edge_limits"):
         if not (entry.get("rate") or entry.get("connections")):
-            yield Problem(where, dict(entry), "a limit with rate or connections above 0")
+            yield Problem(where, dict(entry), "", "a limit with rate or connections above 0")
         if limit_name(entry) in seen:
-            yield Problem(where, dict(entry), "one limit for each application and path")
+            yield Problem(where, dict(entry), "", "one limit for each application and path")
         seen.add(limit_name(entry))
 
 
@@ -81,11 +72,11 @@ def exclusion_problems(where: str, entry: Values) -> t.Iterator[Problem]:
     ):
         given = entry.get(key) or []
         if not isinstance(given, list) or not all(re.fullmatch(pattern, str(item)) for item in given):
-            yield Problem(f"{where}.{key}", given, accepted)
+            yield Problem(f"{where}.{key}", given, "", accepted)
     if not str(entry.get("reason") or "").strip():
-        yield Problem(f"{where}.reason", entry.get("reason"), "a text that says why the exclusion is needed")
+        yield Problem(f"{where}.reason", entry.get("reason"), "", "a text that says why the exclusion is needed")
     if not (entry.get("rules") or entry.get("targets") or str(entry.get("path") or "").strip("/")):
-        yield Problem(where, dict(entry), "an exclusion with rules, targets or a path; edge_waf_applications turns all rules off")
+        yield Problem(where, dict(entry), "", "an exclusion with rules, targets or a path; edge_waf_applications turns all rules off")
 
 
 def path_pattern(path: str) -> str:
@@ -156,7 +147,7 @@ def application_of(name: str, entry: Values, settings: Values) -> dict[str, t.An
     routes = [route for route in entry["routes"] if not route["hidden"]]
     for variable, given in own.items():
         for path in (each["path"] for each in given if each.get("path") and not reaches(each["path"], routes)):
-            raise ValueError(Problem(f"A path in {variable}", path, f"a path in a route of {name}: {', '.join(route['path'] for route in routes)}"))
+            raise ValueError(Problem(f"A path in {variable}", path, "", f"a path in a route of {name}: {', '.join(route['path'] for route in routes)}"))
     mode = mode_of(settings["edge_waf_applications"].get(name, settings["edge_waf_mode"]))
     logins = [{"path": route["path"], "targets": PASSWORDS} for route in routes if route["login"]]
     rules = directives(mode, [*logins, *own["edge_waf_exclusions"]])

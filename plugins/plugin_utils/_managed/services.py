@@ -14,6 +14,7 @@ import ssl
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._managed import urls
 
 Options = t.Mapping[str, t.Any]
@@ -29,7 +30,7 @@ class Connection:
 
 
 class Protocol(t.NamedTuple):
-    """``connection`` takes the options and the path of the CA's file, if there is one. Both raise Refused."""
+    """``connection`` takes the options and the path of the CA's file, if there is one. Both raise Problem."""
 
     options: v.Reader
     connection: t.Callable[[Options, str], Connection]
@@ -37,7 +38,7 @@ class Protocol(t.NamedTuple):
 
 def filled(value: t.Any) -> str:
     if not (text := v.argument(value)):
-        raise v.Refused(None, "is empty", "a text")
+        raise Problem("", None, "is empty", "a text")
     return text
 
 
@@ -47,7 +48,7 @@ def certificates(value: t.Any) -> str:
     try:
         ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=text)
     except ssl.SSLError:
-        raise v.Refused(None, "has no valid certificate", "the content of a PEM file, not its path") from None
+        raise Problem("", None, "has no valid certificate", "the content of a PEM file, not its path") from None
     return text
 
 
@@ -62,7 +63,7 @@ def completed(options: Options, *required: str) -> urls.Url:
     url: urls.Url = dataclasses.replace(options["url"], **parts)
     for name in (*required, "password") if url.username else required:
         if not getattr(url, name):
-            raise v.Refused(None, "is missing", f"a {name} in the URL, or this option", f".{name}")
+            raise Problem(f".{name}", None, "is missing", f"a {name} in the URL, or this option")
     return url
 
 
@@ -126,7 +127,7 @@ def neo4j(options: Options, _ca_file: str) -> Connection:
 def endpoint(value: t.Any) -> urls.Url:
     url: urls.Url = urls.reader("https", "http")(value)
     if url.username or url.password or url.database or url.query:
-        raise v.Refused(None, "is more than an endpoint", "a URL without keys or a bucket, such as https://s3.example.org")
+        raise Problem("", None, "is more than an endpoint", "a URL without keys or a bucket, such as https://s3.example.org")
     return url
 
 

@@ -14,6 +14,7 @@ import typing as t
 import urllib.parse
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
 # urllib takes no list of hosts, and reads the start of a password with a bare / or # as a host and a port.
 URL = re.compile(
@@ -61,14 +62,14 @@ def reader(*schemes: str, several_hosts: bool = False) -> v.Reader:
         match = URL.fullmatch(value.strip()) if isinstance(value, str) else None
         if not match:
             accepted = f"a URL such as {schemes[0]}://host:port; give a password with @/?#% or spaces as its own option"
-            raise v.Refused(None, "cannot be read as a URL", accepted)
+            raise Problem("", None, "cannot be read as a URL", accepted)
         if match["scheme"].lower() not in schemes:
-            raise v.Refused(None, "has the wrong scheme", " or ".join(f"{scheme}://" for scheme in schemes))
+            raise Problem("", None, "has the wrong scheme", " or ".join(f"{scheme}://" for scheme in schemes))
         servers = []
         for text in match["servers"].split(",") if several_hosts else [match["servers"]]:
             server = SERVER.fullmatch(text)
             if not server or not 0 < int(server["port"] or 1) < 65536:
-                raise v.Refused(None, "has a wrong host or port", "a host name or address, and a port from 1 to 65535")
+                raise Problem("", None, "has a wrong host or port", "a host name or address, and a port from 1 to 65535")
             servers.append(server)
         username, _colon, password = (match["login"] or "").partition(":")
         return Url(

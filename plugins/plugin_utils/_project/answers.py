@@ -90,7 +90,7 @@ class Answers:
     with_backups: bool = True
 
 
-class Refused(Exception):
+class InitError(Exception):
     """Its arguments are the problems, a sentence each."""
 
 
@@ -167,7 +167,7 @@ def read_backup_keys(reading: Reading) -> None:
 
 
 def read(given: t.Mapping[str, t.Any], taken: t.Container[str] = ()) -> Answers:
-    """``taken`` has the names of the collection's tiers. Raises Refused with all problems at once."""
+    """``taken`` has the names of the collection's tiers. Raises InitError with all problems at once."""
     reading = Reading(given)
     values, demand = reading.values, reading.demand
     values.update(vip=reading.text("vip"), sources=given["sources"])
@@ -180,7 +180,7 @@ def read(given: t.Mapping[str, t.Any], taken: t.Container[str] = ()) -> Answers:
         if "services" in values:
             read_layout(reading)
     if reading.problems:
-        raise Refused(*reading.problems)
+        raise InitError(*reading.problems)
     if values["acme_directory"] == "none":
         values["acme_directory"] = ""
     elif not values["acme_directory"] and not PRIVATE_DOMAIN.search(values["domain"]):

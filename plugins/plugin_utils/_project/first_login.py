@@ -15,7 +15,7 @@ import subprocess
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ssh
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import Refused
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import InitError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.machines import Facts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import Login
 
@@ -63,24 +63,24 @@ class Session:
         try:
             return subprocess.run([*self.command, shlex.join(words)], input=text, capture_output=True, errors="replace", timeout=TIMEOUT, check=False)
         except (OSError, subprocess.TimeoutExpired) as error:
-            raise Refused(f"ssh to {self.name} did not run to its end ({type(error).__name__}).") from None
+            raise InitError(f"ssh to {self.name} did not run to its end ({type(error).__name__}).") from None
 
     def run(self, purpose: str, *words: str, script: str = "") -> str:
-        """Raises Refused."""
+        """Raises InitError."""
         done = self.attempt(*words, script=script)
         if done.returncode == 0:
             return done.stdout
         cause = " ".join(done.stderr.strip().splitlines()[-3:])
         if done.returncode != SSH_FAILED:
-            raise Refused(f"{self.name} could not {purpose}: {cause}")
+            raise InitError(f"{self.name} could not {purpose}: {cause}")
         advice = next((advice for text, advice in ADVICE.items() if text in done.stderr), "Check init_hosts, and that the host's firewall admits SSH.")
-        raise Refused(f"The login as {self.name} failed: {cause} {advice}")
+        raise InitError(f"The login as {self.name} failed: {cause} {advice}")
 
     def has_sudo(self) -> bool:
         return self.attempt("sudo", "-n", "true").returncode == 0
 
     def facts(self) -> Facts:
-        """Installs Python first, if the host lacks it. Raises Refused."""
+        """Installs Python first, if the host lacks it. Raises InitError."""
         if self.attempt("python3", "-c", "").returncode not in (0, SSH_FAILED):
             as_root = 'if [ "$(id -u)" = 0 ]; then exec sh -s; else exec sudo -n sh -s; fi'
             self.run("install Python", "sh", "-c", as_root, script="install_python.sh")
@@ -95,7 +95,7 @@ def inspect(login: Login, user: str, from_root: bool, known_hosts: str) -> Facts
 
 
 def create_user(login: Login, user: str, known_hosts: str) -> None:
-    """Ends with a login as that user, and sudo. Raises Refused."""
+    """Ends with a login as that user, and sudo. Raises InitError."""
     root = Session(login, "root", known_hosts)
     root.run("install sudo", "sh", "-s", script="install_python.sh")
     root.run(f"create the user {user}", "sh", "-s", user, script="create_user.sh")

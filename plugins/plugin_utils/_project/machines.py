@@ -14,7 +14,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ARCHITECTURES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import typed
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import Answers, Refused
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import Answers, InitError
 
 # Interfaces of containers, virtual machines and VPNs.
 VIRTUAL = ("lo", "docker", "br-", "veth", "virbr", "cni", "podman", "lxc", "lxd", "tun", "tap", "wg", "tailscale", "zt")
@@ -64,28 +64,28 @@ def platform_addresses(hosts: t.Sequence[Facts], vip: str) -> list[str]:
 
 
 def architecture_of(answers: Answers, hosts: t.Sequence[Facts]) -> str:
-    """Raises Refused."""
+    """Raises InitError."""
     found = sorted({ARCHITECTURES.get(host.machine, host.machine) for host in hosts})
     if not found:
         return answers.architecture or "amd64"
     if len(found) > 1 or found[0] not in ARCHITECTURES.values():
-        raise Refused(f"The hosts of init_hosts have the architecture {' and '.join(found)}. Accepted are hosts that are all amd64, or all arm64.")
+        raise InitError(f"The hosts of init_hosts have the architecture {' and '.join(found)}. Accepted are hosts that are all amd64, or all arm64.")
     if answers.architecture not in ("", found[0]):
-        raise Refused(f"init_architecture is {answers.architecture!r}. Accepted is {found[0]}, which the hosts have, or nothing.")
+        raise InitError(f"init_architecture is {answers.architecture!r}. Accepted is {found[0]}, which the hosts have, or nothing.")
     return found[0]
 
 
 def variables_of(answers: Answers, hosts: t.Sequence[Facts]) -> list[dict[str, str | int]]:
-    """Each host's entry in hosts.yml. ``hosts`` is empty if they were not contacted. Raises Refused."""
+    """Each host's entry in hosts.yml. ``hosts`` is empty if they were not contacted. Raises InitError."""
     entries: list[dict[str, str | int]] = [{"ansible_host": login.host, **({"ansible_port": login.port} if login.port else {})} for login in answers.hosts]
     if not hosts:
         return entries
     for login, host in zip(answers.hosts, hosts, strict=True):
         if not host.addresses:
-            raise Refused(f"{login.host} has no usable address. Accepted is a host with an IPv4 address outside {typed.CONTAINER_POOL}.")
+            raise InitError(f"{login.host} has no usable address. Accepted is a host with an IPv4 address outside {typed.CONTAINER_POOL}.")
     addresses = platform_addresses(hosts, answers.vip)
     if len({*addresses, answers.vip}) <= len(hosts):
-        raise Refused(f"The hosts have the addresses {', '.join(addresses)}. Accepted are different ones, and an init_vip that none of them has.")
+        raise InitError(f"The hosts have the addresses {', '.join(addresses)}. Accepted are different ones, and an init_vip that none of them has.")
     for entry, host, address in zip(entries, hosts, addresses, strict=True):
         if address != entry["ansible_host"]:
             entry["platform_address"] = address

@@ -30,7 +30,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 View = t.Callable[[str], Inventory]
 
 
-def report(findings: Findings, problem: spec.Problem, hosts: t.Iterable[str]) -> None:
+def report(findings: Findings, problem: spec.AppProblem, hosts: t.Iterable[str]) -> None:
     value = None if problem.value is None else show(problem.value)
     fields = {"variable": problem.variable, "value": value, "accepted": problem.accepted, "mend": problem.fix}
     findings.add(problem.code, f"{problem.variable} {problem.problem}.", hosts, **fields)
@@ -47,7 +47,7 @@ def check_same_apps(findings: Findings, given: t.Mapping[str, t.Any]) -> bool:
 
 
 def check_apps(
-    findings: Findings, names: t.Iterable[str], catalog: Catalog, misfits: t.Iterable[spec.Problem], view: View, first: str, online: bool
+    findings: Findings, names: t.Iterable[str], catalog: Catalog, misfits: t.Iterable[spec.AppProblem], view: View, first: str, online: bool
 ) -> dict[str, t.Sequence[str]]:
     """``misfits`` is what the catalog has found. An application without hosts is read as the host ``first`` sees it.
 
@@ -89,7 +89,7 @@ def check_apps(
     return architectures
 
 
-def read_app(name: str, inventory: Inventory, providers: services.Providers) -> tuple[spec.App, list[spec.Problem]]:
+def read_app(name: str, inventory: Inventory, providers: services.Providers) -> tuple[spec.App, list[spec.AppProblem]]:
     """An application as one host sees it, with its errors and warnings."""
     given = inventory.application(name, spec.KEYS)
     app, problems = spec.parse(name, given)
@@ -119,7 +119,7 @@ def check_app_images(findings: Findings, images: t.Mapping[str, t.Mapping[str, l
     for reference, (code, problem) in together(work, 8).items():
         accepted = "an image that the controller and the hosts can pull, with a login in docker_registry_logins where its registry wants one"
         for name, hosts in images[reference].items() if code else ():
-            report(findings, spec.Problem(name, "image", reference, problem, accepted, code), hosts)
+            report(findings, spec.AppProblem(name, "image", reference, problem, accepted, code), hosts)
 
 
 def image_problem(reference: str, access: image.Access, listed: list[t.Any], online: bool) -> tuple[str, str]:

@@ -12,9 +12,10 @@ import dataclasses
 import ipaddress
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values, texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.protection import Problem, problems
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.protection import problems
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.rule_set import read_rule_set
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_members
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
@@ -45,33 +46,33 @@ def applications(values: Values) -> set[str]:
 def load_balancer_problems(values: Values) -> t.Iterator[Problem]:
     networks = texts(values.get("edge_load_balancer_networks"))
     if any(network.endswith("/0") for network in networks):
-        yield Problem("edge_load_balancer_networks", networks, "the networks of the load balancer alone, since they may reach S3 and claim any address")
+        yield Problem("edge_load_balancer_networks", networks, "", "the networks of the load balancer alone, since they may reach S3 and claim any address")
     if values.get("edge_proxy_protocol") is True and not networks:
-        yield Problem("edge_proxy_protocol", True, "false, unless edge_load_balancer_networks names who may send the PROXY protocol")
+        yield Problem("edge_proxy_protocol", True, "", "false, unless edge_load_balancer_networks names who may send the PROXY protocol")
     if values.get("edge_proxy_protocol") is True and values.get("edge_trusted_proxies"):
-        yield Problem("edge_trusted_proxies", values["edge_trusted_proxies"], "[] with edge_proxy_protocol, since nginx takes the client from one source")
+        yield Problem("edge_trusted_proxies", values["edge_trusted_proxies"], "", "[] with edge_proxy_protocol, since nginx takes the client from one source")
 
 
 def ipv6_problems(values: Values) -> t.Iterator[Problem]:
     for name in ("edge_load_balancer_networks", "edge_trusted_proxies"):
         if values.get("edge_ipv6") is True and values.get(name):
-            yield Problem("edge_ipv6", True, f"false with {name}, since the proxy before the edge takes IPv6")
+            yield Problem("edge_ipv6", True, "", f"false with {name}, since the proxy before the edge takes IPv6")
     if address := values.get("edge_vip6"):
         try:
             ipaddress.IPv6Address(str(address))
         except ValueError:
-            yield Problem("edge_vip6", address, "an IPv6 address")
+            yield Problem("edge_vip6", address, "", "an IPv6 address")
         if values.get("edge_ipv6") is not True:
-            yield Problem("edge_vip6", address, "an address together with edge_ipv6: true")
+            yield Problem("edge_vip6", address, "", "an address together with edge_ipv6: true")
 
 
 def page_problems(values: Values) -> t.Iterator[Problem]:
     pages = values.get("edge_error_pages")
     for status, page in pages.items() if isinstance(pages, dict) else ():
         if str(status) not in PAGES:
-            yield Problem("A key of edge_error_pages", status, f"one of {', '.join(PAGES)}")
+            yield Problem("A key of edge_error_pages", status, "", f"one of {', '.join(PAGES)}")
         elif not isinstance(page, str) or "<" not in page:
-            yield Problem(f"edge_error_pages.{status}", page, "the HTML itself, such as \"{{ lookup('file', 'error.html') }}\"")
+            yield Problem(f"edge_error_pages.{status}", page, "", "the HTML itself, such as \"{{ lookup('file', 'error.html') }}\"")
 
 
 def rule_set_problems(values: Values) -> t.Iterator[Problem]:
@@ -79,9 +80,9 @@ def rule_set_problems(values: Values) -> t.Iterator[Problem]:
     if not given or not isinstance(given, dict):
         return
     if given.keys() != {"src", "sha256"}:
-        yield Problem("edge_waf_rule_set", given, "a dictionary with src and sha256")
+        yield Problem("edge_waf_rule_set", given, "", "a dictionary with src and sha256")
         return
     try:
         read_rule_set(str(given["src"]), str(given["sha256"]))
     except ValueError as error:
-        yield Problem("edge_waf_rule_set.src", given["src"], f"a release archive of the Core Rule Set; this file {error}")
+        yield Problem("edge_waf_rule_set.src", given["src"], "", f"a release archive of the Core Rule Set; this file {error}")

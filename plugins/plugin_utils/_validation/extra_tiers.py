@@ -10,8 +10,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import CatalogError, extra_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import extra_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import rule_named
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, show
@@ -19,9 +20,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 VARIABLE = "platform_extra_tiers"
 
 
-def invalid_tier(findings: Findings, error: CatalogError) -> None:
+def invalid_tier(findings: Findings, error: Problem) -> None:
     mend = f"Correct {error.variable}, or the role that it names."
-    findings.add("TIER_INVALID", f"{error.variable}: {error.problem}.", variable=error.variable, value=show(error.value), accepted=error.accepted, mend=mend)
+    findings.add("TIER_INVALID", f"{error.variable} {error.problem}.", variable=error.variable, value=show(error.value), accepted=error.accepted, mend=mend)
 
 
 def check_extra_tiers(findings: Findings, extra: t.Any) -> dict[str, t.Any]:
@@ -32,8 +33,8 @@ def check_extra_tiers(findings: Findings, extra: t.Any) -> dict[str, t.Any]:
             (source,) = extra_sources(one)
             rule = complete(source.descriptor)["validation"]["rule"]
             if rule and rule_named(rule) is None:
-                raise CatalogError(f"{VARIABLE}.{source.name}", source.role, f"validation.rule is {rule!r}, which does not exist", "a descriptor without it")
-        except CatalogError as error:
+                raise Problem(f"{VARIABLE}.{source.name}", source.role, f"validation.rule is {rule!r}, which does not exist", "a descriptor without it")
+        except Problem as error:
             invalid_tier(findings, error)
         else:
             good.update(one)

@@ -12,6 +12,7 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.local_files import is_time_zone
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.receivers import KINDS
@@ -20,13 +21,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
-
-
-class Problem(t.NamedTuple):
-    variable: str
-    value: str
-    accepted: str
-
 
 # Alertmanager takes some of these for templates, so none may have braces.
 URL = (r"https?://[^\s{}/?#]+([/?][^\s{}#]*)?", "an http:// or https:// URL without spaces, braces and #")
@@ -46,17 +40,17 @@ def destination_problems(values: Values, variable: str) -> t.Iterator[Problem]:
     for number, row in enumerate(rows(values, variable)):
         path = f"{variable}[{number}]"
         if not re.fullmatch(r"\w[\w.-]*", names[number]) or names[number] in names[:number]:
-            yield Problem(f"{path}.name", show(names[number]), "a name of letters, digits and . _ - that no other entry has")
+            yield Problem(f"{path}.name", show(names[number]), "", "a name of letters, digits and . _ - that no other entry has")
         if not any(row.get(kind) for kind in KINDS):
-            yield Problem(path, "without a destination", f"at least one of {', '.join(KINDS)}")
+            yield Problem(path, "without a destination", "", f"at least one of {', '.join(KINDS)}")
         for key, (pattern, accepted) in FORMS.items():
             if row.get(key) and not re.fullmatch(pattern, str(row[key])):
-                yield Problem(f"{path}.{key}", show(row[key], True), accepted)
+                yield Problem(f"{path}.{key}", show(row[key], True), "", accepted)
         for address in row["email"] if isinstance(row.get("email"), list) else [row["email"]] if row.get("email") else []:
             if not re.fullmatch(r"[\w.+'=-]+@[\w.-]+", str(address)):
-                yield Problem(f"{path}.email", show(address), "e-mail addresses without a display name")
+                yield Problem(f"{path}.email", show(address), "", "e-mail addresses without a display name")
         if row.get("email") and not values.get("platform_alert_smtp_host"):
-            yield Problem("platform_alert_smtp_host", "empty", f"a mail server, as {path} has an e-mail address")
+            yield Problem("platform_alert_smtp_host", "empty", "", f"a mail server, as {path} has an e-mail address")
 
 
 def rota_problems(values: Values) -> t.Iterator[Problem]:
@@ -70,16 +64,16 @@ def rota_problems(values: Values) -> t.Iterator[Problem]:
         try:
             moments[path] = moment_of(value, zone if is_time_zone(zone) else "UTC")
         except ValueError:
-            yield Problem(path, show(str(value)), MOMENT)
+            yield Problem(path, show(str(value)), "", MOMENT)
     for number, row in enumerate(overrides):
         path = f"prometheus_oncall_overrides[{number}]"
         if row.get("person") not in people:
-            yield Problem(f"{path}.person", show(row.get("person")), f"a name in prometheus_oncall_people ({', '.join(people) or 'which is empty'})")
+            yield Problem(f"{path}.person", show(row.get("person")), "", f"a name in prometheus_oncall_people ({', '.join(people) or 'which is empty'})")
         if {f"{path}.from", f"{path}.until"} <= moments.keys() and moments[f"{path}.until"] <= moments[f"{path}.from"]:
-            yield Problem(f"{path}.until", show(str(row["until"])), "a time after that of `from`")
+            yield Problem(f"{path}.until", show(str(row["until"])), "", "a time after that of `from`")
     minutes = values.get("prometheus_oncall_escalation_minutes")
     if isinstance(minutes, list) and all(isinstance(each, int | float) for each in minutes) and minutes != sorted(set(minutes)):
-        yield Problem("prometheus_oncall_escalation_minutes", show(minutes), "minutes since the alert began, each more than the one before")
+        yield Problem("prometheus_oncall_escalation_minutes", show(minutes), "", "minutes since the alert began, each more than the one before")
 
 
 def problems(values: Values) -> t.Iterator[Problem]:
@@ -88,20 +82,21 @@ def problems(values: Values) -> t.Iterator[Problem]:
     yield from rota_problems(values)
     heartbeat = values.get("prometheus_heartbeat_url")
     if heartbeat and not re.fullmatch(URL[0], str(heartbeat)):
-        yield Problem("prometheus_heartbeat_url", show(heartbeat, True), URL[1])
+        yield Problem("prometheus_heartbeat_url", show(heartbeat, True), "", URL[1])
     # Otherwise somebody would wait for pages that are never sent.
     routed = [name for name in ("prometheus_channels", "prometheus_oncall_people", "prometheus_heartbeat_url") if values.get(name)]
     if routed and not values.get("platform_alert_routing"):
-        yield Problem("platform_alert_routing", "false", f"true, as {routed[0]} is set and has no effect without it")
+        yield Problem("platform_alert_routing", "false", "", f"true, as {routed[0]} is set and has no effect without it")
     objectives = values.get("prometheus_uptime_objectives")
     for name, objective in objectives.items() if isinstance(objectives, t.Mapping) else ():
         if isinstance(objective, bool) or not isinstance(objective, int | float):
-            yield Problem(f"prometheus_uptime_objectives.{name}", show(objective), "a number without a percent sign, such as 99.5")
+            yield Problem(f"prometheus_uptime_objectives.{name}", show(objective), "", "a number without a percent sign, such as 99.5")
 
 
 def check_prometheus(findings: Findings, name: str, tier: Tier, members: t.Sequence[str], hosts: Hosts) -> None:
     for host in members:
-        for variable, value, accepted in problems(hosts[host]):
+        for problem in problems(hosts[host]):
+            variable, value, accepted = problem.variable, problem.value, problem.accepted
             findings.add("VARIABLE_VALUE", f"{variable} is {value}.", host, variable=variable, value=value, accepted=accepted, mend=f"Change {variable}.")
 
 

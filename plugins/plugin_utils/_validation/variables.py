@@ -38,7 +38,7 @@ TYPE_WORDS = {
 
 
 @dataclasses.dataclass(frozen=True)
-class Problem:
+class TemplateFault:
     """A variable that could not be resolved.
 
     C(undefined) names what it wanted; C(later) is set if a run itself provides that, or another finding has the cause;
@@ -54,7 +54,7 @@ class Problem:
 UNDEFINED_PATTERNS = (re.compile(r"'([A-Za-z_][\w.]*)' is undefined"), re.compile(r"has no attribute '([A-Za-z_]\w*)'"))
 
 
-def problem_from_error(text: str, later: t.Iterable[str] = (), source: str | None = None) -> Problem:
+def fault_from_error(text: str, later: t.Iterable[str] = (), source: str | None = None) -> TemplateFault:
     """Read the error of a template. C(later) holds names and paths that exist only during a run, C(source) the template's text."""
     undefined: list[str] = []
     for pattern in UNDEFINED_PATTERNS:
@@ -62,7 +62,7 @@ def problem_from_error(text: str, later: t.Iterable[str] = (), source: str | Non
     text = " ".join(text.split())
     unknown_yet = any(name in undefined or (len(name) > 1 and "/" in name and name in text) for name in later)
     direct = source is None or not undefined or any(name.rpartition(".")[2] in source for name in undefined)
-    return Problem(text, tuple(undefined), unknown_yet, direct)
+    return TemplateFault(text, tuple(undefined), unknown_yet, direct)
 
 
 def follows_from(error: BaseException | None, kind: type[BaseException]) -> bool:
@@ -147,7 +147,7 @@ def check_role_variables(
     role: str,
     options: t.Mapping[str, t.Mapping[str, t.Any]],
     values: dict[str, t.Any],
-    problems: t.Mapping[str, Problem],
+    problems: t.Mapping[str, TemplateFault],
     secrets: t.Container[str],
 ) -> set[str]:
     """All variables of a role on one host, which get the types they should have. Returns the names of required ones that are missing."""
@@ -174,7 +174,7 @@ def check_role_variables(
     return missing
 
 
-def check_problems(findings: Findings, host: str, problems: t.Mapping[str, Problem], missing: t.Container[str], secrets: t.Container[str] = ()) -> None:
+def check_problems(findings: Findings, host: str, problems: t.Mapping[str, TemplateFault], missing: t.Container[str], secrets: t.Container[str] = ()) -> None:
     """Variables that could not be resolved, apart from those that follow from one that is reported as missing. An error may quote a secret."""
     asked = {item for problem in problems.values() if problem.direct for item in problem.undefined}
     for name, problem in sorted(problems.items()):

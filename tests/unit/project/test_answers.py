@@ -67,7 +67,7 @@ DIGEST = "sha256:" + "a" * 64
     ],
 )
 def test_a_bad_answer_is_named_with_its_value(key: str, value: t.Any) -> None:
-    with pytest.raises(answers.Refused) as refused:
+    with pytest.raises(answers.InitError) as refused:
         answers.read({**GIVEN, key: value})
     assert [problem.partition(". Accepted is ")[0] for problem in refused.value.args] == [f"init_{key} is {value!r}"]
 
@@ -110,13 +110,13 @@ def test_answers_are_taken_as_people_type_them(typed, read):
     ],
 )
 def test_a_refusal_gives_the_cause(typed, cause):
-    with pytest.raises(answers.Refused, match=cause):
+    with pytest.raises(answers.InitError, match=cause):
         answers.read({**GIVEN, **typed})
 
 
 @pytest.mark.parametrize(("key", "value"), [("age_recipient", "AGE-SECRET-KEY-1ZQ7"), ("collection_url", "https://me:ZQ7!@example.org/a.git")])
 def test_a_secret_in_the_wrong_place_is_not_repeated(key: str, value: str) -> None:
-    with pytest.raises(answers.Refused) as refused:
+    with pytest.raises(answers.InitError) as refused:
         answers.read({**GIVEN, key: value})
     assert "ZQ7" not in str(refused.value)
 
@@ -242,7 +242,7 @@ def test_a_bucket_is_read_as_people_type_it(url):
     ],
 )
 def test_a_refusal_shows_no_key(key, value):
-    with pytest.raises(answers.Refused) as refused:
+    with pytest.raises(answers.InitError) as refused:
         answers.read({**GIVEN, **BUCKET, key: value})
     (problem,) = refused.value.args
     assert problem.startswith(f"init_{key} is") and "hunter2" not in problem

@@ -55,9 +55,9 @@ def test_a_host_behind_nat_gets_its_own_address_port_and_size():
 def test_the_architecture_is_that_of_the_hosts():
     arm, intel = host("10.0.0.2", "aarch64"), host("10.0.0.3")
     assert [machines.architecture_of(given(), hosts) for hosts in ([arm], [intel], [])] == ["arm64", "amd64", "amd64"]
-    with pytest.raises(answers.Refused, match="amd64 and arm64"):
+    with pytest.raises(answers.InitError, match="amd64 and arm64"):
         machines.architecture_of(given(), [arm, intel])
-    with pytest.raises(answers.Refused, match="Accepted is arm64"):
+    with pytest.raises(answers.InitError, match="Accepted is arm64"):
         machines.architecture_of(given(architecture="amd64"), [arm])
 
 

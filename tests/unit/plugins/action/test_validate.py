@@ -217,7 +217,13 @@ def test_a_platform_without_the_example_needs_only_what_its_tiers_need(tmp_path:
     mistakes = {"cache_size": "large", "cache_sise": 2, "cache_password": "", "platform_registry": "images.example.org"}
     code, output = inventory.validate(platform_extra_tiers={**variables["platform_extra_tiers"], **broken}, **mistakes)
     assert code != 0 and found(output) == {"TIER_INVALID", "VARIABLE_TYPE", "VARIABLE_UNKNOWN", "SECRET_MISSING"}, output
-    told = ["platform_extra_tiers.gone: there is no such role", "prots", "validation.rule is 'nothing'", "did you mean cache_size?", "VARIABLE_TYPE on h4"]
+    told = [
+        "platform_extra_tiers.gone is no role that can be found",
+        "prots",
+        "validation.rule is 'nothing'",
+        "did you mean cache_size?",
+        "VARIABLE_TYPE on h4",
+    ]
     for text in (*told, "The secret cache_password is not", "The secret platform_registry_password is not"):
         assert text in output
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 import pytest
 from plays import write_files
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, descriptor, sources
 
 TASKS = {"tasks/main.yml": [], "tasks/gate.yml": []}
@@ -37,7 +38,7 @@ def test_a_role_from_outside_is_a_tier(tmp_path):
     [
         ("redis", {**TASKS, "meta/tier.yml": {}}, "cannot name a tier"),
         ("my-tier", {**TASKS, "meta/tier.yml": {}}, "cannot name a tier"),
-        ("mine", {}, "no such role"),
+        ("mine", {}, "no role that can be found"),
         ("mine", TASKS, "cannot be read"),
         ("mine", {**TASKS, "meta/tier.yml": "ports: ["}, "cannot be read"),
         ("mine", {**TASKS, "meta/tier.yml": {"prots": []}}, "prots"),
@@ -47,7 +48,7 @@ def test_a_role_from_outside_is_a_tier(tmp_path):
 )
 def test_a_role_that_is_no_tier_is_refused(tmp_path, name, files, said):
     write_files(tmp_path / "role", files)
-    with pytest.raises(sources.CatalogError, match=said) as raised:
+    with pytest.raises(Problem, match=said) as raised:
         sources.extra_sources({name: str(tmp_path / "role")})
     assert raised.value.variable == f"platform_extra_tiers.{name}"
 

@@ -8,7 +8,7 @@ from applications import BASE, DOMAIN, GROUPS
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import leftovers, spec, target
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import Refused
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import certificates, firewall, monitoring, routing
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps
@@ -62,9 +62,9 @@ def test_a_wrong_key_is_named(keys, key):
 
 def test_what_a_cluster_lacks_is_named():
     assert survey(WEB, {})[1] == {"platform_kubernetes.prod.addresses", "platform_kubernetes.prod.networks"}
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(Problem) as refused:
         target.cluster_of("prod", {"networks": ["nodes.example.org"]}, "platform")
-    assert refused.value.below == ".networks[0]"
+    assert refused.value.variable == ".networks[0]"
 
 
 def test_two_applications_cannot_share_a_node_port():

@@ -11,11 +11,11 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import missing_secret
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.variables import (
-    Problem,
+    TemplateFault,
     check_problems,
     check_role_variables,
     check_unknown,
-    problem_from_error,
+    fault_from_error,
 )
 from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import only
 
@@ -148,19 +148,19 @@ def test_unknown_variables(name: str, code: str | None, guess: str | None) -> No
     ],
 )
 def test_errors_of_templates_are_read(text: str, undefined: tuple[str, ...], later: bool) -> None:
-    problem = problem_from_error(text, ["ansible_facts", "/x/pki"])
+    problem = fault_from_error(text, ["ansible_facts", "/x/pki"])
     assert (problem.undefined, problem.later) == (undefined, later)
 
 
 def test_what_follows_from_a_missing_variable_is_not_reported_again() -> None:
     findings = Findings()
     problems = {
-        "a": Problem("", ("gone",)),
-        "b": Problem("", ("other",)),
-        "c": Problem("wrong"),
-        "d": Problem("", ("ansible_facts",), True),
+        "a": TemplateFault("", ("gone",)),
+        "b": TemplateFault("", ("other",)),
+        "c": TemplateFault("wrong"),
+        "d": TemplateFault("", ("ansible_facts",), True),
     }
-    problems["e"] = problem_from_error("'other' is undefined", (), "{{ b }}")
+    problems["e"] = fault_from_error("'other' is undefined", (), "{{ b }}")
     check_problems(findings, "h", problems, {"gone"})
     assert [finding.variable for finding in findings.sorted()] == ["b", "c"]
     assert "Define other" in str(findings.sorted()[0].mend)
