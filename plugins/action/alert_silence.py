@@ -26,7 +26,7 @@ ARGUMENTS = {
     "password": {"type": "str", "no_log": True},
     "ca_file": {"type": "path"},
 }
-PATIENCE = 5  # seconds, for an Alertmanager that does not answer: a rollout waits for it
+WAIT_TIMEOUT = 5  # seconds, for an Alertmanager that does not answer: a rollout waits for it
 
 
 def moment(seconds: float) -> str:
@@ -67,7 +67,7 @@ class ActionModule(ActionBase):
                 method=method,
                 data=json.dumps(silence(args, time.time())) if made else None,
                 headers={"Content-Type": "application/json"},
-                timeout=PATIENCE,
+                timeout=WAIT_TIMEOUT,
                 url_username=args["username"],
                 url_password=args["password"],
                 force_basic_auth=args["username"] is not None,

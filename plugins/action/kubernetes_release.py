@@ -77,7 +77,7 @@ class ActionModule(ActionBase):
             return member.before_deploy(self._wanted(tier, cluster))
         if state == "active":
             return member.activate(args["release"], None if args["recorded"] else self._wanted(tier, cluster), args["restarted"])
-        return member.revert(args["release"]) if state == "reverted" else member.retire() if state == "retired" else member.prove(args["set"])
+        return member.revert(args["release"]) if state == "reverted" else member.retire() if state == "retired" else member.record_known_good(args["set"])
 
     def _wanted(self, tier: str, cluster: Cluster) -> Wanted:
         value, member = self._applications.inventory.value, self._applications.member(tier)

@@ -86,14 +86,14 @@ class ActionModule(ActionBase):
             if args["renew_days"] >= shortest:
                 raise CertificateError(f"renew_days is {args['renew_days']:g}, but the shortest certificates live {shortest:g} days; it must be less.")
             ca = self._ca(args, now)
-            due = [item for row in args["certificates"] if (item := self._judge(row, args, ca, now, args["renew_days"]))]
+            due = [item for row in args["certificates"] if (item := self._evaluate(row, args, ca, now, args["renew_days"]))]
             key, waiting = None, []
             if due and ca:
                 try:
                     key = self._key(args, ca)
                 except KeyMissing as exc:
                     # What merely ends can wait for another CA, which could not be rolled out otherwise.
-                    if any(self._judge(row, args, ca, now, -math.inf) for row in args["certificates"] if not row["may_wait"]):
+                    if any(self._evaluate(row, args, ca, now, -math.inf) for row in args["certificates"] if not row["may_wait"]):
                         raise
                     due, waiting = [], [f"{item.path} is not issued, as {exc}" for item in due]
                     Display().warning(" ".join(waiting))
@@ -131,7 +131,7 @@ class ActionModule(ActionBase):
             raise KeyMissing(f"there is no CA key {args['ca_key']}. Where it is lost, playbooks/ca_rotation.yml replaces the CA.")
         return load_ca_key(pem, args["passphrase"], ca)
 
-    def _judge(self, row: dict[str, t.Any], args: dict[str, t.Any], ca: x509.Certificate | None, now: datetime.datetime, renew: float) -> Due | None:
+    def _evaluate(self, row: dict[str, t.Any], args: dict[str, t.Any], ca: x509.Certificate | None, now: datetime.datetime, renew: float) -> Due | None:
         wanted = Wanted.of(row["names"], row["addresses"], row["usages"])
         path = row["path"]
         days = leaf_days(row, args["days"], args["spread_days"], args["reserve_days"])

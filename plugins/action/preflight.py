@@ -10,7 +10,7 @@ import typing as t
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import judge_clock
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import check_clock
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import check_preflight_result
@@ -18,7 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 # What the connection says of a host that lets its user in, and then takes too long to make him root.
 OVERLOADED = "waiting for privilege escalation"
 # Seconds for which such a host is asked again: after a power cut all that runs there starts at once.
-PATIENCE = 60
+WAIT_TIMEOUT = 60
 
 
 class ActionModule(ActionBase):
@@ -34,15 +34,15 @@ class ActionModule(ActionBase):
         host = str(task_vars.get("inventory_hostname", ""))
         connection = dict(args.get("connection") or {})
         tolerance = number(args.get("clock_tolerance"), 5)
-        patience = time.monotonic() + PATIENCE
+        wait_timeout = time.monotonic() + WAIT_TIMEOUT
         while True:
             before = time.time()
             answer = self._ask(args, task_vars)
-            if OVERLOADED not in str(answer.get("msg")) or time.monotonic() > patience:
+            if OVERLOADED not in str(answer.get("msg")) or time.monotonic() > wait_timeout:
                 break
         after = time.time()
         if "findings" in answer:
-            answer["findings"] += judge_clock(float(answer["time"]), before, after, tolerance)
+            answer["findings"] += check_clock(float(answer["time"]), before, after, tolerance)
             result.update(answer)
             return result
         findings = Findings()

@@ -58,7 +58,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.sources import check_host_names, check_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import tiers_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.timeouts import check_patience
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.timeouts import check_timeouts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.variables import (
     TemplateFault,
     check_format,
@@ -124,7 +124,7 @@ class ActionModule(ActionBase):
         risks = {name: {"platform_accept_risks": names} for name, names in views.items()}
         final = accept_risks(findings.sorted(), risks)
         for finding in final:
-            for field in ("message", "value", "accepted", "mend"):
+            for field in ("message", "value", "accepted", "fix"):
                 setattr(finding, field, scrub(getattr(finding, field), secrets))
         errors, warnings = count_levels(final)
         text = report(final, hosts)
@@ -210,7 +210,7 @@ class ActionModule(ActionBase):
         check_access_keys(findings, hosts)
         check_addresses(findings, hosts, [host for tier in tiers.values() if tier.kind == "edge" for host in tier.hosts])
         check_names(findings, hosts, is_time_zone)
-        check_patience(findings, hosts)
+        check_timeouts(findings, hosts)
         check_people(findings, hosts)
         check_zones(findings, hosts)
         check_monitored_names(findings, {} if asked else hosts, catalog)
@@ -443,7 +443,7 @@ class ActionModule(ActionBase):
                 variable=name,
                 value=show(str(raw[concerned[0]][name]), True),
                 accepted="a value in a file that Ansible Vault encrypts",
-                mend="Encrypt the file (ansible-vault encrypt), or move the secret to group_vars/all/vault.yml, and change the secret.",
+                fix="Encrypt the file (ansible-vault encrypt), or move the secret to group_vars/all/vault.yml, and change the secret.",
             )
 
     def _check_images(self, findings: Findings, hosts: dict[str, t.Any], tiers: Tiers, online: bool, locked: bool) -> None:
@@ -488,7 +488,7 @@ class ActionModule(ActionBase):
                 key = read_optional(os.path.join(directory, "ca.key"))
             except OSError as error:
                 fields = {"variable": "platform_pki_dir", "value": show(directory), "accepted": "files that the controller's user may read"}
-                findings.add("CA_UNREADABLE", f"The private CA cannot be read: {error}", names, mend="Correct owner and mode of the files.", **fields)
+                findings.add("CA_UNREADABLE", f"The private CA cannot be read: {error}", names, fix="Correct owner and mode of the files.", **fields)
                 continue
             if certificate is not None:
                 check_ca(findings, certificate, key, passphrase if isinstance(passphrase, str) else None, now, directory, names)

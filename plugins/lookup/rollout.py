@@ -185,7 +185,7 @@ class Questions(Inputs):
         if of == "forward":
             # New certificates are no reason to bring users and indexes to what the inventory asks for.
             return turns.forward(self.run, configures=not self.flag("rollout_renews"), in_parallel=self.flag("rollout_parallel", True))
-        walks = {"restaging": turns.restaging, "restaged": turns.restaged, "backward": turns.backward, "rehearsals": turns.rehearsals}
+        walks = {"restaging": turns.restaging, "restaged": turns.restaged, "backward": turns.backward, "rehearsals": turns.dry_runs}
         return {**walks, "hosts": maintenance.host_turns}[of](self.run) if self.run.facts else []
 
     def ask_hosts(self, of: str) -> str:

@@ -176,7 +176,7 @@ def fetcher_of(params: dict[str, t.Any], engine: container.Fetcher) -> app.Fetch
     peers = params["peers"] if params["canary"] or params["phase"] in (contract.BEFORE, contract.FINAL) else {}
     others = {f"{name}-{slot}": client(name, address, port) for name, address in peers.items() for slot, port in params["slots"].items()}
     fetcher = app.Fetcher(engine, on_this_host(here), others, clean)
-    old = releases.switch.way_back()
+    old = releases.switch.rollback_target()
     if params["beside_seconds"] is None or old is None or old.slot == here.slot:
         return fetcher
     return app.BesideFetcher(fetcher, on_this_host(old), (project_of(params["tier"], here.slot), project_of(params["tier"], old.slot)))

@@ -205,7 +205,7 @@ def main() -> t.NoReturn:
         min_disk_free=params["min_disk_free_mib"] * 1024.0**2,
         live_restore=params["live_restore"],
     )
-    look = container.Fetcher(
+    poll = container.Fetcher(
         params["tier"] or "",
         params["root"],
         params["containers"] or [],
@@ -217,7 +217,7 @@ def main() -> t.NoReturn:
     def evaluate(snapshot: container.Snapshot, question: contract.Question, earlier: contract.Earlier[container.Snapshot]) -> contract.Evaluation:
         return container.evaluate(snapshot, question, earlier, limits)
 
-    gate.run(module, "container", look.look, evaluate)
+    gate.run(module, "container", poll.poll, evaluate)
 
 
 if __name__ == "__main__":

@@ -89,7 +89,7 @@ HEADERS = 100_000
 KEPT = 5
 LINES = 200
 # Seconds that a command may take: on a host that is not well some never end.
-PATIENCE = "20"
+WAIT_TIMEOUT = "20"
 
 
 def without_values(container: dict[str, t.Any]) -> dict[str, t.Any]:
@@ -120,9 +120,9 @@ class Collector:
 
     def run(self, *words: str) -> tuple[str, str]:
         """Output and errors of a command."""
-        code, out, err = self.module.run_command(["timeout", PATIENCE, *words], handle_exceptions=False)
+        code, out, err = self.module.run_command(["timeout", WAIT_TIMEOUT, *words], handle_exceptions=False)
         # Code 124 is that of timeout(1), which says nothing itself.
-        ended = f"{words[0]} did not end within {PATIENCE} s\n" if code == 124 else f"{words[0]} ended with code {code}\n" if code else ""
+        ended = f"{words[0]} did not end within {WAIT_TIMEOUT} s\n" if code == 124 else f"{words[0]} ended with code {code}\n" if code else ""
         return out, err or ended
 
     def files(self, tier: str, root: str) -> dict[str, str]:

@@ -135,7 +135,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.journa
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.undo import repair
 
 # Seconds in which another host must have taken the address.
-PATIENCE = 10
+WAIT_TIMEOUT = 10
 
 
 def rules(device: str, virtual_address: str, holder: str, seconds: int) -> str:
@@ -177,7 +177,7 @@ def device_of(module: AnsibleModule, address: str) -> str:
 
 def answers(address: str, port: int) -> bool:
     """Wait until somebody takes connections on the address."""
-    end = time.monotonic() + PATIENCE
+    end = time.monotonic() + WAIT_TIMEOUT
     while time.monotonic() < end:
         try:
             socket.create_connection((address, port), timeout=1).close()
@@ -216,7 +216,7 @@ def leave(module: AnsibleModule, journal: Journal, address: str) -> None:
     stop(module, "keepalived", 5)
     if not answers(address, module.params["port"]):
         repair(journal, ["edge.handover"])
-        module.fail_json(msg=f"No other host took {address} within {PATIENCE} s, so this one has it again.")
+        module.fail_json(msg=f"No other host took {address} within {WAIT_TIMEOUT} s, so this one has it again.")
     finish(module)
 
 
@@ -230,7 +230,7 @@ def is_healthy(url: str) -> bool:
 
 def another_serves(urls: list[str], seconds: int) -> bool:
     """Wait until one of the URLs has answered for ``seconds`` without a failure. Its host may just have been restarted."""
-    end = time.monotonic() + 2 * seconds + PATIENCE
+    end = time.monotonic() + 2 * seconds + WAIT_TIMEOUT
     since: dict[str, float] = {}
     while time.monotonic() < end:
         since = {url: since.get(url, time.monotonic()) for url in urls if is_healthy(url)}

@@ -225,7 +225,7 @@ def main() -> None:
     probing = params["probe_bucket"] and not module.check_mode
     through = {contract.AFTER: [params["target"]], contract.FINAL: list(members)}.get(params["phase"])
     try:
-        look = fetch.Look(
+        poll = fetch.Poll(
             members,
             access_key=params["access_key"],
             secret_key=params["secret_key"],
@@ -238,7 +238,7 @@ def main() -> None:
     except OSError as exc:
         module.fail_json(msg=f"ca_file: {params['ca_file']} can't be used: {exc}")
     limits = minio.Limits(params["min_free_percent"], params["max_clock_skew"])
-    gate.run(module, "minio", look.fetch, lambda snapshot, question, earlier: minio.evaluate(snapshot, question, earlier, limits))
+    gate.run(module, "minio", poll.fetch, lambda snapshot, question, earlier: minio.evaluate(snapshot, question, earlier, limits))
 
 
 if __name__ == "__main__":

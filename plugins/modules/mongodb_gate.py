@@ -305,10 +305,10 @@ def main() -> t.NoReturn:
     members = [(member["name"], member["address"]) for member in params["members"]]
     common = (params["ca_file"], params["certificate_file"], params["phase"] in (contract.PREFLIGHT, contract.BEFORE))
     if params["key_file"]:
-        look = mongodb_fetch.with_key(members, key_file_keys(pathlib.Path(params["key_file"]).read_text(encoding="utf-8")), *common)
+        poll = mongodb_fetch.with_key(members, key_file_keys(pathlib.Path(params["key_file"]).read_text(encoding="utf-8")), *common)
     else:
         login = {"username": params["login_user"], "password": params["login_password"], "authSource": params["login_database"]} if params["login_user"] else {}
-        look = mongodb_fetch.Fetcher(members, login, *common)
+        poll = mongodb_fetch.Fetcher(members, login, *common)
 
     def evaluate(snapshot: mongodb_snapshot.Snapshot, question: contract.Question, earlier: contract.Earlier[mongodb_snapshot.Snapshot]) -> contract.Evaluation:
         seen = mongodb.evaluate(snapshot, question, earlier, limits)
@@ -317,12 +317,12 @@ def main() -> t.NoReturn:
         return seen
 
     def fetch() -> mongodb_snapshot.Snapshot:
-        return look.look_and_probe(gate.question_of(params), limits, params["probe_database"])
+        return poll.poll_and_probe(gate.question_of(params), limits, params["probe_database"])
 
     try:
         gate.run(module, "mongodb", fetch, evaluate)
     finally:
-        look.close()
+        poll.close()
 
 
 if __name__ == "__main__":

@@ -179,7 +179,7 @@ class Upgrade:
         if not self.member.unfinished:
             return []
         # rollback.yml must not return to an image that cannot open the data.
-        self.releases.set_proven([entry for entry in self.releases.proven() if self.has_image(entry["release"])])
+        self.releases.set_known_good([entry for entry in self.releases.known_good() if self.has_image(entry["release"])])
         changes = []
         for name in upgrade_databases.names(self.cluster, self.name) if self.primary else ():
             changes += upgrade_databases.update(self.cluster, self.name, name)

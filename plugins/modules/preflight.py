@@ -176,7 +176,7 @@ findings:
       variable: minio_port
       value: "9000"
       accepted: a port that no other process listens on
-      mend: Stop and disable nginx.service (systemctl disable --now nginx.service), or move it to another port.
+      fix: Stop and disable nginx.service (systemctl disable --now nginx.service), or move it to another port.
 trees:
   description: For each tree of M(novacorrente.platform.files), the digest of its arguments. Empty for one that was changed on the host.
   returned: where the host answered
@@ -261,7 +261,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import Converged
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.preflight import Wanted, look
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.preflight import Wanted, poll
 
 
 def drift(module: AnsibleModule) -> dict[str, t.Any]:
@@ -330,7 +330,7 @@ def main() -> None:
         engine=params["engine"],
     )
     try:
-        findings, facts = look(wanted)
+        findings, facts = poll(wanted)
         left_open = [record["name"] for record in Journal(params["root"]).open()]
     except Exception as error:  # a host that cannot be read is a finding, made by the action
         module.fail_json(msg=f"The host could not be read: {error}", exception=traceback.format_exc())

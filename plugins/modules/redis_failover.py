@@ -173,10 +173,10 @@ def main() -> None:
         if params["member"] not in members:
             module.fail_json(msg=f"member: {params['member']!r} is none of the members of {master['name']}.")
         try:
-            look = fetch.Look(members, sentinels, master["name"], login, login, params["ca_file"])
+            poll = fetch.Poll(members, sentinels, master["name"], login, login, params["ca_file"])
         except ValueError as exc:
             module.fail_json(msg=f"masters, sentinels: {exc}")
-        work[master["name"]] = functools.partial(attempt, Failover(master["name"], params["member"], members, look, params["notice"]), module.check_mode)
+        work[master["name"]] = functools.partial(attempt, Failover(master["name"], params["member"], members, poll, params["notice"]), module.check_mode)
     journal = Journal(params["root"])
     if not module.check_mode:
         journal.claim()

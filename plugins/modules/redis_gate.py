@@ -309,8 +309,8 @@ def main() -> None:
     login = (params["username"], params["password"])
     probing = params["phase"] in (contract.AFTER, contract.FINAL) and not module.check_mode
     try:
-        looks = {
-            master["name"]: fetch.Look(
+        polls = {
+            master["name"]: fetch.Poll(
                 {each["name"]: each["address"] for each in master["members"]},
                 sentinels,
                 master_name=master["name"],
@@ -328,7 +328,7 @@ def main() -> None:
     gate.run(
         module,
         "redis",
-        lambda: together({name: look.fetch for name, look in looks.items()}),
+        lambda: together({name: poll.fetch for name, poll in polls.items()}),
         lambda snapshots, question, earlier: redis.evaluate_all(snapshots, question, earlier, limits, persistent, hand_over=params["hand_over"]),
     )
 

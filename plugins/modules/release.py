@@ -496,7 +496,7 @@ def main() -> t.NoReturn:
         "retired": member.retire,
         "stopped": member.stop,
         "reverted": member.revert,
-        "proven": member.prove,
+        "proven": member.record_known_good,
         "reported": member.report,
         "removed": member.remove,
     }

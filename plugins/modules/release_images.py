@@ -70,7 +70,7 @@ def main() -> None:
         if os.path.islink(os.path.join(root, tier, "current")):
             releases = Releases(root, tier)
             current.update(releases.recorded(releases.here().release).get("images", []))
-            good.update(image for entry in releases.proven() for image in releases.recorded(entry["release"]).get("images", []))
+            good.update(image for entry in releases.known_good() for image in releases.recorded(entry["release"]).get("images", []))
     module.exit_json(changed=False, current=sorted(current), known=sorted(current | good))
 
 

@@ -127,10 +127,13 @@ findings:
       description: What would be accepted.
       type: str
       sample: 4 or more nodes
-    mend:
+    fix:
       description: How to fix it.
       type: str
       sample: Add hosts to the group minio.
+    mend:
+      description: The former name of C(fix), with the same text.
+      type: str
     accepted_risk:
       description: Whether this was an error that the operator accepted.
       type: bool

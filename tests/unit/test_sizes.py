@@ -13,7 +13,7 @@ from templates import render
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.processors import capped
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import judge_memory, judge_size
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import check_memory, check_size
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec, tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sizes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import build, unplaced
@@ -50,7 +50,7 @@ def test_the_table_of_hosts_is_what_validation_counts(tmp_path, row):
     sums = dict(zip(ASCENDING, map(int, row[2:]), strict=True))
     entries = catalog(groups, {}).values()
     assert {size: 384 + sum(sizes.needed_mib(entry, size, {}) for entry in entries) for size in ASCENDING} == sums
-    assert judge_memory(total // 2, sums["tiny"], {}), "half of that host would do"
+    assert check_memory(total // 2, sums["tiny"], {}), "half of that host would do"
 
     variables = {**HERE, "platform_apps": {"web": WEB}, "platform_postgresql": True, "platform_host_memory_mib": total, "platform_address": "192.0.2.1"}
     tasks = [
@@ -64,7 +64,7 @@ def test_the_table_of_hosts_is_what_validation_counts(tmp_path, row):
     checked = json.loads((tmp_path / "checked.json").read_text())
     counted = checked["hosts"]["node1"]["memory_mib"]
     assert counted == sums[catalog(groups, memory(total))["web"]["size"]]
-    assert not judge_memory(total, counted, {})
+    assert not check_memory(total, counted, {})
     assert not [each for each in checked["findings"] if re.search(r"memory|cache|heap", each["variable"])]
 
 
@@ -133,16 +133,16 @@ def test_an_application_keeps_the_limit_that_it_states(more, limit):
     ],
 )
 def test_a_resized_host_is_reported(found, recorded, variables):
-    assert [each["variable"] for each in judge_size(*found, *recorded)] == variables
+    assert [each["variable"] for each in check_size(*found, *recorded)] == variables
 
 
 def test_a_kernel_that_takes_more_memory_does_not_refuse_the_limits():
-    assert not judge_memory(1900, 2030, {}, 1974)
-    assert judge_memory(960, 2030, {}, 1974)
+    assert not check_memory(1900, 2030, {}, 1974)
+    assert check_memory(960, 2030, {}, 1974)
 
 
 def test_a_host_without_a_recorded_size_is_told_which_to_set():
-    assert "platform_host_memory_mib: 3900" in judge_memory(3900, 6464, {})[0]["mend"]
+    assert "platform_host_memory_mib: 3900" in check_memory(3900, 6464, {})[0]["mend"]
 
 
 @pytest.mark.parametrize("role", ["edge", "mongodb", "minio", "neo4j", "redis"])

@@ -214,7 +214,7 @@ class Fetcher:
         self.engine, self.own, self.peers, self.clean = engine, own, peers, functools.lru_cache(maxsize=None)(clean)
 
     def fetch(self) -> Snapshot:
-        seen = self.engine.look()
+        seen = self.engine.poll()
         if seen.containers:
             seen = dataclasses.replace(seen, containers=tuple(dataclasses.replace(each, log=self.clean(each.log)) for each in seen.containers))
         answers = together({name: functools.partial(client.get, READY) for name, client in self.peers.items()})

@@ -319,7 +319,7 @@ class Fetcher:
         self.digests: dict[str, tuple[str, ...]] = {}
         self.logs: dict[tuple[t.Any, ...], str] = {}
 
-    def look(self) -> Snapshot:
+    def poll(self) -> Snapshot:
         """One look. Never raises for what it finds."""
         now = time.time()
         try:

@@ -134,7 +134,7 @@ class Question:
 
 
 @dataclasses.dataclass(frozen=True)
-class Dials:
+class Timing:
     """How long a gate waits; all in seconds but the counts. They mean what Nomad's update block means by them.
 
     The verdict must be pass ``successes`` times in a row and for ``min_healthy_time``, and the gate must have run for ``min_watch_time``.
@@ -222,7 +222,7 @@ def wait_for(
     fetch: t.Callable[[], Snapshot],
     evaluate: t.Callable[[Snapshot, Question, Earlier[Snapshot]], Evaluation],
     question: Question,
-    dials: Dials,
+    timing: Timing,
     clock: t.Callable[[], float],
     sleep: t.Callable[[float], None],
 ) -> Outcome:
@@ -235,8 +235,8 @@ def wait_for(
     earlier: Earlier[Snapshot] = Earlier()
     polls = failures = successes = 0
     healthy_since = 0.0
-    hard = (begin + dials.hard_deadline, HARD_DEADLINE)
-    deadlines: dict[str, tuple[float, str]] = collections.defaultdict(lambda: min((begin + dials.healthy_deadline, HEALTHY_DEADLINE), hard))
+    hard = (begin + timing.hard_deadline, HARD_DEADLINE)
+    deadlines: dict[str, tuple[float, str]] = collections.defaultdict(lambda: min((begin + timing.healthy_deadline, HEALTHY_DEADLINE), hard))
     best: dict[str, float] = {}
     history: collections.deque[tuple[float, tuple[Reason, ...]]] = collections.deque(maxlen=HISTORY)
     while True:
@@ -254,7 +254,7 @@ def wait_for(
         for name, cluster in clusters.items():
             if cluster.progress is not None and cluster.progress > best.get(name, -math.inf):
                 if name in best:
-                    deadlines[name] = min((now + dials.progress_deadline, PROGRESS_DEADLINE), hard)
+                    deadlines[name] = min((now + timing.progress_deadline, PROGRESS_DEADLINE), hard)
                 best[name] = cluster.progress
 
         failures = failures + 1 if verdict == FAIL else 0
@@ -265,32 +265,32 @@ def wait_for(
         else:
             successes = 0
 
-        unproven = max(dials.min_healthy_time - (now - healthy_since), max(dials.min_watch_time, seen.watch) - (now - begin))
-        if verdict == PASS and successes >= dials.successes and unproven <= 0:
+        unproven = max(timing.min_healthy_time - (now - healthy_since), max(timing.min_watch_time, seen.watch) - (now - begin))
+        if verdict == PASS and successes >= timing.successes and unproven <= 0:
             return Outcome(PASS, seen, now - begin, polls, tuple(history))
-        if failures >= dials.failures:
+        if failures >= timing.failures:
             return Outcome(FAIL, seen, now - begin, polls, tuple(history))
         # A member that is healthy by now is not cut short while it proves that it stays so, except by the hard deadline.
-        unwell = {name: cluster.verdict for name, cluster in clusters.items() if cluster.verdict != PASS}
-        deadline, code = min((deadlines[name] for name in unwell), default=hard)
+        unhealthy = {name: cluster.verdict for name, cluster in clusters.items() if cluster.verdict != PASS}
+        deadline, code = min((deadlines[name] for name in unhealthy), default=hard)
         if now >= deadline:
-            late = {found for name, found in unwell.items() if now >= deadlines[name][0]}
+            late = {found for name, found in unhealthy.items() if now >= deadlines[name][0]}
             ended = UNKNOWN if late == {UNKNOWN} else FAIL
-            return Outcome(ended, seen, now - begin, polls, tuple(history), Reason(code, ended, deadline_text(code, dials)))
+            return Outcome(ended, seen, now - begin, polls, tuple(history), Reason(code, ended, deadline_text(code, timing)))
 
         # A little chance, so that gates that began together do not ask together.
-        pause = (dials.interval if verdict == PASS else dials.eager_interval) * random.uniform(0.9, 1.0)
-        if verdict == PASS and successes >= dials.successes:
+        pause = (timing.interval if verdict == PASS else timing.eager_interval) * random.uniform(0.9, 1.0)
+        if verdict == PASS and successes >= timing.successes:
             pause = min(pause, unproven)
         sleep(max(0.01, min(pause, deadline - now)))
 
 
-def deadline_text(code: str, dials: Dials) -> str:
+def deadline_text(code: str, timing: Timing) -> str:
     if code == HARD_DEADLINE:
-        return f"Not healthy within hard_deadline, {dials.hard_deadline:g} s."
+        return f"Not healthy within hard_deadline, {timing.hard_deadline:g} s."
     if code == PROGRESS_DEADLINE:
-        return f"No progress within progress_deadline, {dials.progress_deadline:g} s."
-    return f"Not healthy within healthy_deadline, {dials.healthy_deadline:g} s, and no progress was seen."
+        return f"No progress within progress_deadline, {timing.progress_deadline:g} s."
+    return f"Not healthy within healthy_deadline, {timing.healthy_deadline:g} s, and no progress was seen."
 
 
 def summary(system: str, question: Question, outcome: Outcome) -> str:

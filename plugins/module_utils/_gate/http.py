@@ -36,7 +36,7 @@ PROBLEMS = {
 
 
 @dataclasses.dataclass(frozen=True)
-class Look:
+class Poll:
     """One answer. ``problem`` as https.Answer has it. None and empty stand for what the answer does not tell; ``started`` is epoch seconds.
 
     ``dependencies`` holds (state, required) by name; None where the answer has no such table. ``unmet`` says why the answer does not meet the condition.
@@ -56,13 +56,13 @@ class Look:
 class Through:
     """The way through the load balancer: this time's answers, and the members that answered at any time of this gate (None: not told)."""
 
-    looks: tuple[Look, ...]
+    polls: tuple[Poll, ...]
     served: tuple[str, ...] | None = None
 
 
 @dataclasses.dataclass(frozen=True)
 class Snapshot:
-    members: t.Mapping[str, Look]
+    members: t.Mapping[str, Poll]
     through: Through | None = None
 
 
@@ -87,7 +87,7 @@ def evaluate(snapshot: Snapshot, question: Question, earlier: contract.Earlier[S
         text = f"is not among the members: {', '.join(sorted(members)) or 'there are none'}"
         return Evaluation((Reason("HTTP_NO_SUCH_MEMBER", FAIL, text, target),), observed_of(snapshot))
 
-    faults = {name: member_reasons(name, look, limits) for name, look in members.items()}
+    faults = {name: member_reasons(name, poll, limits) for name, poll in members.items()}
     counted = [name for name in members if question.phase != contract.BEFORE or name != target]
     healthy = sum(not faults[name] for name in counted)
 
@@ -100,28 +100,28 @@ def evaluate(snapshot: Snapshot, question: Question, earlier: contract.Earlier[S
     else:
         reasons += [reason for name in sorted(faults) for reason in faults[name]]
         if question.phase == contract.FINAL:
-            reasons += [reason for name, look in sorted(members.items()) for reason in version_reasons(name, look, question)]
-            reasons += mixed_versions({name: look for name, look in members.items() if look.status in limits.statuses})
+            reasons += [reason for name, poll in sorted(members.items()) for reason in version_reasons(name, poll, question)]
+            reasons += mixed_versions({name: poll for name, poll in members.items() if poll.status in limits.statuses})
         reasons += through_reasons(snapshot.through, question, limits)
     return Evaluation(tuple(reasons), observed_of(snapshot), margin=healthy - (limits.min_available or 1))
 
 
-def member_reasons(name: str, look: Look, limits: Limits) -> list[Reason]:
+def member_reasons(name: str, poll: Poll, limits: Limits) -> list[Reason]:
     """Why a member cannot serve; empty where it can."""
-    if look.problem:
-        code, verdict = PROBLEMS[look.problem]
-        return [Reason(code, verdict, look.error, name)]
-    if look.status not in limits.statuses:
-        passing = look.status >= 500 or look.status in PASSING_STATUS
+    if poll.problem:
+        code, verdict = PROBLEMS[poll.problem]
+        return [Reason(code, verdict, poll.error, name)]
+    if poll.status not in limits.statuses:
+        passing = poll.status >= 500 or poll.status in PASSING_STATUS
         accepted = ", ".join(str(status) for status in limits.statuses)
-        down = [f"{key} {state}" for key, (state, _required) in sorted((look.dependencies or {}).items()) if state != "up"]
-        text = f"answers {look.status}; accepted is {accepted}" + (f" (it says: {', '.join(down)})" if down else "")
+        down = [f"{key} {state}" for key, (state, _required) in sorted((poll.dependencies or {}).items()) if state != "up"]
+        text = f"answers {poll.status}; accepted is {accepted}" + (f" (it says: {', '.join(down)})" if down else "")
         return [Reason("HTTP_STATUS", WAIT if passing else FAIL, text, name)]
-    reasons = [Reason("HTTP_CONDITION", WAIT, look.unmet, name, forceable=True)] if look.unmet else []
-    if look.seconds > limits.max_latency:
-        text = f"took {look.seconds:.2f} s to answer; {limits.max_latency:g} s are allowed"
+    reasons = [Reason("HTTP_CONDITION", WAIT, poll.unmet, name, forceable=True)] if poll.unmet else []
+    if poll.seconds > limits.max_latency:
+        text = f"took {poll.seconds:.2f} s to answer; {limits.max_latency:g} s are allowed"
         reasons.append(Reason("HTTP_SLOW", WAIT, text, name, forceable=True))
-    stated = look.dependencies or {}
+    stated = poll.dependencies or {}
     for key in sorted(set(limits.dependencies) | {key for key, (_state, needed) in stated.items() if needed}):
         if key not in stated:
             reasons.append(Reason("HTTP_DEPENDENCY_UNKNOWN", UNKNOWN, f"does not tell the state of its dependency {key!r}", name))
@@ -130,32 +130,32 @@ def member_reasons(name: str, look: Look, limits: Limits) -> list[Reason]:
     return reasons
 
 
-def version_reasons(name: str, look: Look, question: Question) -> list[Reason]:
+def version_reasons(name: str, poll: Poll, question: Question) -> list[Reason]:
     """Whether what answers is what was started. Only asked of an answer that was seen; an old process that is ending is waited for."""
-    if look.problem:
+    if poll.problem:
         return []
     reasons = []
-    ends = look.status >= 500
-    if question.expect_version and not look.version:
+    ends = poll.status >= 500
+    if question.expect_version and not poll.version:
         reasons.append(Reason("HTTP_VERSION_UNKNOWN", UNKNOWN, f"does not tell its version; {question.expect_version!r} is expected", name))
-    elif question.expect_version and look.version != question.expect_version:
-        text = f"runs version {look.version!r}; {question.expect_version!r} is expected"
+    elif question.expect_version and poll.version != question.expect_version:
+        text = f"runs version {poll.version!r}; {question.expect_version!r} is expected"
         reasons.append(Reason("HTTP_VERSION", WAIT if ends else FAIL, text, name))
     if question.phase == contract.AFTER and question.not_before is not None:
-        if look.started is None:
+        if poll.started is None:
             reasons.append(Reason("HTTP_START_UNKNOWN", UNKNOWN, "does not tell when it was started", name))
-        elif look.started <= question.not_before:
-            text = f"was started {question.not_before - look.started:.0f} s before the change"
+        elif poll.started <= question.not_before:
+            text = f"was started {question.not_before - poll.started:.0f} s before the change"
             # Where a new process does not answer at the moment, the old one beside it does.
             reasons.append(Reason("HTTP_NOT_RESTARTED", WAIT, text, name))
     return reasons
 
 
-def mixed_versions(members: t.Mapping[str, Look]) -> list[Reason]:
+def mixed_versions(members: t.Mapping[str, Poll]) -> list[Reason]:
     by_version: dict[str, list[str]] = {}
-    for name, look in sorted(members.items()):
-        if look.version:
-            by_version.setdefault(look.version, []).append(name)
+    for name, poll in sorted(members.items()):
+        if poll.version:
+            by_version.setdefault(poll.version, []).append(name)
     if len(by_version) < 2:
         return []
     text = "; ".join(f"{version!r} on {', '.join(names)}" for version, names in sorted(by_version.items()))
@@ -166,7 +166,7 @@ def through_reasons(through: Through | None, question: Question, limits: Limits)
     """Whether clients are served, and by the target too where the answers tell who gave them."""
     if through is None:
         return []
-    found = [reason for look in through.looks for reason in member_reasons("", look, limits)]
+    found = [reason for poll in through.polls for reason in member_reasons("", poll, limits)]
     reasons = []
     if found:
         worst = max(found, key=lambda reason: contract.SEVERITY.index(reason.verdict))
@@ -179,14 +179,14 @@ def through_reasons(through: Through | None, question: Question, limits: Limits)
 def observed_of(snapshot: Snapshot) -> dict[str, t.Any]:
     """The facts, plain and without what was not told."""
 
-    def plain(look: Look) -> dict[str, t.Any]:
-        found = {key: value for key, value in dataclasses.asdict(look).items() if value not in (None, "", 0)}
-        found["seconds"] = round(look.seconds, 3)
+    def plain(poll: Poll) -> dict[str, t.Any]:
+        found = {key: value for key, value in dataclasses.asdict(poll).items() if value not in (None, "", 0)}
+        found["seconds"] = round(poll.seconds, 3)
         return found
 
-    observed: dict[str, t.Any] = {"members": {name: plain(look) for name, look in snapshot.members.items()}}
+    observed: dict[str, t.Any] = {"members": {name: plain(poll) for name, poll in snapshot.members.items()}}
     if snapshot.through is not None:
-        observed["through"] = {"looks": [plain(look) for look in snapshot.through.looks], "served": list(snapshot.through.served or ())}
+        observed["through"] = {"looks": [plain(poll) for poll in snapshot.through.polls], "served": list(snapshot.through.served or ())}
     return observed
 
 
@@ -206,16 +206,16 @@ class Keys:
     condition: t.Any = None
 
 
-def look_of(answer: https.Answer, keys: Keys) -> Look:
+def poll_of(answer: https.Answer, keys: Keys) -> Poll:
     """What an answer tells. Pure."""
     if answer.problem:
-        return Look(seconds=answer.seconds, problem=answer.problem, error=answer.error)
+        return Poll(seconds=answer.seconds, problem=answer.problem, error=answer.error)
     try:
         document = json.loads(answer.body)
     except ValueError:
         document = None
     version = answer.headers.get(keys.version_header.lower(), "") if keys.version_header else at(document, keys.version)
-    return Look(
+    return Poll(
         status=answer.status,
         seconds=answer.seconds,
         version=version if isinstance(version, str) else "",
@@ -271,9 +271,9 @@ def dependencies_of(table: t.Any) -> dict[str, tuple[str, bool]] | None:
     return found
 
 
-def member_of(looks: t.Sequence[Look]) -> Look:
+def member_of(polls: t.Sequence[Poll]) -> Poll:
     """What counts of the places at which one member may answer: the process that was started last, and an answer more than none. Pure."""
-    return max(looks, key=lambda look: (bool(look.status), look.started or 0.0, look.problem not in ("", https.REFUSED)))
+    return max(polls, key=lambda poll: (bool(poll.status), poll.started or 0.0, poll.problem not in ("", https.REFUSED)))
 
 
 class Fetcher:
@@ -297,28 +297,28 @@ class Fetcher:
         self.lock = threading.Lock()
 
     def fetch(self) -> Snapshot:
-        work: dict[str, t.Callable[[], Look]] = {}
+        work: dict[str, t.Callable[[], Poll]] = {}
         for name, clients in self.clients.items():
             for number, client in enumerate(clients):
-                work[f"member {number} {name}"] = functools.partial(self.look, client)
+                work[f"member {number} {name}"] = functools.partial(self.poll, client)
         for number, client in enumerate(self.clients_through):
-            work[f"through {number}"] = functools.partial(self.look_through, client)
-        looks = together(work)
+            work[f"through {number}"] = functools.partial(self.poll_through, client)
+        polls = together(work)
         through = None
         if self.through:
             served = tuple(sorted(self.served)) if self.keys.member_header else None
-            through = Through(tuple(looks[f"through {number}"] for number in range(len(self.clients_through))), served)
-        members = {name: member_of([looks[f"member {number} {name}"] for number in range(len(clients))]) for name, clients in self.clients.items()}
+            through = Through(tuple(polls[f"through {number}"] for number in range(len(self.clients_through))), served)
+        members = {name: member_of([polls[f"member {number} {name}"] for number in range(len(clients))]) for name, clients in self.clients.items()}
         return Snapshot(members, through)
 
-    def look(self, client: https.Client) -> Look:
-        return look_of(client.get(self.path), self.keys)
+    def poll(self, client: https.Client) -> Poll:
+        return poll_of(client.get(self.path), self.keys)
 
-    def look_through(self, client: https.Client) -> Look:
+    def poll_through(self, client: https.Client) -> Poll:
         answer = client.get(self.through[1] if self.through else "/", keep=not self.keys.member_header)
         member = answer.headers.get(self.keys.member_header.lower(), "") if self.keys.member_header else ""
         if member and not answer.problem and answer.status < 500:
             with self.lock:
                 self.served.add(member)
         # The load balancer's URL may lead to another document.
-        return look_of(answer, dataclasses.replace(self.keys, condition=None))
+        return poll_of(answer, dataclasses.replace(self.keys, condition=None))

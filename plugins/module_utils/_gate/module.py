@@ -61,24 +61,24 @@ def question_of(params: t.Mapping[str, t.Any]) -> contract.Question:
     )
 
 
-def dials_of(params: t.Mapping[str, t.Any]) -> contract.Dials:
+def timing_of(params: t.Mapping[str, t.Any]) -> contract.Timing:
     """The dials in the module's parameters. Raises GateError on bad values.
 
     Only a member that came back has to prove that it stays. Who is patient and names no later deadline has later ones, too.
     """
     healthy_time = params["min_healthy_time"]
     if healthy_time is None:
-        healthy_time = contract.Dials.min_healthy_time if params["phase"] == contract.AFTER else 0.0
+        healthy_time = contract.Timing.min_healthy_time if params["phase"] == contract.AFTER else 0.0
     progress, hard = params["progress_deadline"], params["hard_deadline"]
     if progress is None:
-        progress = max(contract.Dials.progress_deadline, params["healthy_deadline"])
+        progress = max(contract.Timing.progress_deadline, params["healthy_deadline"])
     if hard is None:
-        hard = max(contract.Dials.hard_deadline, progress + healthy_time)
+        hard = max(contract.Timing.hard_deadline, progress + healthy_time)
     names = ("successes", "failures", "interval", "min_watch_time", "healthy_deadline")
-    dials = contract.Dials(min_healthy_time=healthy_time, progress_deadline=progress, hard_deadline=hard, **{name: params[name] for name in names})
-    if dials.problems():
-        raise GateError(" ".join(dials.problems()))
-    return dials
+    timing = contract.Timing(min_healthy_time=healthy_time, progress_deadline=progress, hard_deadline=hard, **{name: params[name] for name in names})
+    if timing.problems():
+        raise GateError(" ".join(timing.problems()))
+    return timing
 
 
 def result_of(system: str, question: contract.Question, outcome: contract.Outcome) -> dict[str, t.Any]:
@@ -116,11 +116,11 @@ def run(
     """Asks the gate as the parameters say, and ends the module. A gate changes nothing, so check mode makes no difference."""
     try:
         question = question_of(module.params)
-        dials = dials_of(module.params)
+        timing = timing_of(module.params)
     except GateError as exc:
         module.fail_json(msg=str(exc))
     if module.params["wait"]:
-        outcome = contract.wait_for(fetch, evaluate, question, dials, time.monotonic, time.sleep)
+        outcome = contract.wait_for(fetch, evaluate, question, timing, time.monotonic, time.sleep)
     else:
         begin = time.monotonic()
         seen = contract.apply_policy(evaluate(fetch(), question, contract.Earlier()), question)

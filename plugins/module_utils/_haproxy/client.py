@@ -24,7 +24,7 @@ STATE_FILE = "servers.state"
 # In the column srv_admin_state: drained by order of the runtime API.
 DRAINED = 0x08
 # Seconds that HAProxy may take for an answer, and between two looks.
-PATIENCE = 5
+WAIT_TIMEOUT = 5
 PAUSE = 0.1
 
 
@@ -92,7 +92,7 @@ class Haproxy:
     def ask(self, command: str) -> str:
         """The answer to one command. Raises Down where HAProxy does not run."""
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as stream:
-            stream.settimeout(PATIENCE)
+            stream.settimeout(WAIT_TIMEOUT)
             try:
                 stream.connect(self.path)
                 stream.sendall(command.encode("ascii") + b"\n")

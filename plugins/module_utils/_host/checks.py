@@ -28,11 +28,12 @@ ARCHITECTURES = ("x86_64", "aarch64")
 MINIMUM_PYTHON = (3, 9)
 
 
-def finding(code: str, message: str, variable: str, value: str, accepted: str, mend: str, level: str = ERROR) -> Finding:
-    return {"code": code, "level": level, "message": message, "variable": variable, "value": value, "accepted": accepted, "mend": mend}
+def finding(code: str, message: str, variable: str, value: str, accepted: str, fix: str, level: str = ERROR) -> Finding:
+    found = {"code": code, "level": level, "message": message, "variable": variable, "value": value, "accepted": accepted}
+    return {**found, "fix": fix, "mend": fix}
 
 
-def judge_os(release: t.Mapping[str, str], supported: t.Sequence[t.Mapping[str, str]]) -> list[Finding]:
+def check_os(release: t.Mapping[str, str], supported: t.Sequence[t.Mapping[str, str]]) -> list[Finding]:
     name, version = release.get("ID", "unknown"), release.get("VERSION_ID", "unknown")
     if any(item["id"] == name and version == str(item["version"]) for item in supported):
         return []
@@ -49,7 +50,7 @@ def judge_os(release: t.Mapping[str, str], supported: t.Sequence[t.Mapping[str, 
     ]
 
 
-def judge_machine(architecture: str, python: t.Sequence[int], init: str) -> list[Finding]:
+def check_machine(architecture: str, python: t.Sequence[int], init: str) -> list[Finding]:
     findings = []
     if architecture not in ARCHITECTURES:
         findings.append(
@@ -88,7 +89,7 @@ def judge_machine(architecture: str, python: t.Sequence[int], init: str) -> list
     return findings
 
 
-def judge_disk(spaces: t.Iterable[Space], minimum_gib: float, minimum_inodes: int, images: Space | None = None) -> list[Finding]:
+def check_disk(spaces: t.Iterable[Space], minimum_gib: float, minimum_inodes: int, images: Space | None = None) -> list[Finding]:
     findings = []
     by_device: dict[int, list[Space]] = {}
     for space in spaces:
@@ -99,7 +100,7 @@ def judge_disk(spaces: t.Iterable[Space], minimum_gib: float, minimum_inodes: in
         taken = "docker system df shows what images and containers take"
         if images and images.device == space.device:
             taken += f"; {images.path} has the images of all releases, see docs/runbooks.md"
-        mend = f"Free space on {space.mount} ({taken}), give it a larger disk, or set platform_root to another one."
+        fix = f"Free space on {space.mount} ({taken}), give it a larger disk, or set platform_root to another one."
         if space.free_gib < minimum_gib:
             findings.append(
                 finding(
@@ -108,7 +109,7 @@ def judge_disk(spaces: t.Iterable[Space], minimum_gib: float, minimum_inodes: in
                     "platform_minimum_disk_gib",
                     f"{space.free_gib:.1f} GiB",
                     f"{minimum_gib:g} GiB or more",
-                    mend,
+                    fix,
                 )
             )
         if space.inodes is not None and space.inodes < minimum_inodes:
@@ -119,7 +120,7 @@ def judge_disk(spaces: t.Iterable[Space], minimum_gib: float, minimum_inodes: in
                     "platform_minimum_inodes",
                     str(space.inodes),
                     f"{minimum_inodes} or more",
-                    mend,
+                    fix,
                 )
             )
     return findings
@@ -135,7 +136,7 @@ def is_same_memory(total_mib: int, recorded_mib: int) -> bool:
     return abs(total_mib - recorded_mib) <= recorded_mib * 0.05
 
 
-def judge_size(cpus: int, total_mib: int, recorded_cpus: int, recorded_mib: int) -> list[Finding]:
+def check_size(cpus: int, total_mib: int, recorded_cpus: int, recorded_mib: int) -> list[Finding]:
     """Whether the host still has the size that the inventory records. 0 is not recorded."""
     changed = []
     if recorded_cpus and recorded_cpus != cpus:
@@ -150,7 +151,7 @@ def judge_size(cpus: int, total_mib: int, recorded_cpus: int, recorded_mib: int)
     return findings
 
 
-def judge_memory(total_mib: int, needed_mib: int, limits: t.Mapping[str, int], recorded_mib: int = 0) -> list[Finding]:
+def check_memory(total_mib: int, needed_mib: int, limits: t.Mapping[str, int], recorded_mib: int = 0) -> list[Finding]:
     # Limits that were chosen for the recorded memory must not be refused after a kernel update.
     if has_memory(max(total_mib, recorded_mib) if is_same_memory(total_mib, recorded_mib) else total_mib, needed_mib):
         return []
@@ -183,7 +184,7 @@ ENGINE = ("docker-proxy", "dockerd", "rootlesskit")
 STOPPABLE = ("api", "edge", "neo4j", "redis", "scheduler", "worker")
 
 
-def judge_ports(
+def check_ports(
     ports: t.Sequence[t.Mapping[str, t.Any]],
     listeners: t.Sequence[Listener],
     holders: t.Mapping[int, Holder],
@@ -213,7 +214,7 @@ def judge_ports(
     return findings
 
 
-def judge_left(tiers: t.Collection[str] | None, containers: t.Sequence[Container] | None, stoppable: t.Container[str] | None = None) -> list[Finding]:
+def check_left(tiers: t.Collection[str] | None, containers: t.Sequence[Container] | None, stoppable: t.Container[str] | None = None) -> list[Finding]:
     """Tiers that still run here although the host has left their groups: an edge that holds the virtual address, a worker with an old release.
 
     Members of the clusters with data have to run until they are let go, or cannot leave at all, which their own gates say.
@@ -260,7 +261,7 @@ def _free_port(port: t.Mapping[str, t.Any], holders: t.Sequence[Holder]) -> str:
     return f"Stop that process or container, or move it to another port{choice}."
 
 
-def judge_address(address: str | None, own: t.Container[str]) -> list[Finding]:
+def check_address(address: str | None, own: t.Container[str]) -> list[Finding]:
     if not address:
         return []
     try:
@@ -281,7 +282,7 @@ def judge_address(address: str | None, own: t.Container[str]) -> list[Finding]:
     ]
 
 
-def judge_clock(host_time: float, before: float, after: float, tolerance: float) -> list[Finding]:
+def check_clock(host_time: float, before: float, after: float, tolerance: float) -> list[Finding]:
     """The host's clock was read somewhere between two readings of the controller's: only what is certain counts."""
     if host_time < before - tolerance:
         offset = host_time - before
@@ -302,7 +303,7 @@ def judge_clock(host_time: float, before: float, after: float, tolerance: float)
     ]
 
 
-def judge_processor(architecture: str, flags: t.Container[str], tiers: t.Container[str]) -> list[Finding]:
+def check_processor(architecture: str, flags: t.Container[str], tiers: t.Container[str]) -> list[Finding]:
     """MongoDB since 5.0 ends with SIGILL where AVX is missing: https://www.mongodb.com/docs/manual/administration/production-notes/#x86_64"""
     if architecture != "x86_64" or "mongodb" not in tiers or "avx" in flags:
         return []
@@ -318,7 +319,7 @@ def judge_processor(architecture: str, flags: t.Container[str], tiers: t.Contain
     ]
 
 
-def judge_kernel_release(release: str, tiers: t.Container[str]) -> list[Finding]:
+def check_kernel_release(release: str, tiers: t.Container[str]) -> list[Finding]:
     """MongoDB 8 stops at its start on these kernels (SERVER-121912). A warning, since 7.0 runs there and the image is not known yet."""
     match = re.match(r"(\d+)\.(\d+)(?:\.(\d+))?", release)
     if "mongodb" not in tiers or not match or not (6, 19, 0) <= tuple(int(part or 0) for part in match.groups()) < (7, 0, 14):
@@ -336,7 +337,7 @@ def judge_kernel_release(release: str, tiers: t.Container[str]) -> list[Finding]
     ]
 
 
-def judge_kernel(features: t.Mapping[str, bool]) -> list[Finding]:
+def check_kernel(features: t.Mapping[str, bool]) -> list[Finding]:
     return [
         finding(
             "KERNEL_FEATURE_MISSING",
@@ -352,7 +353,7 @@ def judge_kernel(features: t.Mapping[str, bool]) -> list[Finding]:
     ]
 
 
-def judge_firewalls(others: t.Iterable[str]) -> list[Finding]:
+def check_firewalls(others: t.Iterable[str]) -> list[Finding]:
     """What one table of nftables drops is gone, whatever the platform's accepts."""
     return [
         finding(
@@ -367,19 +368,19 @@ def judge_firewalls(others: t.Iterable[str]) -> list[Finding]:
     ]
 
 
-def judge_engine(foreign: t.Iterable[str]) -> list[Finding]:
+def check_engine(foreign: t.Iterable[str]) -> list[Finding]:
     """Containers of an engine that is taken over would be gone after its next start."""
-    mend = {
+    fix = {
         "docker-ce": "Set docker_engine: ce. Or remove it (apt-get remove docker-ce docker-ce-cli containerd.io), when nothing needs its containers any more.",
         DAEMON: "Put what is needed of it into docker_daemon_options, data-root above all, and move the file away.",
     }
     return [
-        finding("ENGINE_FOREIGN", f"The host has a Docker that is not the platform's: {item} would be replaced.", item, "present", "absent", mend[item])
+        finding("ENGINE_FOREIGN", f"The host has a Docker that is not the platform's: {item} would be replaced.", item, "present", "absent", fix[item])
         for item in foreign
     ]
 
 
-def judge_dry_run(packages: t.Container[str]) -> list[Finding]:
+def check_dry_run(packages: t.Container[str]) -> list[Finding]:
     """A real run installs what Ansible's module for packages needs; a dry run ends there."""
     if "python3-apt" in packages:
         return []
@@ -395,7 +396,7 @@ def judge_dry_run(packages: t.Container[str]) -> list[Finding]:
     ]
 
 
-def judge_user(user: int) -> list[Finding]:
+def check_user(user: int) -> list[Finding]:
     if user == 0:
         return []
     return [

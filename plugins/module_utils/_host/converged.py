@@ -35,7 +35,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.con
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.data_directories import DataDirectories
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.engine import Engine
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.live_files import LiveFiles
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT, Seen, Wanted, judge
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT, Seen, Wanted, compare
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
 # No tier can have this name.
@@ -69,9 +69,9 @@ class Converged:
     def member(self, tier: str) -> Part | None:
         """With what staging would report. None unless the member runs its last known good release, whole and healthy."""
         releases = Releases(self.root, tier)
-        here, proven = releases.here(), releases.proven()
+        here, known_good = releases.here(), releases.known_good()
         record = releases.recorded(here.release)
-        if not record or releases.staged() != here.release or not proven or proven[0]["release"] != here.release or releases.switch.way_back():
+        if not record or releases.staged() != here.release or not known_good or known_good[0]["release"] != here.release or releases.switch.rollback_target():
             return None
         owner, files = resolve_owner(record["owner"]), releases.files(here.release)
         name = release_name(files, record["owner"], record.get("reloadable", []))
@@ -82,10 +82,10 @@ class Converged:
         live, data, engine = LiveFiles(releases.base), DataDirectories(releases.base), Engine(releases, self.module.check_mode)
         staged = read_tree(live.staged)
         seen = Seen(here.release, engine.sighted(engine.containers(), data.disks()), live.differ(staged, owner), live.reload_owed(), None, here.slot)
-        if judge(Wanted(here.release, record["services"]), seen)[0] != CURRENT:
+        if compare(Wanted(here.release, record["services"]), seen)[0] != CURRENT:
             return None
         directories = {path: [os.path.ismount(mount), path_state(path)] for path, mount in data.known_mounts().items()}
-        report = {"state": CURRENT, "reasons": [], "release": here.release, "current": here.release, "serving": True, "proven": proven}
+        report = {"state": CURRENT, "reasons": [], "release": here.release, "current": here.release, "serving": True, "proven": known_good}
         slots = {"slot": here.slot if record.get("slots") else "", "starts_first": bool(record.get("slots"))}
         unrenewed = [dataclasses.replace(item, content=with_first(item.content)) for item in staged]
         return {"state": digest_of([here.release, record, tree_id(unrenewed), directories]), "staged": {**report, **slots}}

@@ -19,21 +19,21 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.proces
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import (
     SUPPORTED,
     Finding,
-    judge_address,
-    judge_disk,
-    judge_dry_run,
-    judge_engine,
-    judge_firewalls,
-    judge_kernel,
-    judge_kernel_release,
-    judge_left,
-    judge_machine,
-    judge_memory,
-    judge_os,
-    judge_ports,
-    judge_processor,
-    judge_size,
-    judge_user,
+    check_address,
+    check_disk,
+    check_dry_run,
+    check_engine,
+    check_firewalls,
+    check_kernel,
+    check_kernel_release,
+    check_left,
+    check_machine,
+    check_memory,
+    check_os,
+    check_ports,
+    check_processor,
+    check_size,
+    check_user,
 )
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.facts import (
     _read,
@@ -73,7 +73,7 @@ class Wanted:
     recorded_memory_mib: int = 0
 
 
-def look(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
+def poll(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
     """Read the host and judge it. Returns findings and facts."""
     release = parse_os_release(_read("/etc/os-release"))
     machine = os.uname()
@@ -89,20 +89,20 @@ def look(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
     init = _read("/proc/1/comm").strip()
     total_mib = memory.get("MemTotal", 0) // 1024
 
-    findings = judge_user(os.geteuid())
-    findings += judge_os(release, wanted.supported)
-    findings += judge_machine(machine.machine, sys.version_info[:3], init)
-    findings += judge_processor(machine.machine, _read("/proc/cpuinfo").partition("\n\n")[0].split(), wanted.tiers or ())
-    findings += judge_kernel(kernel) + judge_kernel_release(machine.release, wanted.tiers or ())
-    findings += judge_firewalls(other_firewalls()) + judge_engine([item for item in foreign_engine() if item != f"docker-{wanted.engine}"])
-    findings += judge_dry_run(installed(["python3-apt"])) if wanted.dry_run else []
-    findings += judge_address(wanted.address, addresses)
-    findings += judge_disk(spaces, wanted.minimum_disk_gib, wanted.minimum_inodes, space_of_images())
-    findings += judge_memory(total_mib, wanted.memory_mib, wanted.memory_limits, wanted.recorded_memory_mib)
-    findings += judge_size(processors(), total_mib, wanted.recorded_cpus, wanted.recorded_memory_mib)
+    findings = check_user(os.geteuid())
+    findings += check_os(release, wanted.supported)
+    findings += check_machine(machine.machine, sys.version_info[:3], init)
+    findings += check_processor(machine.machine, _read("/proc/cpuinfo").partition("\n\n")[0].split(), wanted.tiers or ())
+    findings += check_kernel(kernel) + check_kernel_release(machine.release, wanted.tiers or ())
+    findings += check_firewalls(other_firewalls()) + check_engine([item for item in foreign_engine() if item != f"docker-{wanted.engine}"])
+    findings += check_dry_run(installed(["python3-apt"])) if wanted.dry_run else []
+    findings += check_address(wanted.address, addresses)
+    findings += check_disk(spaces, wanted.minimum_disk_gib, wanted.minimum_inodes, space_of_images())
+    findings += check_memory(total_mib, wanted.memory_mib, wanted.memory_limits, wanted.recorded_memory_mib)
+    findings += check_size(processors(), total_mib, wanted.recorded_cpus, wanted.recorded_memory_mib)
     if os.geteuid() == 0:
         containers = ask_engine()
-        findings += judge_ports(wanted.ports, taken, holders, containers) + judge_left(wanted.tiers, containers, wanted.stoppable)
+        findings += check_ports(wanted.ports, taken, holders, containers) + check_left(wanted.tiers, containers, wanted.stoppable)
     facts = {
         "os": {"id": release.get("ID"), "version": release.get("VERSION_ID"), "name": release.get("PRETTY_NAME")},
         "architecture": machine.machine,

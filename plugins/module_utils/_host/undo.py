@@ -17,7 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._haproxy.cli
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_PROJECT, parse_containers
 
 # Seconds for a command of Docker.
-PATIENCE = 60
+WAIT_TIMEOUT = 60
 
 
 def haproxy(journal: Journal, inverse: dict[str, t.Any]) -> None:
@@ -27,11 +27,11 @@ def haproxy(journal: Journal, inverse: dict[str, t.Any]) -> None:
 
 def containers(_journal: Journal, inverse: dict[str, t.Any]) -> None:
     """Containers of a Compose ``project`` that were stopped. What is missing altogether is noticed when its release is staged."""
-    rows = docker.output("ps", "--all", f"--filter=label={LABEL_PROJECT}={inverse['project']}", "--format={{json .}}", timeout=PATIENCE)
+    rows = docker.output("ps", "--all", f"--filter=label={LABEL_PROJECT}={inverse['project']}", "--format={{json .}}", timeout=WAIT_TIMEOUT)
     # What was to replace another one would want the same port.
     found = [container.name for container in parse_containers(rows) if not container.left_over]
     if found:
-        docker.output("start", *found, timeout=PATIENCE)
+        docker.output("start", *found, timeout=WAIT_TIMEOUT)
 
 
 KINDS: dict[str, t.Callable[[Journal, dict[str, t.Any]], None]] = {"haproxy": haproxy, "containers": containers}

@@ -43,7 +43,7 @@ PROBE_PREFIX = "platform-gate"
 NOT_THE_NODES_FAULT = ("AccessDenied", "InvalidAccessKeyId", "NoSuchBucket", "SignatureDoesNotMatch")
 
 
-class Look:
+class Poll:
     """Looks at a cluster, again and again over the same connections.
 
     ``members`` maps names to addresses as C(host:port). ``probe_through`` names the members through which a probe object is written to

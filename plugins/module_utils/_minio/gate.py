@@ -33,7 +33,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contra
 
 OK = "ok"
 # States of a drive that the server mends by itself: it reconnects, and it formats and heals an empty drive.
-MENDING = ("offline", "unformatted", "unknown")
+RECOVERING = ("offline", "unformatted", "unknown")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -219,12 +219,12 @@ def is_down(node: Node, snapshot: Snapshot) -> bool:
 
 def of_nodes(snapshot: Snapshot, question: Question) -> t.Iterator[Reason]:
     # Before a member goes the others may be away: how many is what the margin is about.
-    mending = WAIT if question.phase in (AFTER, FINAL) else FAIL
+    pending = WAIT if question.phase in (AFTER, FINAL) else FAIL
     for node in snapshot.nodes:
         counted_elsewhere = question.phase == BEFORE and node.name != question.target
         if is_down(node, snapshot):
             if not counted_elsewhere:
-                yield Reason("MINIO_OFFLINE", mending, f"Does not run: {node.error}.", node.name, forceable=True)
+                yield Reason("MINIO_OFFLINE", pending, f"Does not run: {node.error}.", node.name, forceable=True)
         elif not node.answered:
             yield Reason("MINIO_UNSEEN", UNKNOWN, f"Does not answer: {node.error}.", node.name)
         elif node.status:
@@ -233,7 +233,7 @@ def of_nodes(snapshot: Snapshot, question: Question) -> t.Iterator[Reason]:
         elif node.ready is None or node.healing is None:
             yield Reason("MINIO_UNSEEN", UNKNOWN, f"Does not say how it is: {node.error}.", node.name)
         elif not node.ready:
-            yield Reason("MINIO_QUORUM", mending, "Sees too few drives for writing.", node.name)
+            yield Reason("MINIO_QUORUM", pending, "Sees too few drives for writing.", node.name)
     healing = max(snapshot.nodes, key=lambda node: node.healing or 0)
     # Drives that are filled anew, which may take days, are no fault of a release. Where nodes go one by one, the next one waits for them.
     if healing.healing and question.phase not in (AFTER, FINAL):
@@ -249,9 +249,9 @@ def of_drives(details: Details, question: Question) -> t.Iterator[Reason]:
         bad = [drive for drive in drives if drive.state != OK]
         # Drives of a node that is away are told by MINIO_OFFLINE; before another node goes, they are counted by the margin.
         if bad and server.online and question.phase != BEFORE:
-            mends = question.phase in (AFTER, FINAL) and all(drive.state in MENDING for drive in bad)
+            recovers = question.phase in (AFTER, FINAL) and all(drive.state in RECOVERING for drive in bad)
             text = ", ".join(f"{drive.name} is {drive.state}" for drive in bad)
-            yield Reason("MINIO_DRIVES", WAIT if mends else FAIL, f"{len(bad)} of {len(drives)} drives can't be used: {text}.", member, forceable=True)
+            yield Reason("MINIO_DRIVES", WAIT if recovers else FAIL, f"{len(bad)} of {len(drives)} drives can't be used: {text}.", member, forceable=True)
     silent = sorted({name for name, server in details.servers.items() if server.online} - {drive.member for drive in details.drives})
     if silent:
         yield Reason("MINIO_DETAILS_UNSEEN", UNKNOWN, f"{details.observer} tells no drives of {', '.join(silent)}.")
@@ -316,21 +316,21 @@ def of_departure(snapshot: Snapshot, details: Details, question: Question, margi
     down = {node.name for node in snapshot.nodes if is_down(node, snapshot)}
 
     def hoped(drive: Drive) -> bool:
-        return drive.state == OK or (drive.state in MENDING and drive.member not in down)
+        return drive.state == OK or (drive.state in RECOVERING and drive.member not in down)
 
-    mends = spare_members(sets_of(details, hoped, question.target)) >= max(0, min(1, best))
+    recovers = spare_members(sets_of(details, hoped, question.target)) >= max(0, min(1, best))
     spare = spare_drives(sets_of(details, lambda drive: drive.state == OK, question.target))
     healing = any(node.healing for node in snapshot.nodes) or any(drive.healing for drive in details.drives)
     if spare < 0 or (target.spare is False and not healing):
         text = f"Without its drives a set would lack {-spare} of its write quorum." if spare < 0 else "Its own answer is that it can't be spared."
         if best < 0:
             text += " No healthy state of this layout can spare it: stop all nodes at once, or announce an outage."
-        yield Reason("MINIO_NEEDED", WAIT if mends else FAIL, text, question.target, forceable=True)
+        yield Reason("MINIO_NEEDED", WAIT if recovers else FAIL, text, question.target, forceable=True)
     elif target.spare is None and target.answered and not target.status:
         yield Reason("MINIO_UNSEEN", UNKNOWN, f"Does not say whether it can be spared: {target.error}.", question.target)
     elif margin <= 0 < best:
         text = "Without it no further node can be lost; one can when all others are healthy."
-        yield Reason("MINIO_MARGIN", WAIT if mends else FAIL, text, question.target, forceable=True)
+        yield Reason("MINIO_MARGIN", WAIT if recovers else FAIL, text, question.target, forceable=True)
 
 
 def of_probes(snapshot: Snapshot, question: Question) -> t.Iterator[Reason]:

@@ -70,7 +70,7 @@ class Servers:
         self.keys = keys
         self.clients: dict[str, t.Any] = {}
 
-    def connect(self, host: str, user: str, password: str, database: str, patience: float = COMMAND_TIMEOUT) -> t.Any:
+    def connect(self, host: str, user: str, password: str, database: str, wait_timeout: float = COMMAND_TIMEOUT) -> t.Any:
         """A client that has logged in, and waits for an answer so many seconds. Raises OperationFailure (code 18) where the password is wrong."""
         client: t.Any = MongoClient(
             host,
@@ -83,7 +83,7 @@ class Servers:
             tlsCAFile=self.ca_file,
             serverSelectionTimeoutMS=int(CONNECT_TIMEOUT * 1000),
             connectTimeoutMS=int(CONNECT_TIMEOUT * 1000),
-            socketTimeoutMS=int((patience + CONNECT_TIMEOUT) * 1000),
+            socketTimeoutMS=int((wait_timeout + CONNECT_TIMEOUT) * 1000),
             retryWrites=False,
             appname="mongodb_settings",
         )
@@ -94,19 +94,19 @@ class Servers:
             raise
         return client
 
-    def command(self, host: str, command: Document, database: str = "admin", patience: float = COMMAND_TIMEOUT) -> Document:
+    def command(self, host: str, command: Document, database: str = "admin", wait_timeout: float = COMMAND_TIMEOUT) -> Document:
         """Run a command on one server, which may take so many seconds. Raises PyMongoError."""
-        if patience > COMMAND_TIMEOUT:
-            with self.login(host, patience) as client:
+        if wait_timeout > COMMAND_TIMEOUT:
+            with self.login(host, wait_timeout) as client:
                 return dict(client[database].command(SON(command)))
         if host not in self.clients:
             self.clients[host] = self.login(host)
         return dict(self.clients[host][database].command(SON(command)))
 
-    def login(self, host: str, patience: float = COMMAND_TIMEOUT) -> t.Any:
+    def login(self, host: str, wait_timeout: float = COMMAND_TIMEOUT) -> t.Any:
         for number, key in enumerate(self.keys, 1):
             try:
-                return self.connect(host, "__system", key, "local", patience)
+                return self.connect(host, "__system", key, "local", wait_timeout)
             except OperationFailure as exc:
                 if exc.code != AUTHENTICATION_FAILED or number == len(self.keys):
                     raise
@@ -125,11 +125,11 @@ class Servers:
     def ask(self, host: str) -> replica_set.Node:
         """What a server says about itself and its set. Raises nothing for a server that does not."""
         known = host in self.clients
-        node = self.look_at(host)
+        node = self.poll_member(host)
         # A connection that was kept may be one to a server that was started again meanwhile.
-        return self.look_at(host) if node.problem and known else node
+        return self.poll_member(host) if node.problem and known else node
 
-    def look_at(self, host: str) -> replica_set.Node:
+    def poll_member(self, host: str) -> replica_set.Node:
         try:
             hello = self.command(host, {"hello": 1})
             config, initialised = None, False
@@ -208,8 +208,8 @@ class MongodbSettings:
         """Settle the set, then what it holds: the primary, what all members say, and the feature compatibility where that was asked for."""
         for attempts_left in reversed(range(5)):
             try:
-                primary = self.settle_set()
-                nodes = self.look()
+                primary = self.configure_set()
+                nodes = self.poll()
                 wanted = self.wanted_content(nodes)
                 changes = core.content_steps(wanted, self.seen_content(wanted, primary) if primary else core.Content())
                 compatibility: Document = {}
@@ -235,21 +235,21 @@ class MongodbSettings:
 
     # The set
 
-    def look(self) -> dict[str, replica_set.Node]:
+    def poll(self) -> dict[str, replica_set.Node]:
         """Every wanted member, and every member of the sets that these know of."""
         nodes = self.servers.ask_all(member.host for member in self.members)
         others = {host for node in nodes.values() if node.config for host in replica_set.members_of(node.config)} - set(nodes)
         nodes.update(self.servers.ask_all(sorted(others)))
         return nodes
 
-    def settle_set(self) -> str:
+    def configure_set(self) -> str:
         """Make the set what is wanted, one step at a time. Returns the primary; empty in check mode where there is no set yet.
 
         Each step is planned from what the servers say then: an election in between changes who is to step down, and a run that was killed is continued.
         """
         changed = False
         while True:
-            nodes = self.look()
+            nodes = self.poll()
             config = replica_set.the_set(self.params["set_name"], (member.host for member in self.members), nodes)
             if config is None:
                 first = replica_set.first_config(self.params["set_name"], self.members, self.params["settings"])
@@ -313,7 +313,7 @@ class MongodbSettings:
         nodes: dict[str, replica_set.Node] = {}
 
         def there() -> str:
-            nodes.update(self.look())
+            nodes.update(self.poll())
             found = replica_set.primary_of(node for node in nodes.values() if node.host != other_than)
             said = (f"{node.host} {node.problem or state_name(node.states.get(node.host, STARTUP))}" for node in nodes.values())
             return "" if found else "the set has no primary: " + "; ".join(said)
@@ -329,7 +329,7 @@ class MongodbSettings:
 
     def wait_for_states(self, hosts: t.Sequence[str], accepted: t.Sequence[int]) -> None:
         def reached() -> str:
-            primary = replica_set.primary_of(self.look().values())
+            primary = replica_set.primary_of(self.poll().values())
             if primary is None:
                 return "the set has no primary"
             late = [f"{host} is {state_name(primary.states.get(host, UNKNOWN))}" for host in hosts if primary.states.get(host) not in accepted]
@@ -460,8 +460,8 @@ class MongodbSettings:
         else:
             raise AssertionError(f"unknown step {step.action}")
 
-    def write(self, primary: str, command: Document, database: str, patience: float = COMMAND_TIMEOUT) -> None:
-        answer = self.servers.command(primary, {**command, "writeConcern": MAJORITY}, database, patience)
+    def write(self, primary: str, command: Document, database: str, wait_timeout: float = COMMAND_TIMEOUT) -> None:
+        answer = self.servers.command(primary, {**command, "writeConcern": MAJORITY}, database, wait_timeout)
         # Of a command PyMongo does not raise this. What no majority has, the next primary may take back.
         error = answer.get("writeConcernError")
         if error and error["code"] in NOT_NOW:

@@ -29,7 +29,7 @@ NEAR = Limits(max_lag=1.0)
 # Seconds before each try. In between writes go on.
 PAUSES = (0.0, 2.0, 5.0)
 # Seconds until a secondary is near, and until all agree on the new primary. An election without a hand-over takes 10 and more.
-PATIENCE = 60.0
+WAIT_TIMEOUT = 60.0
 POLL = 0.1
 
 
@@ -73,7 +73,7 @@ class StepDown:
         nothing = {"changed": False, "msg": f"{self.member} is not the primary.", "old": "", "new": "", "outage": 0.0, "term": 0, "elections": 0}
         if len(self.members) == 1:
             return {**nothing, "msg": f"{self.member} is the only member."}
-        own = self.own.look(False)
+        own = self.own.poll(False)
         if own.kind == REFUSED:
             raise StepDownError(f"{self.member} refuses the key of key_file: {own.error}")
         if own.kind == UNREACHED:
@@ -140,15 +140,15 @@ class StepDown:
 
     def leads(self) -> bool:
         """Whether the member is the primary. One that does not answer is found out about by the others."""
-        for _look in range(3):
-            own = self.own.look(False)
+        for _poll in range(3):
+            own = self.own.poll(False)
             if own.status:
                 return own.status.state == PRIMARY
             time.sleep(POLL)
         return False
 
     def scene(self, limits: Limits = NEAR) -> Scene:
-        return Scene(self.servers.look(), limits)
+        return Scene(self.servers.poll(), limits)
 
     def successor(self, limits: Limits = NEAR) -> str:
         """The member that will be elected. Empty where none is within the limits."""
@@ -165,7 +165,7 @@ class StepDown:
 
     def forgotten(self) -> str:
         address = dict(self.members)[self.member]
-        naming = [member.name for member in self.servers.look().members if address in primaries_of(member)]
+        naming = [member.name for member in self.servers.poll().members if address in primaries_of(member)]
         return f"{self.member} does not answer, and {', '.join(naming)} still has it as the primary" if naming else ""
 
     def nobody_near(self) -> str:
@@ -215,11 +215,11 @@ class StepDown:
 
     def wait(self, missing: t.Callable[[], str]) -> None:
         """Until nothing is missing. Raises StepDownError with the last words."""
-        deadline = time.monotonic() + PATIENCE
+        deadline = time.monotonic() + WAIT_TIMEOUT
         while True:
             text = missing()
             if not text:
                 return
             if time.monotonic() >= deadline:
-                raise StepDownError(f"After {PATIENCE:g} s {text}.")
+                raise StepDownError(f"After {WAIT_TIMEOUT:g} s {text}.")
             time.sleep(POLL)

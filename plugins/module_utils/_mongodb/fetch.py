@@ -196,7 +196,7 @@ class Line:
         self.facts_error = ""
         self.settled = False
 
-    def look(self, eager: bool) -> Member:
+    def poll(self, eager: bool) -> Member:
         """Never raises for what the member does or does not."""
         try:
             if self.client is None:
@@ -320,24 +320,24 @@ class Fetcher:
         self.lines = [Line(name, address, options, login, full) for name, address in members]
         self.seats: tuple[Seat, ...] | None = None
         self.config: tuple[int, int] | None = None
-        self.looked = 0.0
+        self.polled = 0.0
         self.probed: Probe | None = None
 
-    def look(self) -> Snapshot:
+    def poll(self) -> Snapshot:
         """One look at all members. Never raises for what it finds."""
-        eager = time.monotonic() - self.looked < EAGER
-        self.looked = time.monotonic()
-        members = tuple(together({line: functools.partial(line.look, eager) for line in self.lines}).values())
+        eager = time.monotonic() - self.polled < EAGER
+        self.polled = time.monotonic()
+        members = tuple(together({line: functools.partial(line.poll, eager) for line in self.lines}).values())
         self.read_config(members)
         return Snapshot(time.time(), members, self.seats)
 
-    def look_and_probe(self, question: Question, limits: Limits, database: str) -> Snapshot:
+    def poll_and_probe(self, question: Question, limits: Limits, database: str) -> Snapshot:
         """One look, and where a probe is wanted and all else holds, the write. It is made once, and again only after something did not hold."""
-        snapshot = self.look()
+        snapshot = self.poll()
         if not needs_probe(question, limits):
             return snapshot
-        well = dataclasses.replace(snapshot, probe=Probe(PASS))
-        if apply_policy(evaluate(well, question, Earlier(), limits), question).verdict != PASS:
+        is_healthy = dataclasses.replace(snapshot, probe=Probe(PASS))
+        if apply_policy(evaluate(is_healthy, question, Earlier(), limits), question).verdict != PASS:
             self.probed = None
             return snapshot
         if self.probed is None or self.probed.verdict != PASS:
@@ -413,7 +413,7 @@ def with_key(members: t.Sequence[tuple[str, str]], keys: t.Sequence[str], ca_fil
     for key in keys:
         login = {"username": "__system", "password": key, "authSource": "local", "authMechanism": "SCRAM-SHA-256"}
         servers = Fetcher(members, login, ca_file, certificate_file, full)
-        if key == keys[-1] or all(member.kind != REFUSED for member in servers.look().members):
+        if key == keys[-1] or all(member.kind != REFUSED for member in servers.poll().members):
             break
         servers.close()
     return servers

@@ -241,13 +241,13 @@ def once(reasons: t.Iterable[Reason]) -> tuple[Reason, ...]:
     return tuple(worst.values())
 
 
-def elsewhere(scene: Scene, question: Question, target: Post, unwell: bool) -> list[Reason]:
+def elsewhere(scene: Scene, question: Question, target: Post, unhealthy: bool) -> list[Reason]:
     """What is wrong with other members after the target's change. It is waited for.
 
     Where the target is well, and all that had the change before it, nobody knows of a fault of the change. To take it back would cost one more member.
     """
     found = list(states(scene, question, target))
-    suspect = unwell or question.policy != STRICT or any(reason.subject in scene.limits.changed_before for reason in found)
+    suspect = unhealthy or question.policy != STRICT or any(reason.subject in scene.limits.changed_before for reason in found)
     return [reason if reason.verdict == UNKNOWN else dataclasses.replace(reason, verdict=WAIT if suspect else UNKNOWN) for reason in found]
 
 

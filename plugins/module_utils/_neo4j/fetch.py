@@ -56,7 +56,7 @@ SERVERS = "SHOW SERVERS YIELD serverId, name, address, state, health, hosting, r
 STARTED = "CALL dbms.queryJmx('java.lang:type=Runtime') YIELD attributes RETURN attributes.StartTime.value AS started"
 DISCOVERY = "SHOW SETTINGS YIELD name, value WHERE name = 'dbms.cluster.discovery.version'"
 # Seconds after which the server gives a query up.
-PATIENCE = 60
+WAIT_TIMEOUT = 60
 STATUS = "/dbms/cluster/status"
 STATUS_CHECK = "CALL dbms.cluster.statusCheck([], $timeout)"
 
@@ -132,7 +132,7 @@ class Bolt:
 
     def _run(self, database: str, text: str, parameters: dict[str, t.Any]) -> tuple[Rows, str]:
         with self.drivers[0].session(database=database, default_access_mode="READ") as session:
-            result = session.run(neo4j.Query(text, timeout=PATIENCE), parameters)
+            result = session.run(neo4j.Query(text, timeout=WAIT_TIMEOUT), parameters)
             rows = [dict(record) for record in result]
             agent = result.consume().server.agent
         return rows, agent.partition("/")[2]
@@ -146,7 +146,7 @@ def fault_of(exc: BaseException, timeout: float) -> Fault:
     if code == "Neo.TransientError.General.DatabaseUnavailable" or code.startswith("Neo.ClientError.Database."):
         return Fault("unavailable", f"cannot serve the database ({code})")
     if "TransactionTimedOut" in code:
-        return Fault("no_answer", f"no answer within {PATIENCE} s ({code})")
+        return Fault("no_answer", f"no answer within {WAIT_TIMEOUT} s ({code})")
     if code:
         return Fault("query", f"cannot answer the query ({code})")
     cause: BaseException | None = exc
@@ -196,14 +196,14 @@ class CommunityFetcher:
         self.bolts, self.database, self.newest = bolts, database, newest
 
     def fetch(self) -> community.Snapshot:
-        members = together({name: functools.partial(self.look, bolt) for name, bolt in self.bolts.items()})
+        members = together({name: functools.partial(self.poll, bolt) for name, bolt in self.bolts.items()})
         if isinstance(self.newest, int) or self.newest is None:
             return community.Snapshot(members, self.newest)
         # After the members: what they have reached was in the outbox before.
         number, error = self.newest.newest()
         return community.Snapshot(members, number, True, error)
 
-    def look(self, bolt: Bolt) -> community.Member:
+    def poll(self, bolt: Bolt) -> community.Member:
         try:
             rows, version = bolt.query("system", DATABASES)
         except BoltError as exc:
@@ -246,8 +246,8 @@ class ClusterFetcher:
         self.discovery: dict[str, str] = {}
 
     def fetch(self) -> cluster.Snapshot:
-        over_bolt = {"bolt " + name: functools.partial(self.look_over_bolt, name) for name in self.bolts}
-        over_http = {"http " + name: functools.partial(self.look_over_http, name) for name in self.clients}
+        over_bolt = {"bolt " + name: functools.partial(self.poll_over_bolt, name) for name in self.bolts}
+        over_http = {"http " + name: functools.partial(self.poll_over_http, name) for name in self.clients}
         found: dict[str, t.Any] = together({**over_bolt, **over_http})
         members = {}
         for name in self.bolts:
@@ -255,7 +255,7 @@ class ClusterFetcher:
             members[name] = dataclasses.replace(found["bolt " + name], raft=raft, http_fault=http_fault, addresses=self.addresses[name])
         return self.observe(members)
 
-    def look_over_bolt(self, name: str) -> cluster.Member:
+    def poll_over_bolt(self, name: str) -> cluster.Member:
         bolt = self.bolts[name]
         try:
             rows, version = bolt.query("system", SERVERS)
@@ -272,7 +272,7 @@ class ClusterFetcher:
             servers=tuple(server_of(row) for row in rows),
         )
 
-    def look_over_http(self, name: str) -> tuple[dict[str, cluster.Raft] | None, Fault | None]:
+    def poll_over_http(self, name: str) -> tuple[dict[str, cluster.Raft] | None, Fault | None]:
         clients = self.clients[name]
         answer = clients[0].get(STATUS)
         if answer.status == 401 and len(clients) > 1:

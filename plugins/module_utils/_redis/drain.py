@@ -23,9 +23,9 @@ CATCH_UP = 3.0
 # Seconds that the Sentinels have to make a replica the master. They give up after their failover-timeout, 10 s in role redis.
 PROMOTION = 12.0
 # Seconds until all replicas are in sync, before and after.
-PATIENCE = 60.0
+WAIT_TIMEOUT = 60.0
 # Seconds until they are in a rehearsal, long before the member's turn. One that is late for a moment is no reason to refuse a rollout.
-REHEARSAL = 10.0
+DRY_RUN = 10.0
 POLL = 0.05
 CHANNEL = "platform:hand-over"
 PROBE_KEY = "platform:gate"
@@ -39,39 +39,39 @@ class FailoverError(Exception):
 class Failover:
     """Has another server than ``member`` be the master of the replication ``name``. ``members`` are addresses by name."""
 
-    def __init__(self, name: str, member: str, members: t.Mapping[str, str], look: fetch.Look, notice: float = 0.0) -> None:
+    def __init__(self, name: str, member: str, members: t.Mapping[str, str], poll: fetch.Poll, notice: float = 0.0) -> None:
         self.notice = notice
         self.name = name
         self.member = member
         self.members = members
-        self.look = look
-        self.own = look.servers[member]
+        self.poll = poll
+        self.own = poll.servers[member]
         self.new = ""
 
     def run(self, check: bool) -> dict[str, t.Any] | None:
         """None where there is nothing to give away, or nobody to take it. Raises FailoverError."""
         if len(self.members) == 1:
             return None
-        own = self.look.server(self.member)
+        own = self.poll.server(self.member)
         if not own.answered and not own.refused:
             # One that hangs has nothing to give away once the Sentinels have replaced it.
-            self.wait(self.unreplaced, PATIENCE)
+            self.wait(self.unreplaced, WAIT_TIMEOUT)
         if own.role != MASTER:
             return None
         if check:
-            self.wait(self.unready, REHEARSAL)
+            self.wait(self.unready, DRY_RUN)
             return {"old": self.member, "new": self.new, "outage": 0.0}
         try:
-            self.wait(self.unready, PATIENCE)
+            self.wait(self.unready, WAIT_TIMEOUT)
             with self.announced():
                 begin = time.monotonic()
                 self.pause()
                 if not self.new:
                     self.hand_over()
                 self.follow()
-            self.wait(self.unwritable, PATIENCE)
+            self.wait(self.unwritable, WAIT_TIMEOUT)
             outage = time.monotonic() - begin
-            self.wait(self.unsettled, PATIENCE)
+            self.wait(self.unsettled, WAIT_TIMEOUT)
         except (RedisError, OSError) as exc:
             raise FailoverError(fetch.plain(exc)) from exc
         return {"old": self.member, "new": self.new, "outage": round(outage, 3)}
@@ -93,11 +93,11 @@ class Failover:
         """Have the Sentinels change the master, once no replica misses anything. Where they do not, the old one goes on."""
         try:
             self.wait(self.behind, CATCH_UP)
-            snapshot = self.look.fetch()
+            snapshot = self.poll.fetch()
             fit = [sentinel.name for sentinel in snapshot.sentinels if is_fit(sentinel, view_of(snapshot))]
             try:
                 # The one that leads the change tells clients of it last, and clients ask the first of the list first.
-                self.look.sentinels[fit[-1]].execute_command("SENTINEL", "FAILOVER", self.name)
+                self.poll.sentinels[fit[-1]].execute_command("SENTINEL", "FAILOVER", self.name)
             except ResponseError as exc:
                 # One that is under way already will do.
                 if "INPROG" not in str(exc):
@@ -123,7 +123,7 @@ class Failover:
             pipeline.execute()
 
     def see(self) -> tuple[Snapshot, View]:
-        snapshot = self.look.fetch()
+        snapshot = self.poll.fetch()
         return snapshot, view_of(snapshot)
 
     # What is waited for: each says what is missing.
@@ -166,7 +166,7 @@ class Failover:
 
     def unwritable(self) -> str:
         try:
-            self.look.servers[self.new].set(PROBE_KEY, "", px=1000)
+            self.poll.servers[self.new].set(PROBE_KEY, "", px=1000)
         except (RedisError, OSError) as exc:
             return f"the new master {self.new} takes no writes: {fetch.plain(exc)}"
         return ""

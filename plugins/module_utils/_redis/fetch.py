@@ -37,7 +37,7 @@ PROBE_EXPIRE = 60
 PROBE_AGE = 10.0
 
 
-class Look:
+class Poll:
     """Looks at servers and Sentinels, again and again over the same connections.
 
     ``members`` and ``sentinels`` map names to addresses as C(host:port); ``master_name`` is what the Sentinels call the master. A login is a user name

@@ -307,7 +307,7 @@ def is_fit(sentinel: Sentinel, view: View) -> bool:
 
 
 def of_sentinels(snapshot: Snapshot, view: View, question: Question) -> t.Iterator[Reason]:
-    mending = WAIT if question.phase in (AFTER, FINAL) else FAIL
+    pending = WAIT if question.phase in (AFTER, FINAL) else FAIL
     for sentinel in snapshot.sentinels:
         # Before a member goes others may be away: how many is counted.
         counted_elsewhere = question.phase == BEFORE and sentinel.name != question.target
@@ -315,7 +315,7 @@ def of_sentinels(snapshot: Snapshot, view: View, question: Question) -> t.Iterat
             if not is_down(sentinel, snapshot):
                 yield Reason("REDIS_SENTINEL_UNSEEN", UNKNOWN, f"Its Sentinel does not answer: {sentinel.error}.", sentinel.name)
             elif not counted_elsewhere:
-                yield Reason("REDIS_SENTINEL_DOWN", mending, f"Its Sentinel does not run: {sentinel.error}.", sentinel.name, forceable=True)
+                yield Reason("REDIS_SENTINEL_DOWN", pending, f"Its Sentinel does not run: {sentinel.error}.", sentinel.name, forceable=True)
             continue
         if sentinel.missing:
             yield Reason("REDIS_SENTINEL_MISSING", FAIL, "Its Sentinel does not know a master of this name.", sentinel.name, forceable=True)
@@ -326,7 +326,7 @@ def of_sentinels(snapshot: Snapshot, view: View, question: Question) -> t.Iterat
             continue
         if sentinel.quorum_error:
             # Others that are away make it say so too, and a Sentinel that was just started has not found the others yet.
-            yield Reason("REDIS_SENTINEL_QUORUM", mending, f"Its Sentinel says: {sentinel.quorum_error}.", sentinel.name, forceable=True)
+            yield Reason("REDIS_SENTINEL_QUORUM", pending, f"Its Sentinel says: {sentinel.quorum_error}.", sentinel.name, forceable=True)
         if "failover_in_progress" in sentinel.flags:
             yield Reason("REDIS_FAILOVER", WAIT, "Its Sentinel is replacing the master.", sentinel.name)
         elif {"s_down", "o_down"} & set(sentinel.flags):
@@ -354,14 +354,14 @@ def of_sentinels(snapshot: Snapshot, view: View, question: Question) -> t.Iterat
 
 
 def of_master(snapshot: Snapshot, view: View, question: Question) -> t.Iterator[Reason]:
-    mending = WAIT if question.phase in (AFTER, FINAL) else FAIL
+    pending = WAIT if question.phase in (AFTER, FINAL) else FAIL
     if len(view.masters) > 1:
         # A former master that comes back may be one until a Sentinel has told it.
         names = ", ".join(server.name for server in view.masters)
-        yield Reason("REDIS_TWO_MASTERS", mending, f"Several servers are masters: {names}. Writes to one of them will be lost.")
+        yield Reason("REDIS_TWO_MASTERS", pending, f"Several servers are masters: {names}. Writes to one of them will be lost.")
     elif not view.masters:
         # Sentinels make one; without them a person has to, unless the master is just being restarted.
-        yield Reason("REDIS_NO_MASTER", WAIT if snapshot.sentinels else mending, "No server that answers is a master.")
+        yield Reason("REDIS_NO_MASTER", WAIT if snapshot.sentinels else pending, "No server that answers is a master.")
     elif view.named and view.named != view.masters[0].name:
         yield Reason("REDIS_WRONG_MASTER", WAIT, f"The Sentinels name {view.named}, but {view.masters[0].name} is the master.")
     elif view.masters[0].strangers:
@@ -369,7 +369,7 @@ def of_master(snapshot: Snapshot, view: View, question: Question) -> t.Iterator[
 
 
 def of_servers(snapshot: Snapshot, view: View, question: Question, earlier: Earlier[Snapshot], limits: Limits, persistent: bool) -> t.Iterator[Reason]:
-    mending = WAIT if question.phase in (AFTER, FINAL) else FAIL
+    pending = WAIT if question.phase in (AFTER, FINAL) else FAIL
     for server in snapshot.servers:
         is_target = server.name == question.target
         counted_elsewhere = question.phase == BEFORE and not is_target
@@ -377,7 +377,7 @@ def of_servers(snapshot: Snapshot, view: View, question: Question, earlier: Earl
             if not is_down(server, snapshot):
                 yield Reason("REDIS_UNSEEN", UNKNOWN, f"Does not answer: {server.error}.", server.name)
             elif not counted_elsewhere:
-                yield Reason("REDIS_DOWN", mending, f"Does not run: {server.error}.", server.name, forceable=True)
+                yield Reason("REDIS_DOWN", pending, f"Does not run: {server.error}.", server.name, forceable=True)
             continue
         # Before a member goes, the others' trouble is what the margin is about, and its own does no harm.
         if question.phase != BEFORE:

@@ -19,7 +19,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
 # Names of files that consist of keys and values; of all others only the number of changed lines is told.
 SETTINGS = (".yml", ".yaml", ".conf", ".cfg", ".ini", ".env", ".properties")
 # Changes of one file that are told, and characters of a value.
-TOLD = 3
+SHOWN = 3
 LONGEST = 40
 
 # "key: value" with the colon before a blank or the end, so that "./data:/data" and addresses are no keys; "key = value" and "key value".
@@ -110,8 +110,8 @@ def describe(path: str, old: bytes, new: bytes) -> list[str]:
     changes = moved + changes
     if not images and not changes:
         return [f"{path}: {changed_lines(old, new)} lines"]
-    more = [f"and {len(changes) - TOLD} more"] if len(changes) > TOLD else []
-    return images + ([f"{path}: {', '.join(changes[:TOLD] + more)}"] if changes else [])
+    more = [f"and {len(changes) - SHOWN} more"] if len(changes) > SHOWN else []
+    return images + ([f"{path}: {', '.join(changes[:SHOWN] + more)}"] if changes else [])
 
 
 def change(gone: t.Sequence[str], come: t.Sequence[str]) -> str:

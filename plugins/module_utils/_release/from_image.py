@@ -75,7 +75,7 @@ class FromImage:
                     self.name_user(container, users)
                 if needs_assets:
                     self.take_assets(image, container)
-        self.tidy_assets()
+        self.prune_assets()
         return bool(volumes or needs_user or needs_assets)
 
     def holder_of(self, path: str) -> str:
@@ -112,7 +112,7 @@ class FromImage:
             if archive:
                 self.assets.add(image, archive)
 
-    def tidy_assets(self) -> None:
+    def prune_assets(self) -> None:
         """Those of the releases on this host are kept. The one that runs may be from before there was a store."""
         if not self.wanted["assets"]:
             self.assets.keep_only([])

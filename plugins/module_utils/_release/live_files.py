@@ -66,6 +66,6 @@ class LiveFiles:
         there = [(item, read_file(os.path.join(self.now, item.path))) for item in files]
         write_tree(self.former, [dataclasses.replace(item, content=content) for item, content in there if content is not None], owner)
 
-    def take_back(self, owner: Owner) -> None:
+    def roll_back(self, owner: Owner) -> None:
         """Have those from before again. Their reload stays owed: a run that was killed may have told some of the servers."""
         write_tree(self.now, read_tree(self.former), owner)

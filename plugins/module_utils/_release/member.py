@@ -41,8 +41,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
     Place,
     Seen,
     Wanted,
-    add_proven,
-    judge,
+    add_known_good,
+    compare,
     older,
     project_of,
     same_containers,
@@ -78,7 +78,7 @@ class Release:
         release = release_name(content, self.params["owner"], self.params.get("reloadable") or [])
         seen, renews = self.seen(self.live.differ(live, owner)), self.live.renewed_by(live)
         self.check_owner(seen)
-        state, reasons = judge(self.wanted(release, self.params["services"]), seen)
+        state, reasons = compare(self.wanted(release, self.params["services"]), seen)
         # What nobody has seen healthy is nothing to compare with, nor to go back to.
         current = (seen.current or "") if seen.switched_from is None else seen.switched_from
         diff = []
@@ -109,7 +109,7 @@ class Release:
                 write_tree(self.live.now, live, owner)
             self.validate(release)
             self.releases.set_staged(release)
-            self.forget_way_back()
+            self.forget_rollback()
         return {
             "changed": bool(changed or missing or writes or (self.module.check_mode and state != CURRENT)),
             "state": state,
@@ -125,7 +125,7 @@ class Release:
             "diff": diff,
             **self.facts(self.params["slots"]),
             # Whether a member could return matters where it leaves, or has left without having been proven since.
-            **({"proven": self.versions()} if any(entry["release"] != release for entry in self.releases.proven()[:1]) else {}),
+            **({"proven": self.versions()} if any(entry["release"] != release for entry in self.releases.known_good()[:1]) else {}),
         }
 
     def activate(self) -> dict[str, t.Any]:
@@ -139,7 +139,7 @@ class Release:
         live = read_tree(self.live.staged)
         seen = self.seen(self.live.differ(live, owner))
         wanted = self.wanted(release, record["services"])
-        state, reasons = judge(wanted, seen)
+        state, reasons = compare(wanted, seen)
         # From here on it is what the member is to run, whoever asks.
         self.releases.set_staged(release)
         if state == CURRENT:
@@ -166,7 +166,7 @@ class Release:
         """Stop what is not in the current slot, once that has proved itself."""
         here, containers = self.releases.here(), self.engine.containers()
         old = [c for c in containers if c.slot != here.slot]
-        if old and not any(c.well for c in containers if c.slot == here.slot):
+        if old and not any(c.is_healthy for c in containers if c.slot == here.slot):
             raise TreeError(f"tier {self.tier}: slot {here.slot}, which is current, has no healthy container; what runs beside it was left alone.")
         if old and not self.module.check_mode:
             begin = time.time()
@@ -191,18 +191,18 @@ class Release:
         # A rollout that failed before its switch leaves the mark of an earlier one.
         activated = self.params["release"] in (None, here.release)
         ended = self.last_switch.ended() if activated else None
-        if not self.module.check_mode and self.last_switch.way_back() is None and ended:
+        if not self.module.check_mode and self.last_switch.rollback_target() is None and ended:
             self.last_switch.reopen()
         # Where nothing was switched since the last staging, what runs stays.
-        back = self.last_switch.way_back() or ended or here
+        back = self.last_switch.rollback_target() or ended or here
         if not back.release or not os.path.isdir(self.releases.path(back.release)):
             raise TreeError(f"tier: {self.tier!r} has no release before {here.release or 'this one'} on this host to roll back to.")
-        if back != here and not any(c.well and _runs(c, back) for c in containers):
+        if back != here and not any(c.is_healthy and _runs(c, back) for c in containers):
             # It was stopped meanwhile, and is started in the free slot as any other.
             services = self.releases.recorded(back.release).get("services", [])
             back = self.place_for(Wanted(back.release, services), Seen(here.release, containers, slot=here.slot))
-        other = [c for c in containers if not _runs(c, back) or not c.well]
-        former = read_tree(self.live.former) if activated or self.last_switch.way_back() else []
+        other = [c for c in containers if not _runs(c, back) or not c.is_healthy]
+        former = read_tree(self.live.former) if activated or self.last_switch.rollback_target() else []
         record = self.releases.record(back.release)
         owner = resolve_owner(record["owner"])
         live_differs = self.live.differ(former, owner)
@@ -217,25 +217,25 @@ class Release:
             self.last_switch.end()
             if (former or record.get("reloadable")) and self.live.reload_owed():
                 self.reload(record["reload"])
-            self.forget_way_back()
+            self.forget_rollback()
             if changed:
                 self.journal.note("reverted", tier=self.tier, release=back.release, seconds=_since(begin))
         left = next((c.release for c in other if c.release != back.release), here.release)
         reasons = [f"release {left} -> {back.release}"] if changed else []
         return self.answer(CHANGED if changed else CURRENT, changed, reasons, back.release)
 
-    def prove(self) -> dict[str, t.Any]:
+    def record_known_good(self) -> dict[str, t.Any]:
         """Write down that the current release passed the final gate as part of a release set."""
-        release, earlier = self.releases.here().release, self.releases.proven()
+        release, earlier = self.releases.here().release, self.releases.known_good()
         if not release:
             raise TreeError(f"tier: {self.tier!r} has no current release on this host that could be recorded as last known good.")
         files = self.releases.files
-        proven = add_proven(earlier, self.params["set"], release, lambda before: describe_tree(files(before), files(release)))
-        changed = proven != earlier
+        known_good = add_known_good(earlier, self.params["set"], release, lambda before: describe_tree(files(before), files(release)))
+        changed = known_good != earlier
         if changed and not self.module.check_mode:
-            self.releases.set_proven(proven)
+            self.releases.set_known_good(known_good)
             self.journal.note("proven", tier=self.tier, release=release, set=self.params["set"])
-        return {**self.answer(CURRENT, changed, [], release), "proven": proven}
+        return {**self.answer(CURRENT, changed, [], release), "proven": known_good}
 
     def report(self) -> dict[str, t.Any]:
         release = self.releases.staged()
@@ -243,12 +243,12 @@ class Release:
             return self.answer(NEW, False, [], "")
         record = self.releases.record(release)
         live_differs = self.live.differ(read_tree(self.live.staged), resolve_owner(record["owner"]))
-        state, reasons = judge(self.wanted(release, record["services"]), self.seen(live_differs))
+        state, reasons = compare(self.wanted(release, record["services"]), self.seen(live_differs))
         # What runs after a switch that was interrupted is no release as a whole: any proven one differs from it.
-        between = {} if self.last_switch.way_back() is None else {"current": ""}
-        proven, answer = self.versions(), self.answer(state, False, reasons, release)
-        images = {name: self.releases.recorded(name).get("images", []) for name in (answer["current"], *(each["release"] for each in proven)) if name}
-        return {**answer, **between, "proven": proven, "release_images": images}
+        between = {} if self.last_switch.rollback_target() is None else {"current": ""}
+        known_good, answer = self.versions(), self.answer(state, False, reasons, release)
+        images = {name: self.releases.recorded(name).get("images", []) for name in (answer["current"], *(each["release"] for each in known_good)) if name}
+        return {**answer, **between, "proven": known_good, "release_images": images}
 
     def remove(self) -> dict[str, t.Any]:
         there = bool(self.engine.containers() or self.releases.own_paths())
@@ -261,7 +261,7 @@ class Release:
     # What the member is and should be
 
     def seen(self, live_differs: bool) -> Seen:
-        here, back = self.releases.here(), self.last_switch.way_back()
+        here, back = self.releases.here(), self.last_switch.rollback_target()
         containers = self.engine.containers()
         if self.params["restarted_since"]:
             containers = self.engine.timed(containers)
@@ -285,10 +285,10 @@ class Release:
 
     def versions(self) -> list[dict[str, str]]:
         """The proven releases, each with the version of its server."""
-        proven = self.releases.proven()
-        images = {each["release"]: self.releases.recorded(each["release"]).get("images", []) for each in proven}
+        known_good = self.releases.known_good()
+        images = {each["release"]: self.releases.recorded(each["release"]).get("images", []) for each in known_good}
         there = self.engine.images_there(sorted({image for needed in images.values() for image in needed}))
-        return [{**each, "version": version_in(images[each["release"]], there)} for each in proven]
+        return [{**each, "version": version_in(images[each["release"]], there)} for each in known_good]
 
     def answer(self, state: str, changed: bool, reasons: list[str], release: str) -> dict[str, t.Any]:
         current = self.releases.link("current")
@@ -298,7 +298,7 @@ class Release:
     def facts(self, slots: dict[str, int] | None) -> dict[str, t.Any]:
         since = self.params["restarted_since"]
         asked = {"restarted_since": since} if since else {}
-        return {"slot": self.releases.here().slot if slots else "", "starts_first": bool(slots), "proven": self.releases.proven(), **asked}
+        return {"slot": self.releases.here().slot if slots else "", "starts_first": bool(slots), "proven": self.releases.known_good(), **asked}
 
     # Steps
 
@@ -334,7 +334,7 @@ class Release:
 
     def switch(self, wanted: Wanted, seen: Seen) -> dict[str, float]:
         """Start a release, and make it current once it is healthy. Returns how long stopping the old and starting the new took."""
-        here, place, back = self.releases.here(), self.place_for(wanted, seen), self.last_switch.way_back()
+        here, place, back = self.releases.here(), self.place_for(wanted, seen), self.last_switch.rollback_target()
         if back is None:
             back = here
             self.last_switch.begin(here)
@@ -377,7 +377,7 @@ class Release:
         origin = next((c.release for c in containers if _runs(c, place) and self.releases.recorded(c.release)), place.release)
         self.engine.start(Place(origin, place.slot), recreate, self.params["wait_timeout"])
 
-    def forget_way_back(self) -> None:
+    def forget_rollback(self) -> None:
         """There is nothing to go back to any more."""
         self.live.keep([], ROOT)
         self.last_switch.forget()
@@ -389,7 +389,7 @@ class Release:
             code, out, err = self.engine.execute(here, step["service"], step["command"])
             if code == 0:
                 continue
-            self.live.take_back(owner)
+            self.live.roll_back(owner)
             raise TreeError(
                 f"tier {self.tier}: the new live files were refused by {' '.join(step['command'])!r} in service {step['service']} "
                 f"(exit code {code}) and rolled back: {(out + err).strip()[-2000:]}"

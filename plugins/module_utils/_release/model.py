@@ -40,8 +40,8 @@ REPLACES = re.compile(r"[0-9a-f]{12}_")
 # Slot a is the Compose project named as the tier; a tier without slots has this one only. Slot b is the project <tier>-b.
 SLOTS = ("a", "b")
 # How many proven release sets a member remembers, and of how many it keeps the releases.
-PROVEN_SETS = 5
-PROVEN_KEPT = 3
+KNOWN_GOOD_SETS = 5
+KNOWN_GOOD_KEPT = 3
 
 
 class Place(t.NamedTuple):
@@ -68,7 +68,7 @@ class Container:
     blind_to: str = ""
 
     @property
-    def well(self) -> bool:
+    def is_healthy(self) -> bool:
         return self.state == "running" and not self.unhealthy
 
     @property
@@ -185,7 +185,7 @@ def needs_only_reload(wanted: Wanted, seen: Seen) -> bool:
     return not faults(wanted, seen) and not any(older(c, wanted.since) for c in seen.containers)
 
 
-def judge(wanted: Wanted, seen: Seen) -> tuple[str, list[str]]:
+def compare(wanted: Wanted, seen: Seen) -> tuple[str, list[str]]:
     """Name the member's state and the reasons for it.
 
     * ``new``: nothing of the tier runs here, so nothing can be taken down by starting it.
@@ -242,7 +242,7 @@ def serving(wanted: Wanted, seen: Seen) -> bool:
     """Whether every service has a container that works, even if that runs another release."""
     by_service = {c.service: c for c in seen.containers if c.slot == seen.slot}
     found = [by_service.get(service) for service in wanted.services]
-    return all(c is not None and c.state == "running" and (c.release != wanted.release or (c.well and not c.blind_to)) for c in found)
+    return all(c is not None and c.state == "running" and (c.release != wanted.release or (c.is_healthy and not c.blind_to)) for c in found)
 
 
 def older(container: Container, since: float) -> bool:
@@ -258,11 +258,11 @@ def slot_to_start(wanted: Wanted, seen: Seen) -> str:
     for slot in sorted(SLOTS, key=lambda slot: slot != seen.slot):
         if not faults(wanted, dataclasses.replace(seen, slot=slot)) and not any(older(c, wanted.since) for c in seen.containers if c.slot == slot):
             return slot
-    well = {c.slot for c in seen.containers if c.well}
-    if not any(c.state == "running" for c in seen.containers) or (well and seen.slot not in well):
+    is_healthy = {c.slot for c in seen.containers if c.is_healthy}
+    if not any(c.state == "running" for c in seen.containers) or (is_healthy and seen.slot not in is_healthy):
         return seen.slot
     left = seen.switched_from if seen.switched_from != seen.current else None
-    if any(c.well and c.release == left for c in seen.containers if c.slot != seen.slot):
+    if any(c.is_healthy and c.release == left for c in seen.containers if c.slot != seen.slot):
         return seen.slot
     return next(slot for slot in SLOTS if slot != seen.slot)
 
@@ -272,8 +272,8 @@ def only_renewed(reasons: t.Sequence[str]) -> bool:
     return bool(reasons) and all(map(RENEWED.fullmatch, reasons))
 
 
-def add_proven(
-    proven: t.Sequence[t.Mapping[str, str]], release_set: str, release: str, differs: t.Callable[[str], t.Sequence[str]] = lambda earlier: ()
+def add_known_good(
+    known_good: t.Sequence[t.Mapping[str, str]], release_set: str, release: str, differs: t.Callable[[str], t.Sequence[str]] = lambda earlier: ()
 ) -> list[dict[str, str]]:
     """The list of proven releases, newest first, after ``release`` has passed the final gate as part of a set.
 
@@ -281,10 +281,10 @@ def add_proven(
     A release that is proven once more, as by a restart, has its first entry: others would push out the releases to go back to. So has one that differs from
     it in its certificates only (``differs`` tells in what): a rollback is to lead to another release, and not to an old certificate.
     """
-    earlier = [dict(entry) for entry in proven if entry["set"] < release_set]
+    earlier = [dict(entry) for entry in known_good if entry["set"] < release_set]
     if earlier and (earlier[0]["release"] == release or only_renewed(differs(earlier[0]["release"]))):
         return [{**earlier[0], "release": release}, *earlier[1:]]
-    return [{"set": release_set, "release": release}, *earlier][:PROVEN_SETS]
+    return [{"set": release_set, "release": release}, *earlier][:KNOWN_GOOD_SETS]
 
 
 def releases_to_remove(releases: t.Mapping[str, float], kept: t.Collection[str], keep: int) -> list[str]:

@@ -32,7 +32,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
     write_tree,
 )
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
-    PROVEN_KEPT,
+    KNOWN_GOOD_KEPT,
     SLOTS,
     Place,
     current_project,
@@ -77,7 +77,7 @@ class Switch:
         # The same afterwards, until the next release is staged: the gate may still refuse what was healthy.
         self.ended_marker = os.path.join(base, "switched")
 
-    def way_back(self) -> Place | None:
+    def rollback_target(self) -> Place | None:
         """What ran before a switch that has not come to its end."""
         return _place_in(self.marker)
 
@@ -118,7 +118,7 @@ class Releases:
         self.base = os.path.join(root, tier)
         self.folder = os.path.join(self.base, "releases")
         self.staged_marker = os.path.join(self.base, "staged.json")
-        self.proven_list = os.path.join(self.base, "proven.json")
+        self.known_good_list = os.path.join(self.base, "proven.json")
         self.switch = Switch(self.base)
 
     # One release
@@ -230,12 +230,12 @@ class Releases:
         if self.staged() != release:
             write_file(self.staged_marker, TreeFile("staged.json", json_bytes({"release": release}), "0644"), ROOT)
 
-    def proven(self) -> list[dict[str, str]]:
+    def known_good(self) -> list[dict[str, str]]:
         """Release sets that passed their final gate, and the release that the member had in each, newest first."""
-        return list(json.loads(read_file(self.proven_list) or b"[]"))
+        return list(json.loads(read_file(self.known_good_list) or b"[]"))
 
-    def set_proven(self, proven: list[dict[str, str]]) -> None:
-        write_file(self.proven_list, TreeFile("proven.json", json_bytes(proven), "0644"), ROOT)
+    def set_known_good(self, known_good: list[dict[str, str]]) -> None:
+        write_file(self.known_good_list, TreeFile("proven.json", json_bytes(known_good), "0644"), ROOT)
 
     def prune(self, keep: int, mounted: t.Iterable[str] = ()) -> list[str]:
         """Remove old releases, except the ``keep`` newest and those ``mounted`` by containers. Returns the images that no release here has any more."""
@@ -244,9 +244,9 @@ class Releases:
         for name in unfinished:
             if time.time() - ages.pop(name) > PARTIAL_AGE:
                 shutil.rmtree(self.path(name), ignore_errors=True)
-        back = self.switch.way_back()
+        back = self.switch.rollback_target()
         in_use = {self.link("current"), self.link("previous"), self.staged(), back.release if back else "", *mounted}
-        in_use |= {entry["release"] for entry in self.proven()[:PROVEN_KEPT]}
+        in_use |= {entry["release"] for entry in self.known_good()[:KNOWN_GOOD_KEPT]}
         unused: set[str] = set()
         for name in releases_to_remove(ages, in_use, keep):
             unused |= set(self.recorded(name).get("images", []))

@@ -183,13 +183,13 @@ def failing_alert(name: str) -> dict[str, t.Any]:
 def job_alerts(name: str) -> list[dict[str, t.Any]]:
     job, labels = f'{{app="{name}"}}', {"severity": "critical", "tier": name}
     due = f"platform_job_next_run_timestamp_seconds{job}"
-    look = f"See journalctl -u platform-job-{name} on its host."
+    poll = f"See journalctl -u platform-job-{name} on its host."
     return [
         {
             "alert": "JobFailed",
             "expr": f"platform_job_last_success{job} == 0",
             "labels": labels,
-            "annotations": {"summary": f"The last run of the job {name} failed. {look}"},
+            "annotations": {"summary": f"The last run of the job {name} failed. {poll}"},
         },
         {
             "alert": "JobMissed",
@@ -197,6 +197,6 @@ def job_alerts(name: str) -> list[dict[str, t.Any]]:
             "expr": f"time() - max(last_over_time({due}[1d])) > 60 or absent_over_time({due}[1d])",
             "for": "15m",
             "labels": labels,
-            "annotations": {"summary": f"The job {name} did not start when it was due. {look}"},
+            "annotations": {"summary": f"The job {name} did not start when it was due. {poll}"},
         },
     ]

@@ -20,7 +20,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import LABEL_APP, LABEL_PART, REFUSED, RELEASE, Api, ClusterError, Object
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, DRIFTED, NEW, RELOAD, add_proven
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, DRIFTED, NEW, RELOAD, add_known_good
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import changes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.changes import CERTIFICATES, RESTARTED, Change, content, key_of, part_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import RELEASED, Cluster, make, owned_by, shared_objects
@@ -216,10 +216,10 @@ class Member:
             self.api.delete(*key)
         return self.answer(CURRENT, own["current"], changed=bool(old))
 
-    def prove(self, name: str) -> Result:
-        proven = add_proven(self.state["proven"], name, self.state["current"])
-        changed = proven != self.state["proven"]
-        self.save(proven=proven)
+    def record_known_good(self, name: str) -> Result:
+        known_good = add_known_good(self.state["proven"], name, self.state["current"])
+        changed = known_good != self.state["proven"]
+        self.save(proven=known_good)
         return self.answer(CURRENT, self.state["current"], changed=changed)
 
     def report(self) -> Result:

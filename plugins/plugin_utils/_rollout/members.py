@@ -140,25 +140,25 @@ def member_of(tier: str, descriptor: Values, host: str, staged: Values | None, g
     reasons = [str(reason) for reason in staged.get("reasons") or ()]
     # One that the gate alone cannot see may well serve.
     unseen = any(host_of(reason) == host and reason["verdict"] == UNKNOWN for result in gates.values() for reason in result.get("reasons") or ())
-    unwell = staged["state"] == DRIFTED and not staged.get("serving")
+    unhealthy = staged["state"] == DRIFTED and not staged.get("serving")
     return Member(
         host,
         str(staged["state"]),
         "; ".join(reasons),
         other_release=staged["state"] == CHANGED and staged.get("current") != staged.get("release"),
-        broken=unwell or (not unseen and any(seen.get("error") for seen in facts.values())),
+        broken=unhealthy or (not unseen and any(seen.get("error") for seen in facts.values())),
         leads=tuple(databases_led(gates, host) or roles),
         holds=descriptor["update"]["holds"] if leader else "",
         votes=all(seen.get("votes", 1) and seen.get("priority", 1) for seen in facts.values()),
-        stays=no_way_back(descriptor["update"]["downgrade"], staged, facts.get(tier) or {}),
+        stays=why_no_rollback(descriptor["update"]["downgrade"], staged, facts.get(tier) or {}),
         unfinished=bool(staged.get("unfinished")),
     )
 
 
-def no_way_back(rule: str, staged: Values, seen: Values) -> str:
+def why_no_rollback(rule: str, staged: Values, seen: Values) -> str:
     """Why the data of a member that has taken up the new release cannot be opened by its last proven one; empty where they can, or nobody knows."""
-    proven = staged.get("proven") or [{}]
-    before = str(proven[0].get("version") or "")
+    known_good = staged.get("proven") or [{}]
+    before = str(known_good[0].get("version") or "")
     if rule == "never" and before and staged.get("version"):
         return neo4j.path_problem(str(staged["version"]), before)
     if rule == "compatible" and before and seen.get("fcv") and not mongodb.runs_with(before, str(seen["fcv"])):

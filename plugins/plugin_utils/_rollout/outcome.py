@@ -66,7 +66,7 @@ def goes_back(turn: Values) -> bool:
 
 
 def after_success(turn: Values, host: str, facts: Values) -> Decision:
-    if turn["kind"] in (turns.CHORE, turns.REHEARSAL):
+    if turn["kind"] in (turns.CHORE, turns.DRY_RUN):
         return Decision(problems=[turn["says"]] if "says" in turn else [])
     if turn["kind"] in (turns.CLUSTER, turns.MIGRATION):
         return Decision(DONE if turn["proves"] else "")
@@ -102,7 +102,7 @@ def after_failure(turn: Values, host: str, failure: Failure) -> Decision:
         kept = [f"{tier} keeps its release, which is good. The next run goes on with the data."] if kind == turns.MIGRATION else []
         outcome = LOST if failure.silent or failure.unreachable else UNCLEAR if failure.inconclusive or failure.lock_lost or kept else FAILED
         return Decision(outcome, [f"{turn['subject']}: {failure.cause}", *missed(failure), *kept])
-    return Decision(UNCLEAR, [f"{tier} on {host}{', dry run' if kind == turns.REHEARSAL else ''}: {failure.cause}"])
+    return Decision(UNCLEAR, [f"{tier} on {host}{', dry run' if kind == turns.DRY_RUN else ''}: {failure.cause}"])
 
 
 def member_failed(turn: Values, host: str, failure: Failure) -> Decision:

@@ -24,11 +24,11 @@ def rollback_set(reported: Reported, tiers: t.Iterable[str] | None = None) -> di
         (tier, host, member) for tier in (reported if tiers is None else tiers) for host, member in (reported.get(tier) or {}).items() if member is not None
     ]
     interrupted = False
-    for name in sorted({str(proven["set"]) for _tier, _host, member in members for proven in member.get("proven") or ()}, reverse=True):
+    for name in sorted({str(known_good["set"]) for _tier, _host, member in members for known_good in member.get("proven") or ()}, reverse=True):
         wanted: dict[str, dict[str, str]] = {}
         forward = False
         for tier, host, member in members:
-            releases = {str(proven["set"]): str(proven["release"]) for proven in member.get("proven") or ()}
+            releases = {str(known_good["set"]): str(known_good["release"]) for known_good in member.get("proven") or ()}
             then = max((each for each in releases if each <= name), default=None)
             if then is not None and releases[then] != member.get("current"):
                 wanted.setdefault(tier, {})[host] = releases[then]
@@ -67,8 +67,8 @@ def wanted_release(entry: Values, told: Values, release: str, name: str) -> dict
     if not release:
         return {**told, "state": CURRENT, "release": told.get("current", "")}
     # Only a gate that knows which older servers can open the data is asked about the version. Another one would refuse each older version.
-    proven = told.get("proven") or () if entry["update"]["downgrade"] == "compatible" else ()
-    version = next((each.get("version", "") for each in proven if each["release"] == release), "")
+    known_good = told.get("proven") or () if entry["update"]["downgrade"] == "compatible" else ()
+    version = next((each.get("version", "") for each in known_good if each["release"] == release), "")
     reasons = [f"back to release set {name}", *image_changes(told, release)]
     if told["state"] == CURRENT and release != told["current"] and same_containers(release, told["current"]):
         return {**told, "state": RELOAD, "release": release, "version": version, "reasons": [*reasons, "reload, no restart"]}

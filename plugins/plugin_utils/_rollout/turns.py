@@ -37,7 +37,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.ste
 Turn = parallel.Turn
 
 # The kinds of turns. They differ in what a failure means (outcome.py).
-CHORE, REHEARSAL, START, MEMBER, CLUSTER, MIGRATION, MAINTENANCE = "chore", "rehearsal", "start", "member", "cluster", "migration", "maintenance"
+CHORE, DRY_RUN, START, MEMBER, CLUSTER, MIGRATION, MAINTENANCE = "chore", "rehearsal", "start", "member", "cluster", "migration", "maintenance"
 
 
 def turn(kind: str, tier: str, hosts: t.Sequence[str], steps: t.Sequence[Step], **more: t.Any) -> Turn:
@@ -204,7 +204,7 @@ def backward(run: Run) -> list[Turn]:
     return found
 
 
-def rehearsals(run: Run) -> list[Turn]:
+def dry_runs(run: Run) -> list[Turn]:
     """What members will have to do later, as far as it can be tried without a change."""
     found = []
     for tier, planned in ({} if run.plan.get("refused") else run.plan["tiers"]).items():
@@ -217,7 +217,7 @@ def rehearsals(run: Run) -> list[Turn]:
             # A dry run has not staged the release that would have to be asked.
             if host == planned["roll"][0] and is_other_release(staged) and not run.dry:
                 steps += hook(entry, "migrate", migrate="plan", unchecked=True)
-            found += [turn(REHEARSAL, tier, [host], steps)] if steps else []
+            found += [turn(DRY_RUN, tier, [host], steps)] if steps else []
     return found
 
 
@@ -225,7 +225,7 @@ def prober(run: Run, everybody: t.Sequence[str]) -> str:
     """The host in whose name the probe starts during the dry runs: one that has none, if possible. Nobody can miss what does not run yet."""
     if run.dry or run.plan.get("refused") or not any(planned["roll"] for planned in run.plan["tiers"].values()):
         return ""
-    busy = {host for each in rehearsals(run) for host in each["hosts"]}
+    busy = {host for each in dry_runs(run) for host in each["hosts"]}
     silent = {host for planned in run.plan["tiers"].values() for host, member in planned["members"].items() if member["state"] == SILENT}
     return min(everybody, key=lambda host: (host in silent, host in busy), default="")
 
@@ -238,7 +238,7 @@ def is_due(run: Run, planned: Values) -> bool:
 def timed(taken: Values, begin: float, end: float) -> list[dict[str, t.Any]]:
     """What the probe's report needs of a turn: when it was, its ``tiers``, and those of them that the plan announced as ``unavailable``."""
     tiers = [tier for tier in dict.fromkeys(each.get("tier", taken["tier"]) for each in taken["steps"]) if tier]
-    return [] if taken["kind"] == REHEARSAL else [{"begin": begin, "end": end, "tiers": tiers, "unavailable": list(taken.get("unavailable", ()))}]
+    return [] if taken["kind"] == DRY_RUN else [{"begin": begin, "end": end, "tiers": tiers, "unavailable": list(taken.get("unavailable", ()))}]
 
 
 def hosts_of(turns: t.Sequence[Values], everybody: t.Iterable[str]) -> list[str]:

@@ -44,7 +44,7 @@ def check_addresses(findings: Findings, hosts: Hosts, edges: t.Container[str]) -
                 variable="platform_address",
                 value=show(values["platform_address"]),
                 accepted="an IPv4 address of the host that the other hosts reach, or a DNS name with exactly one such address",
-                mend=f"Set ansible_host of {host} to its IP address, or platform_address where the controller reaches it under another one.",
+                fix=f"Set ansible_host of {host} to its IP address, or platform_address where the controller reaches it under another one.",
             )
         else:
             owners[address].append(host)
@@ -57,7 +57,7 @@ def check_addresses(findings: Findings, hosts: Hosts, edges: t.Container[str]) -
                 variable="platform_address",
                 value=str(address),
                 accepted="an address of its own for each host",
-                mend="Correct ansible_host or platform_address of one of them.",
+                fix="Correct ansible_host or platform_address of one of them.",
             )
     _check_vip(findings, hosts, edges, owners)
     _check_networks(findings, hosts, owners)
@@ -66,15 +66,15 @@ def check_addresses(findings: Findings, hosts: Hosts, edges: t.Container[str]) -
 def _check_vip(findings: Findings, hosts: Hosts, edges: t.Container[str], owners: t.Mapping[t.Any, list[str]]) -> None:
     for host, values in hosts.items():
         if values.get("platform_s3_address") and as_address(values["platform_s3_address"]) is None:
-            shown, mend = show(values["platform_s3_address"]), "Set platform_s3_address to the internal address of the load balancer."
-            findings.add("ADDRESS_INVALID", f"platform_s3_address is {shown}.", host, variable="platform_s3_address", accepted="an IPv4 address", mend=mend)
+            shown, fix = show(values["platform_s3_address"]), "Set platform_s3_address to the internal address of the load balancer."
+            findings.add("ADDRESS_INVALID", f"platform_s3_address is {shown}.", host, variable="platform_s3_address", accepted="an IPv4 address", fix=fix)
         if "platform_vip" not in values or not values["platform_vip"]:
             continue
         vip = as_address(values["platform_vip"])
         fields = {"variable": "platform_vip", "value": show(values["platform_vip"])}
         if vip is None or vip.is_unspecified or vip.is_multicast or vip.is_loopback:
-            mend = "Set platform_vip to a free address in the network of the edge hosts."
-            findings.add("ADDRESS_INVALID", f"platform_vip is {show(values['platform_vip'])}.", host, accepted="an IPv4 address", mend=mend, **fields)
+            fix = "Set platform_vip to a free address in the network of the edge hosts."
+            findings.add("ADDRESS_INVALID", f"platform_vip is {show(values['platform_vip'])}.", host, accepted="an IPv4 address", fix=fix, **fields)
             continue
         if vip in owners:
             findings.add(
@@ -82,7 +82,7 @@ def _check_vip(findings: Findings, hosts: Hosts, edges: t.Container[str], owners
                 f"platform_vip {vip} is the address of {listing(owners[vip])}.",
                 owners[vip],
                 accepted="an address in the network of the edge hosts that no host has",
-                mend="Choose a free address for platform_vip.",
+                fix="Choose a free address for platform_vip.",
                 **fields,
             )
         if host in edges and not values.get("edge_load_balancer_networks"):
@@ -93,7 +93,7 @@ def _check_vip(findings: Findings, hosts: Hosts, edges: t.Container[str], owners
                     f"platform_vip {vip} does not seem to be in the network of {host} ({address}); a virtual address only works in the same network.",
                     host,
                     accepted=f"an address near {address}",
-                    mend="Check platform_vip and the addresses of the edge hosts.",
+                    fix="Check platform_vip and the addresses of the edge hosts.",
                     **fields,
                 )
 
@@ -117,7 +117,7 @@ def _check_networks(findings: Findings, hosts: Hosts, owners: t.Mapping[t.Any, l
                     variable="platform_operations_networks",
                     value="[]",
                     accepted="networks such as 192.0.2.0/27",
-                    mend="Set platform_ssh_tunnel: true, or list the networks of the operators and of the controller.",
+                    fix="Set platform_ssh_tunnel: true, or list the networks of the operators and of the controller.",
                 )
             for item in operations:
                 networks.append(("platform_operations_networks", item, _network(findings, host, "platform_operations_networks", item)))
@@ -141,7 +141,7 @@ def _check_networks(findings: Findings, hosts: Hosts, owners: t.Mapping[t.Any, l
                 variable="platform_operations_networks" if everybody else "platform_container_networks",
                 value=show(operations if everybody else text),
                 accepted="networks that leave the pool free",
-                mend=OPEN_TO_ALL if everybody else f"Set platform_container_networks to a private network other than {pool} that nobody else uses.",
+                fix=OPEN_TO_ALL if everybody else f"Set platform_container_networks to a private network other than {pool} that nobody else uses.",
             )
 
 
@@ -161,6 +161,6 @@ def _network(findings: Findings, host: str, name: str, value: t.Any) -> t.Any:
         variable=name,
         value=show(value),
         accepted=guess or "CIDR form, for example 192.0.2.0/24",
-        mend=f"Write {guess}." if guess else f"Correct {name}.",
+        fix=f"Write {guess}." if guess else f"Correct {name}.",
     )
     return None

@@ -50,7 +50,7 @@ def report_twice(findings: Findings, name: tuple[str, ...], first: str, second: 
         variable=variable,
         origin=second,
         accepted="each key once",
-        mend="Merge the two, or rename one.",
+        fix="Merge the two, or rename one.",
     )
 
 
@@ -86,7 +86,7 @@ def check_outside(findings: Findings, path: str, document: Document) -> None:
                 variable=key.value,
                 origin=shown_place(path, place_of(key)[0]),
                 accepted=f"an entry of {ROOT}",
-                mend="Indent its name as those of the other applications.",
+                fix="Indent its name as those of the other applications.",
             )
 
 

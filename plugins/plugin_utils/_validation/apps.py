@@ -32,7 +32,7 @@ View = t.Callable[[str], Inventory]
 
 def report(findings: Findings, problem: spec.AppProblem, hosts: t.Iterable[str]) -> None:
     value = None if problem.value is None else show(problem.value)
-    fields = {"variable": problem.variable, "value": value, "accepted": problem.accepted, "mend": problem.fix}
+    fields = {"variable": problem.variable, "value": value, "accepted": problem.accepted, "fix": problem.fix}
     findings.add(problem.code, f"{problem.variable} {problem.problem}.", hosts, **fields)
 
 
@@ -41,7 +41,7 @@ def check_same_apps(findings: Findings, given: t.Mapping[str, t.Any]) -> bool:
     first, *_others = given.values()
     differing = [host for host, value in given.items() if value is not first and plain(value or {}) != plain(first or {})]
     if differing:
-        fields = {"variable": "platform_apps", "accepted": "one definition for all hosts", "mend": "Define platform_apps in group_vars/all only."}
+        fields = {"variable": "platform_apps", "accepted": "one definition for all hosts", "fix": "Define platform_apps in group_vars/all only."}
         findings.add("APP_HOSTS", f"platform_apps differs from that of {next(iter(given))}.", differing, **fields)
     return not differing
 

@@ -39,5 +39,5 @@ def check_architecture(findings: Findings, host: str, machine: str, images: Offe
                 variable=variable,
                 value=", ".join(offered),
                 accepted=f"an image for linux/{wanted}",
-                mend=f"Build it with --platform linux/{wanted}. If playbooks/images.yml builds it, set registry_architecture: {wanted} and run that again.",
+                fix=f"Build it with --platform linux/{wanted}. If playbooks/images.yml builds it, set registry_architecture: {wanted} and run that again.",
             )

@@ -37,7 +37,7 @@ def check_backup(findings: Findings, name: str, tier: Tier, members: t.Sequence[
                 variable="backup_escrow_recipient",
                 value="none",
                 accepted="the public key of a pair that age-keygen made",
-                mend="Make a pair by age-keygen, keep it where none of the hosts is, and add its public key to group_vars/all/main.yml.",
+                fix="Make a pair by age-keygen, keep it where none of the hosts is, and add its public key to group_vars/all/main.yml.",
             )
         elif not shutil.which("age"):
             findings.add(
@@ -47,7 +47,7 @@ def check_backup(findings: Findings, name: str, tier: Tier, members: t.Sequence[
                 variable="backup_escrow_recipient",
                 value=show(values["backup_escrow_recipient"]),
                 accepted="a public key, and age on the controller",
-                mend="Install age on the controller. For AWX and ansible-navigator, rebuild the image: execution-environment.yml has it.",
+                fix="Install age on the controller. For AWX and ansible-navigator, rebuild the image: execution-environment.yml has it.",
             )
         check_retention(findings, host, values.get("backup_keep"))
         places = [str(place) for place in values.get("backup_extra_repositories") or [] if str(place).startswith("s3:")]
@@ -60,7 +60,7 @@ def check_backup(findings: Findings, name: str, tier: Tier, members: t.Sequence[
                     variable="backup_extra_repositories",
                     value=show(place),
                     accepted="s3:https://host:port/bucket, or a path in the bucket",
-                    mend="Change backup_extra_repositories where the inventory sets it.",
+                    fix="Change backup_extra_repositories where the inventory sets it.",
                 )
         for key in KEYS if places else ():
             if not values.get(key):
@@ -71,7 +71,7 @@ def check_backup(findings: Findings, name: str, tier: Tier, members: t.Sequence[
                     variable=key,
                     value="undefined",
                     accepted="the key of a user who may write to the bucket",
-                    mend=f"Add {key} to group_vars/all/vault.yml (ansible-vault edit).",
+                    fix=f"Add {key} to group_vars/all/vault.yml (ansible-vault edit).",
                 )
 
 
@@ -85,7 +85,7 @@ def check_retention(findings: Findings, host: str, keep: t.Any) -> None:
                 variable=f"backup_keep.{key}",
                 value=show(keep[key]),
                 accepted="a number of days, or 0 for none",
-                mend="To keep backups without a limit, set a large number such as 36500.",
+                fix="To keep backups without a limit, set a large number such as 36500.",
             )
 
 
@@ -113,5 +113,5 @@ def check_backup_place(findings: Findings, catalog: Catalog, hosts: Hosts, view:
             variable="backup_extra_repositories",
             value=show(repositories),
             accepted="a repository outside the platform, or another host in the group backup",
-            mend=backup_place.FIX,
+            fix=backup_place.FIX,
         )

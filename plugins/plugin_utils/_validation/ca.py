@@ -29,8 +29,8 @@ def check_ca(
 
         from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.certificates import private_keys
     except ImportError:
-        mend = "Install the requirements: pip install -r requirements.txt."
-        findings.add("CA_UNREADABLE", "The Python package cryptography is not installed on the controller.", hosts, mend=mend, **fields)
+        fix = "Install the requirements: pip install -r requirements.txt."
+        findings.add("CA_UNREADABLE", "The Python package cryptography is not installed on the controller.", hosts, fix=fix, **fields)
         return
     renew = f'Restore {directory} from its backup, or begin with a new CA, which takes the platform down for minutes: "A lost CA" in the README of role tls.'
     rotate = "playbooks/ca_rotation.yml replaces the CA while everything runs."
@@ -38,33 +38,33 @@ def check_ca(
         # While the CA is replaced, the file holds the certificates of both, that of the one which issues first.
         cert, *others = x509.load_pem_x509_certificates(certificate)
     except ValueError as error:
-        findings.add("CA_UNREADABLE", f"{path} is not a certificate: {error}", hosts, accepted="a certificate in PEM form", mend=renew, **fields)
+        findings.add("CA_UNREADABLE", f"{path} is not a certificate: {error}", hosts, accepted="a certificate in PEM form", fix=renew, **fields)
         return
     begin, end = cert.not_valid_before_utc, cert.not_valid_after_utc
     if now > end:
         message = f"The private CA's certificate expired on {end:%Y-%m-%d %H:%M} UTC."
-        findings.add("CA_EXPIRED", message, hosts, accepted="a certificate that is valid now", mend=renew, **fields)
+        findings.add("CA_EXPIRED", message, hosts, accepted="a certificate that is valid now", fix=renew, **fields)
     elif now < begin:
         message = f"The private CA's certificate is valid only from {begin:%Y-%m-%d %H:%M} UTC; the controller's clock says {now:%Y-%m-%d %H:%M}."
-        mend = "Set the controller's clock, or make a new CA."
-        findings.add("CA_NOT_YET_VALID", message, hosts, accepted="a certificate that is valid now", mend=mend, **fields)
+        fix = "Set the controller's clock, or make a new CA."
+        findings.add("CA_NOT_YET_VALID", message, hosts, accepted="a certificate that is valid now", fix=fix, **fields)
     elif end - now < CA_SOON:
         message = f"The private CA's certificate expires on {end:%Y-%m-%d} ({quantity((end - now).days, 'day')} left)."
-        findings.add("CA_EXPIRES_SOON", message, hosts, accepted="30 or more days", mend=rotate, **fields)
+        findings.add("CA_EXPIRES_SOON", message, hosts, accepted="30 or more days", fix=rotate, **fields)
     if not _may_sign(x509, cert):
         message = f"{path} is not the certificate of a CA that may sign certificates."
         accepted = "basic constraints CA:TRUE and key usage keyCertSign"
-        findings.add("CA_NOT_A_CA", message, hosts, accepted=accepted, mend=renew, **fields)
+        findings.add("CA_NOT_A_CA", message, hosts, accepted=accepted, fix=renew, **fields)
     if key is None:
         message = f"{directory}/ca.key is missing: certificates can be used, but none can be issued or renewed."
-        mend = f"Restore ca.key from its backup. If it is lost, {rotate}"
-        findings.add("CA_KEY_MISSING", message, hosts, accepted="the CA's encrypted key beside its certificate", mend=mend, **fields)
+        fix = f"Restore ca.key from its backup. If it is lost, {rotate}"
+        findings.add("CA_KEY_MISSING", message, hosts, accepted="the CA's encrypted key beside its certificate", fix=fix, **fields)
         return
     fields["value"] = show(f"{directory}/ca.key")
     if b"ENCRYPTED" not in key:
         message = f"{directory}/ca.key is not encrypted."
-        mend = f"Encrypt it with platform_ca_passphrase: openssl pkcs8 -topk8 -v2 aes-256-cbc -in {directory}/ca.key -out {directory}/ca.key.new, then rename."
-        findings.add("CA_KEY_PLAIN", message, hosts, accepted="an encrypted PKCS#8 key in PEM form", mend=mend, **fields)
+        fix = f"Encrypt it with platform_ca_passphrase: openssl pkcs8 -topk8 -v2 aes-256-cbc -in {directory}/ca.key -out {directory}/ca.key.new, then rename."
+        findings.add("CA_KEY_PLAIN", message, hosts, accepted="an encrypted PKCS#8 key in PEM form", fix=fix, **fields)
         return
     if not passphrase:
         return
@@ -73,15 +73,15 @@ def check_ca(
         private = [serialization.load_pem_private_key(item, passphrase.encode()) for item in private_keys(key) or [key]]
     except (ValueError, TypeError):
         message = f"platform_ca_passphrase does not open {directory}/ca.key."
-        mend = "Put the passphrase that the CA was made with into the vault, or restore the key that belongs to this one."
+        fix = "Put the passphrase that the CA was made with into the vault, or restore the key that belongs to this one."
         fields.update(variable="platform_ca_passphrase", value=show(passphrase, True))
-        findings.add("CA_PASSPHRASE", message, hosts, accepted="the passphrase that the key was encrypted with", mend=mend, **fields)
+        findings.add("CA_PASSPHRASE", message, hosts, accepted="the passphrase that the key was encrypted with", fix=fix, **fields)
         return
     form = (serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)
     if not {item.public_key().public_bytes(*form) for item in [cert, *others]} & {item.public_key().public_bytes(*form) for item in private}:
         message = f"{directory}/ca.key does not belong to {path}."
-        mend = "Restore both files from the same backup. Where a replacement of the CA was interrupted, run playbooks/ca_rotation.yml again."
-        findings.add("CA_KEY_MISMATCH", message, hosts, accepted="the key of the certificate", mend=mend, **fields)
+        fix = "Restore both files from the same backup. Where a replacement of the CA was interrupted, run playbooks/ca_rotation.yml again."
+        findings.add("CA_KEY_MISMATCH", message, hosts, accepted="the key of the certificate", fix=fix, **fields)
 
 
 def _may_sign(x509: t.Any, cert: t.Any) -> bool:

@@ -45,7 +45,7 @@ def check_groups(findings: Findings, groups: Groups, catalog: t.Mapping[str, Ent
             variable=f"group {group}",
             value="no hosts",
             accepted=f"{known[name]['members']['minimum'] if name in known else 1} or more hosts",
-            mend=f"Rename the group {guess} to {group}." if guess else f"Add the group {group} with its hosts to the inventory.",
+            fix=f"Rename the group {guess} to {group}." if guess else f"Add the group {group} with its hosts to the inventory.",
         )
     if not catalog and not wanted:
         findings.add(
@@ -54,7 +54,7 @@ def check_groups(findings: Findings, groups: Groups, catalog: t.Mapping[str, Ent
             variable="groups",
             value=show(sorted(groups)),
             accepted=f"an entry in platform_apps, or hosts in one of the groups {', '.join(sorted(taken - {'all', 'ungrouped'}))}",
-            mend="Check the path after -i, and the names of the groups.",
+            fix="Check the path after -i, and the names of the groups.",
         )
 
 
@@ -70,7 +70,7 @@ def check_unused_groups(findings: Findings, groups: Groups, known: t.Mapping[str
                 variable=switch["variable"],
                 value="not set",
                 accepted="true or false",
-                mend=f"Set {switch['variable']}: true in group_vars/all to run it, or false if the group is for something else.",
+                fix=f"Set {switch['variable']}: true in group_vars/all to run it, or false if the group is for something else.",
             )
 
 
@@ -92,7 +92,7 @@ def check_members(findings: Findings, name: str, tier: Tier, members: t.Sequence
             variable=f"group {tier.group}",
             value=show(list(members)),
             accepted=f"{tier.minimum} or more {tier.noun.lower()}",
-            mend=f"Add hosts to the group {tier.group}, or accept the risk: platform_accept_risks: [{too_few_code(name, tier.noun)}].",
+            fix=f"Add hosts to the group {tier.group}, or accept the risk: platform_accept_risks: [{too_few_code(name, tier.noun)}].",
         )
     elif tier.rule is None and tier.minimum > 1:
         zones = zones_of(hosts, members)
@@ -105,5 +105,5 @@ def check_members(findings: Findings, name: str, tier: Tier, members: t.Sequence
                 variable="platform_zone",
                 value=show(zone),
                 accepted="members in two or more zones",
-                mend=f"Spread the hosts of the group {tier.group} over the zones.",
+                fix=f"Spread the hosts of the group {tier.group} over the zones.",
             )

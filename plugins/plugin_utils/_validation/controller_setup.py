@@ -22,7 +22,7 @@ VARIABLES = ("ansible_ssh_host_key_checking", "ansible_host_key_checking")
 def check_packages(findings: Findings, roles: t.Iterable[str]) -> None:
     """``roles`` are the directories of the roles that the inventory runs."""
     if commands := requirements.commands(requirements.needs_of(set(roles))):
-        findings.add("CONTROLLER_PACKAGES", "The controller lacks packages, or has older versions than the tiers need.", mend=f"Run: {' && '.join(commands)}")
+        findings.add("CONTROLLER_PACKAGES", "The controller lacks packages, or has older versions than the tiers need.", fix=f"Run: {' && '.join(commands)}")
 
 
 def check_host_keys(findings: Findings, hosts: t.Mapping[str, t.Mapping[str, t.Any]], environment: t.Mapping[str, str]) -> None:
@@ -37,7 +37,7 @@ def check_host_keys(findings: Findings, hosts: t.Mapping[str, t.Mapping[str, t.A
             variable="ansible_host_key_checking",
             value="undefined",
             accepted="true",
-            mend="Set ansible_host_key_checking: true in the inventory, and give jobs a file with the hosts' keys (docs/awx.md).",
+            fix="Set ansible_host_key_checking: true in the inventory, and give jobs a file with the hosts' keys (docs/awx.md).",
         )
 
 
@@ -52,5 +52,5 @@ def check_agent_keys(findings: Findings, tries: t.Mapping[str, t.Any], keys: int
                 variable="host_ssh_max_auth_tries",
                 value=str(allowed),
                 accepted=f"{keys} or more, or an SSH configuration that names the key",
-                mend="Set IdentityFile and IdentitiesOnly yes for the host in ~/.ssh/config.",
+                fix="Set IdentityFile and IdentitiesOnly yes for the host in ~/.ssh/config.",
             )

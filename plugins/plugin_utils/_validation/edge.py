@@ -28,7 +28,7 @@ def check_edge_certificate(findings: Findings, hosts: Hosts, now: datetime.datet
                 variable=variable,
                 value=show(values.get(variable), True),
                 accepted=accepted,
-                mend="Give edge_certificate and edge_certificate_key as the authority issued them, the certificate first and its chain after it.",
+                fix="Give edge_certificate and edge_certificate_key as the authority issued them, the certificate first and its chain after it.",
             )
 
 

@@ -33,7 +33,7 @@ def check_edge_settings(findings: Findings, name: str, tier: Tier, members: t.Se
         own = (*load_balancer_problems(values), *ipv6_problems(values), *page_problems(values), *rule_set_problems(values))
         for problem in (*own, *problems(values, applications(values))):
             fields = {"variable": problem.variable, "value": show(problem.value), "accepted": problem.accepted}
-            findings.add("VARIABLE_VALUE", f"{problem.variable} is {show(problem.value)}.", host, mend="Correct it in the inventory.", **fields)
+            findings.add("VARIABLE_VALUE", f"{problem.variable} is {show(problem.value)}.", host, fix="Correct it in the inventory.", **fields)
 
 
 def applications(values: Values) -> set[str]:

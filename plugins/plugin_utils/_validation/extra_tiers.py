@@ -21,8 +21,8 @@ VARIABLE = "platform_extra_tiers"
 
 
 def invalid_tier(findings: Findings, error: Problem) -> None:
-    mend = f"Correct {error.variable}, or the role that it names."
-    findings.add("TIER_INVALID", f"{error.variable} {error.problem}.", variable=error.variable, value=show(error.value), accepted=error.accepted, mend=mend)
+    fix = f"Correct {error.variable}, or the role that it names."
+    findings.add("TIER_INVALID", f"{error.variable} {error.problem}.", variable=error.variable, value=show(error.value), accepted=error.accepted, fix=fix)
 
 
 def check_extra_tiers(findings: Findings, extra: t.Any) -> dict[str, t.Any]:
@@ -53,5 +53,5 @@ def check_same_tiers(findings: Findings, by_host: t.Mapping[str, t.Any]) -> None
             variable=VARIABLE,
             value=show(by_host[others[0]]),
             accepted="the same value on all hosts",
-            mend=f"Set {VARIABLE} in group_vars/all only.",
+            fix=f"Set {VARIABLE} in group_vars/all only.",
         )

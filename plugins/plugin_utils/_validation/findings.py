@@ -16,7 +16,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 
 @dataclasses.dataclass
 class Finding:
-    """What is wrong, with which value of which variable on which hosts, what is accepted and how to mend it."""
+    """What is wrong, with which value of which variable on which hosts, what is accepted and how to fix it."""
 
     code: str
     level: str
@@ -25,16 +25,16 @@ class Finding:
     variable: str | None = None
     value: str | None = None
     accepted: str | None = None
-    mend: str | None = None
+    fix: str | None = None
     accepted_risk: bool = False
     origin: str | None = None
 
     @property
     def key(self) -> tuple[t.Any, ...]:
-        return (self.code, self.level, self.message, self.variable, self.value, self.accepted, self.mend)
+        return (self.code, self.level, self.message, self.variable, self.value, self.accepted, self.fix)
 
     def as_dict(self) -> dict[str, t.Any]:
-        return dataclasses.asdict(self)
+        return {**dataclasses.asdict(self), "mend": self.fix}
 
 
 class Findings:

@@ -40,7 +40,7 @@ def check_images(findings: Findings, hosts: Hosts, tiers: Tiers, locked: bool = 
                     variable=f"platform_images.{wanted}",
                     value="undefined",
                     accepted=REFERENCE_FORM,
-                    mend=f"Add {wanted} to platform_images." if images and not locked else LOCK_IMAGES,
+                    fix=f"Add {wanted} to platform_images." if images and not locked else LOCK_IMAGES,
                 )
         for name, reference in sorted(images.items()):
             if not reference:
@@ -48,8 +48,8 @@ def check_images(findings: Findings, hosts: Hosts, tiers: Tiers, locked: bool = 
             fields = {"variable": f"platform_images.{name}", "value": show(reference), "accepted": REFERENCE_FORM}
             image = parse_image(reference)
             if image is None:
-                mend = "Write the reference with the registry's host name, the image's name and its digest."
-                findings.add("IMAGE_FORMAT", f"platform_images.{name} is not a full image reference.", host, mend=mend, **fields)
+                fix = "Write the reference with the registry's host name, the image's name and its digest."
+                findings.add("IMAGE_FORMAT", f"platform_images.{name} is not a full image reference.", host, fix=fix, **fields)
                 continue
             if image.digest is None and values.get("platform_allow_unpinned_images") is not True:
                 tag = f"the tag {image.tag}" if image.tag else "no tag and no digest"
@@ -57,7 +57,7 @@ def check_images(findings: Findings, hosts: Hosts, tiers: Tiers, locked: bool = 
                     "IMAGE_UNPINNED",
                     f"platform_images.{name} has {tag}; what a tag names can change from one host to the next.",
                     host,
-                    mend="Look the digest up (docker buildx imagetools inspect, or skopeo inspect) and write name@sha256:...; "
+                    fix="Look the digest up (docker buildx imagetools inspect, or skopeo inspect) and write name@sha256:...; "
                     "for an experiment set platform_allow_unpinned_images: true.",
                     **fields,
                 )
@@ -94,7 +94,7 @@ def check_presence(findings: Findings, image: Image, reference: str, variable: s
             variable=variable,
             value=show(reference),
             accepted="an image that the hosts can pull",
-            mend=f"See that the name is right, and that docker_registry_logins has a login at {image.registry} if it wants one.",
+            fix=f"See that the name is right, and that docker_registry_logins has a login at {image.registry} if it wants one.",
         )
     if registry.found is None and (source.found is None or registry.reason):
         return
@@ -108,5 +108,5 @@ def check_presence(findings: Findings, image: Image, reference: str, variable: s
         variable=variable,
         value=show(reference),
         accepted="a digest that is in a source listed in registry_images, or already in the registry",
-        mend=f"Correct {variable}, or build and list the image in registry_images, or push it to {image.registry}.",
+        fix=f"Correct {variable}, or build and list the image in registry_images, or push it to {image.registry}.",
     )

@@ -79,5 +79,5 @@ def check_cluster(findings: Findings, api: Api, cluster: Cluster, apps: t.Sequen
         code = FORBIDDEN if error.code == FORBIDDEN else "KUBERNETES_UNREACHABLE"
         found = [(code, f"cannot be asked: {error}", "Check kubeconfig and context with: kubectl --context <context> version")]
     for code, text, advice in found:
-        fields = {"variable": f"platform_kubernetes.{cluster['name']}.context", "value": show(cluster["context"]), "mend": advice}
+        fields = {"variable": f"platform_kubernetes.{cluster['name']}.context", "value": show(cluster["context"]), "fix": advice}
         findings.add(code, f"The cluster {cluster['name']} {text}.", **fields)

@@ -102,7 +102,7 @@ def check_minio(findings: Findings, name: str, tier: Tier, members: t.Sequence[s
             variable="minio_drives",
             value=detail,
             accepted="the same number of drives on each node",
-            mend="Set minio_drives for the group minio and not for single hosts.",
+            fix="Set minio_drives for the group minio and not for single hosts.",
         )
         return
     drives = next(iter(known.values()))
@@ -118,7 +118,7 @@ def check_minio(findings: Findings, name: str, tier: Tier, members: t.Sequence[s
             variable="minio_drives",
             value=str(drives),
             accepted="nodes x drives that divide evenly into erasure sets of 4 to 16 drives, for example 4 x 2, 6 x 2 or 4 x 4",
-            mend="Change the number of drives a node (minio_drives) or of hosts in the group minio.",
+            fix="Change the number of drives a node (minio_drives) or of hosts in the group minio.",
         )
         return
     if plan.parity * 2 > plan.size or plan.parity < 1:
@@ -129,7 +129,7 @@ def check_minio(findings: Findings, name: str, tier: Tier, members: t.Sequence[s
             variable="minio_parity",
             value=str(plan.parity),
             accepted=f"1 to {plan.size // 2}; MinIO's default here is {default_parity(plan.size)}",
-            mend="Correct minio_parity, or leave it out.",
+            fix="Correct minio_parity, or leave it out.",
         )
         return
     arithmetic = f"EC:{plan.parity} over sets of {plan.size} drives"
@@ -144,7 +144,7 @@ def check_minio(findings: Findings, name: str, tier: Tier, members: t.Sequence[s
             variable="group minio",
             value=f"{len(members)} nodes x {drives} drives",
             accepted="nodes and parity with which writes go on without any one host, for example 4 nodes x 2 drives",
-            mend="Add hosts to the group minio so that a host holds a smaller part of each set, or raise minio_parity where it is set.",
+            fix="Add hosts to the group minio so that a host holds a smaller part of each set, or raise minio_parity where it is set.",
         )
         return
     if not several_zones(hosts):
@@ -163,7 +163,7 @@ def check_minio(findings: Findings, name: str, tier: Tier, members: t.Sequence[s
                 variable="platform_zone",
                 value=show(zone),
                 accepted=f"at most {quantity(plan.size - plan.write_quorum, 'drive')} of an erasure set in one zone",
-                mend=f"Spread the nodes evenly over three zones (for example 6 nodes x 2 drives), or move nodes out of zone {zone}.",
+                fix=f"Spread the nodes evenly over three zones (for example 6 nodes x 2 drives), or move nodes out of zone {zone}.",
             )
 
 
@@ -185,5 +185,5 @@ def check_access_keys(findings: Findings, hosts: Hosts) -> None:
                 variable=name,
                 value=show(value),
                 accepted="3 or more characters without '=', ',' and white space",
-                mend=f"Correct {name}.",
+                fix=f"Correct {name}.",
             )

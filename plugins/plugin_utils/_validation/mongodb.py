@@ -46,7 +46,7 @@ def check_mongodb(findings: Findings, name: str, tier: Tier, members: t.Sequence
                 variable="mongodb_votes",
                 value="1",
                 accepted="0 for a delayed member",
-                mend=f"Set mongodb_votes: 0 for {host}, and let another host vote in its place.",
+                fix=f"Set mongodb_votes: 0 for {host}, and let another host vote in its place.",
             )
     count = len(voters)
     if count >= tier.minimum and count % 2 == 0:
@@ -57,7 +57,7 @@ def check_mongodb(findings: Findings, name: str, tier: Tier, members: t.Sequence
             variable="mongodb_votes",
             value=show(voters),
             accepted="an odd number of voting members, 3 to 7",
-            mend="Add or remove a host of the group mongodb, or set mongodb_votes: 0 for one.",
+            fix="Add or remove a host of the group mongodb, or set mongodb_votes: 0 for one.",
         )
     if count < min(tier.minimum, len(members)):
         findings.add(
@@ -67,7 +67,7 @@ def check_mongodb(findings: Findings, name: str, tier: Tier, members: t.Sequence
             variable="mongodb_votes",
             value=show(voters),
             accepted=f"{tier.minimum} or more members that vote",
-            mend="Set mongodb_votes: 1 for more hosts, or accept the risk: platform_accept_risks: [MONGODB_TOO_FEW_MEMBERS].",
+            fix="Set mongodb_votes: 1 for more hosts, or accept the risk: platform_accept_risks: [MONGODB_TOO_FEW_MEMBERS].",
         )
     if count < tier.minimum or not several_zones(hosts):
         return
@@ -81,7 +81,7 @@ def check_mongodb(findings: Findings, name: str, tier: Tier, members: t.Sequence
                 variable="platform_zone",
                 value=show(zone),
                 accepted=f"at most {count - majority} voting members of mongodb in one zone",
-                mend=f"Move members of mongodb from zone {zone} to other zones.",
+                fix=f"Move members of mongodb from zone {zone} to other zones.",
             )
 
 
@@ -115,8 +115,8 @@ def _check_mongodb_set(findings: Findings, members: t.Sequence[str], voters: t.S
         problems.append((f"The members of MongoDB name different sets ({listing(names)}).", "mongodb_set_name", "one name for all", list(members)))
     for message, variable, accepted, concerned in problems:
         value = listing(sorted({show(hosts.get(host, {}).get(variable)) for host in concerned}))
-        mend = f"Correct {variable}, for the group mongodb or for single hosts."
-        findings.add("MONGODB_SET", message, concerned, variable=variable, value=value, accepted=accepted, mend=mend)
+        fix = f"Correct {variable}, for the group mongodb or for single hosts."
+        findings.add("MONGODB_SET", message, concerned, variable=variable, value=value, accepted=accepted, fix=fix)
     return not problems
 
 
@@ -131,7 +131,7 @@ def _check_mongodb_memory(findings: Findings, host: str, values: Values) -> None
             variable="mongodb_memory_limit",
             value=show(values.get("mongodb_memory_limit")),
             accepted=f"{MONGODB_LEAST}m or more, of which the cache takes at most {MONGODB_CACHE_PART:.0%}",
-            mend="Raise mongodb_memory_limit, and leave mongodb_cache_gb to its default.",
+            fix="Raise mongodb_memory_limit, and leave mongodb_cache_gb to its default.",
         )
 
 
@@ -161,5 +161,5 @@ def _check_mongodb_keys(findings: Findings, members: t.Sequence[str], hosts: Hos
             variable="mongodb_keyfile",
             value="<secret>",
             accepted="32 to 1024 random characters of the base64 set (A-Z a-z 0-9 + / =) without white space, or a list of such keys, the same on all members",
-            mend="Put a new key into the vault, for example from: openssl rand -base64 48",
+            fix="Put a new key into the vault, for example from: openssl rand -base64 48",
         )

@@ -29,7 +29,7 @@ def check_names(findings: Findings, hosts: Hosts, is_time_zone: t.Callable[[str]
                 variable="platform_domain",
                 value=show(domain),
                 accepted="a host name in lower case with at least one dot, for example platform.example.org",
-                mend="Set platform_domain to the name under which clients reach the platform.",
+                fix="Set platform_domain to the name under which clients reach the platform.",
             )
         zone = values.get("platform_time_zone")
         if isinstance(zone, str) and not is_time_zone(zone):
@@ -40,5 +40,5 @@ def check_names(findings: Findings, hosts: Hosts, is_time_zone: t.Callable[[str]
                 variable="platform_time_zone",
                 value=show(zone),
                 accepted="a name of the IANA data base, for example Etc/UTC or America/Sao_Paulo",
-                mend="Correct platform_time_zone; timedatectl list-timezones shows the names.",
+                fix="Correct platform_time_zone; timedatectl list-timezones shows the names.",
             )

@@ -49,7 +49,7 @@ def check_neo4j(findings: Findings, name: str, tier: Tier, members: t.Sequence[s
             variable="neo4j_edition",
             value=detail,
             accepted="the same edition on each member",
-            mend="Set neo4j_edition for the group neo4j and not for single hosts.",
+            fix="Set neo4j_edition for the group neo4j and not for single hosts.",
         )
         return
     for host in members:
@@ -86,7 +86,7 @@ def _check_direct_writers(findings: Findings, members: t.Sequence[str], hosts: H
                 # The tier has no options, so any are meant for a server outside and may hold its password.
                 value=show(uses["neo4j"], bool(uses["neo4j"])),
                 accepted="Neo4j without the outbox: one Community member, or an Enterprise cluster",
-                mend=f"Give Neo4j one writer: {'; '.join(steps)}. The steps are in roles/neo4j/README.md.",
+                fix=f"Give Neo4j one writer: {'; '.join(steps)}. The steps are in roles/neo4j/README.md.",
             )
 
 
@@ -101,7 +101,7 @@ def _check_neo4j_memory(findings: Findings, host: str, values: Values) -> None:
             variable="neo4j_memory_mib",
             value=f"{limit:.0f}",
             accepted=f"{heap + pages + NEO4J_OVERHEAD:.0f} or more",
-            mend="Raise neo4j_memory_mib and leave neo4j_heap_mib and neo4j_page_cache_mib to their defaults, or lower these.",
+            fix="Raise neo4j_memory_mib and leave neo4j_heap_mib and neo4j_page_cache_mib to their defaults, or lower these.",
         )
 
 
@@ -117,7 +117,7 @@ def _check_neo4j_community(findings: Findings, name: str, members: t.Sequence[st
                 variable=f"neo4j_settings.{key}",
                 value=show(settings[key] if isinstance(settings, t.Mapping) else None),
                 accepted="settings that Community knows",
-                mend=f"Remove {key}, or set neo4j_edition: enterprise (which needs a licence).",
+                fix=f"Remove {key}, or set neo4j_edition: enterprise (which needs a licence).",
             )
     if len(members) == 1:
         _neo4j_single(findings, name, members[0], hosts[members[0]])
@@ -131,7 +131,7 @@ def _check_neo4j_community(findings: Findings, name: str, members: t.Sequence[st
             variable="neo4j_applier",
             value="false",
             accepted="one Community member, or the outbox of the example API (groups api and mongodb)",
-            mend="Leave one host in the group neo4j, or use neo4j_edition: enterprise.",
+            fix="Leave one host in the group neo4j, or use neo4j_edition: enterprise.",
         )
     zones = zones_of(hosts, members)
     if len(zones) == 1 and len(next(iter(zones.values()))) == len(members) and several_zones(hosts):
@@ -150,7 +150,7 @@ def _neo4j_single(findings: Findings, name: str, host: str, values: Values) -> N
         variable=f"group {name}",
         value=show([host]),
         accepted="2 or more members" if outbox else "an Enterprise cluster",
-        mend="The plan announces each restart." if accepted else f"{'Add a host to the group neo4j' if outbox else 'Use Neo4j Enterprise'}, or {accept}",
+        fix="The plan announces each restart." if accepted else f"{'Add a host to the group neo4j' if outbox else 'Use Neo4j Enterprise'}, or {accept}",
     )
 
 
@@ -164,7 +164,7 @@ def _check_neo4j_enterprise(findings: Findings, name: str, members: t.Sequence[s
             variable="neo4j_accept_license",
             value=show(hosts[unlicensed[0]].get("neo4j_accept_license")),
             accepted="true, by whoever holds a licence",
-            mend="Set neo4j_accept_license: true if you have a licence of Neo4j Enterprise, or neo4j_edition: community.",
+            fix="Set neo4j_accept_license: true if you have a licence of Neo4j Enterprise, or neo4j_edition: community.",
         )
     count = len(members)
     if count < 3:
@@ -176,7 +176,7 @@ def _check_neo4j_enterprise(findings: Findings, name: str, members: t.Sequence[s
             variable=f"group {name}",
             value=show(list(members)),
             accepted="3 or more nodes",
-            mend="Add hosts to the group neo4j, or accept the risk: platform_accept_risks: [NEO4J_TOO_FEW_NODES].",
+            fix="Add hosts to the group neo4j, or accept the risk: platform_accept_risks: [NEO4J_TOO_FEW_NODES].",
         )
         return
     if not several_zones(hosts):
@@ -201,5 +201,5 @@ def _neo4j_zone(findings: Findings, members: t.Sequence[str], zone: str, why: st
         variable="platform_zone",
         value=show(zone),
         accepted=accepted,
-        mend="Spread the hosts of the group neo4j over the zones.",
+        fix="Spread the hosts of the group neo4j over the zones.",
     )

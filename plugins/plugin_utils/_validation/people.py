@@ -27,7 +27,7 @@ def check_people(findings: Findings, hosts: Hosts) -> None:
     for host, values in hosts.items():
         for variable, shown, accepted in problems(values):
             findings.add(
-                "VARIABLE_VALUE", f"{variable} is {shown}.", host, variable=variable, value=shown, accepted=accepted, mend="Correct it in the inventory."
+                "VARIABLE_VALUE", f"{variable} is {shown}.", host, variable=variable, value=shown, accepted=accepted, fix="Correct it in the inventory."
             )
 
 

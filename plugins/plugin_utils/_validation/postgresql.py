@@ -30,7 +30,7 @@ def check_postgresql(findings: Findings, name: str, tier: Tier, members: t.Seque
     for host in members:
         for variable, value, problem, accepted in wrong_settings(hosts.get(host, {}), hosts.get(members[0], {})):
             findings.add(
-                "POSTGRESQL_SETTING", problem, host, variable=variable, value=value, accepted=accepted, mend=f"Change {variable} where the inventory sets it."
+                "POSTGRESQL_SETTING", problem, host, variable=variable, value=value, accepted=accepted, fix=f"Change {variable} where the inventory sets it."
             )
 
 
@@ -39,12 +39,12 @@ def check_shape(findings: Findings, name: str, members: t.Sequence[str], hosts: 
     about = {"variable": f"group {name}", "value": show(list(members))}
     if count % 2 == 0:
         text = f"The cluster postgresql has {count} members, which survive no more losses than {count - 1}."
-        findings.add("POSTGRESQL_EVEN", text, members, **about, accepted="1, 3 or 5 members", mend=f"Add or remove one host of the group {name}.")
+        findings.add("POSTGRESQL_EVEN", text, members, **about, accepted="1, 3 or 5 members", fix=f"Add or remove one host of the group {name}.")
     slots = [BACKUP_SLOT, *map(slot_of, members)]
     for host in (host for host in members if slots.count(slot_of(host)) > 1):
         text = f"The replication slot of {host} would have the name {slot_of(host)}, which another member or the backups use."
         accepted = f"host names that differ in their letters and digits, other than {BACKUP_SLOT}"
-        findings.add("POSTGRESQL_SETTING", text, host, **about, accepted=accepted, mend=f"Rename {host} in the inventory.")
+        findings.add("POSTGRESQL_SETTING", text, host, **about, accepted=accepted, fix=f"Rename {host} in the inventory.")
     for zone, names in sorted(zones_of(hosts, members).items()) if count >= 3 and several_zones(hosts) else ():
         if count - len(names) < majority:
             findings.add(
@@ -54,7 +54,7 @@ def check_shape(findings: Findings, name: str, members: t.Sequence[str], hosts: 
                 variable="platform_zone",
                 value=show(zone),
                 accepted=f"at most {count - majority} members of postgresql in one zone",
-                mend=f"Move members of postgresql from zone {zone} to other zones.",
+                fix=f"Move members of postgresql from zone {zone} to other zones.",
             )
 
 

@@ -23,15 +23,15 @@ def unreachable(findings: Findings, host: str, values: Values, text: str) -> Non
     text = " ".join(str(text).split())
     lower = text.lower()
     if "permission denied" in lower or "authentication" in lower:
-        mend = f"Put the controller's public key into the authorized_keys of {user}, or correct ansible_user and ansible_ssh_private_key_file."
+        fix = f"Put the controller's public key into the authorized_keys of {user}, or correct ansible_user and ansible_ssh_private_key_file."
     elif "host key" in lower or "identification has changed" in lower:
-        mend = f"Compare the host's key with one you trust and add it to known_hosts (ssh-keyscan -p {port} {address})."
+        fix = f"Compare the host's key with one you trust and add it to known_hosts (ssh-keyscan -p {port} {address})."
     elif "resolve" in lower or "not known" in lower:
-        mend = f"Set ansible_host of {host} to an address, or make the name resolvable."
+        fix = f"Set ansible_host of {host} to an address, or make the name resolvable."
     elif "refused" in lower:
-        mend = f"Start the SSH server of {host}, or correct ansible_port."
+        fix = f"Start the SSH server of {host}, or correct ansible_port."
     else:
-        mend = f"Check that {host} is up and that the controller gets through to port {port}: ssh -p {port} {address}."
+        fix = f"Check that {host} is up and that the controller gets through to port {port}: ssh -p {port} {address}."
     findings.add(
         "HOST_UNREACHABLE",
         f"{host} cannot be reached as {user} at {address}, port {port}: {text or 'no reason given'}",
@@ -39,7 +39,7 @@ def unreachable(findings: Findings, host: str, values: Values, text: str) -> Non
         variable="ansible_host",
         value=f"{address}:{port}",
         accepted="a host that answers SSH with public key authentication",
-        mend=mend,
+        fix=fix,
     )
 
 
@@ -63,7 +63,7 @@ def check_preflight_result(findings: Findings, host: str, values: Values, result
                 variable="ansible_become",
                 value="true",
                 accepted="a user that may become root",
-                mend="Give the user passwordless sudo, or put ansible_become_password into the vault.",
+                fix="Give the user passwordless sudo, or put ansible_become_password into the vault.",
             )
             return
         findings.add(
@@ -73,5 +73,5 @@ def check_preflight_result(findings: Findings, host: str, values: Values, result
             variable="ansible_python_interpreter",
             value=show(values.get("ansible_python_interpreter", "/usr/bin/python3")),
             accepted="Python 3.9 or newer",
-            mend="Install python3 on the host, or set ansible_python_interpreter.",
+            fix="Install python3 on the host, or set ansible_python_interpreter.",
         )

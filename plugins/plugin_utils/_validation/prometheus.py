@@ -97,7 +97,7 @@ def check_prometheus(findings: Findings, name: str, tier: Tier, members: t.Seque
     for host in members:
         for problem in problems(hosts[host]):
             variable, value, accepted = problem.variable, problem.value, problem.accepted
-            findings.add("VARIABLE_VALUE", f"{variable} is {value}.", host, variable=variable, value=value, accepted=accepted, mend=f"Change {variable}.")
+            findings.add("VARIABLE_VALUE", f"{variable} is {value}.", host, variable=variable, value=value, accepted=accepted, fix=f"Change {variable}.")
 
 
 def check_monitored_names(findings: Findings, hosts: Hosts, catalog: t.Mapping[str, Entry]) -> None:
@@ -107,5 +107,5 @@ def check_monitored_names(findings: Findings, hosts: Hosts, catalog: t.Mapping[s
         for variable, names in known.items():
             given = values.get(variable)
             if unknown := [str(name) for name in given if name not in names] if isinstance(given, list | t.Mapping) else []:
-                fields = {"variable": variable, "value": show(unknown), "accepted": ", ".join(names) or "no name", "mend": f"Correct {variable}."}
+                fields = {"variable": variable, "value": show(unknown), "accepted": ", ".join(names) or "no name", "fix": f"Correct {variable}."}
                 findings.add("VARIABLE_VALUE", f"{variable} names {', '.join(unknown)}, which the platform does not monitor.", host, **fields)

@@ -34,7 +34,7 @@ def check_redis(findings: Findings, name: str, tier: Tier, members: t.Sequence[s
             variable=f"group {name}",
             value=show(list(members)),
             accepted="an odd number, 3 or more",
-            mend="Add or remove one host of the group redis.",
+            fix="Add or remove one host of the group redis.",
         )
     if count < tier.minimum:
         return
@@ -50,7 +50,7 @@ def check_redis(findings: Findings, name: str, tier: Tier, members: t.Sequence[s
                 variable="platform_zone",
                 value=show(zone),
                 accepted=f"at most {count - majority} members of redis in one zone",
-                mend=f"Move members of redis from zone {zone} to other zones.",
+                fix=f"Move members of redis from zone {zone} to other zones.",
             )
 
 
@@ -67,5 +67,5 @@ def _check_redis_memory(findings: Findings, host: str, values: Values) -> None:
                 variable=variable,
                 value=show(values.get(variable)),
                 accepted=f"up to {limit * REDIS_DATA_PART:.0f}mb, {REDIS_DATA_PART:.0%} of redis_{server}_memory_limit, and not 0",
-                mend=f"Raise redis_{server}_memory_limit, or lower {variable}.",
+                fix=f"Raise redis_{server}_memory_limit, or lower {variable}.",
             )

@@ -30,5 +30,5 @@ def check_registry(findings: Findings, name: str, tier: Tier, members: t.Sequenc
                 variable="platform_registry",
                 value=show(value),
                 accepted="a host and a port, such as registry.example.org:5000",
-                mend=f"Add the port to platform_registry, or remove the group {tier.group} if the registry runs elsewhere.",
+                fix=f"Add the port to platform_registry, or remove the group {tier.group} if the registry runs elsewhere.",
             )

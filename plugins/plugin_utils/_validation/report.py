@@ -35,7 +35,7 @@ def report(findings: t.Sequence[Finding], every_host: t.Collection[str] = (), ti
             hosts = " on all hosts" if len(every_host) > 1 and set(finding.hosts) == set(every_host) else " on " + ", ".join(finding.hosts)
         risk = ", risk accepted" if finding.accepted_risk else ""
         lines += ["", f"{finding.level.upper()} {finding.code}{hosts}{risk}", f"  problem:  {finding.message}"]
-        rows = {"variable": finding.variable, "file": finding.origin, "value": finding.value, "accepted": finding.accepted, "to fix": finding.mend}
+        rows = {"variable": finding.variable, "file": finding.origin, "value": finding.value, "accepted": finding.accepted, "to fix": finding.fix}
         for label, text in rows.items():
             if text:
                 lines.append(f"  {label + ':':<9} {text}")

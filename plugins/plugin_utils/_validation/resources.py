@@ -48,7 +48,7 @@ def check_ports(findings: Findings, hosts: Hosts, tiers: Tiers) -> None:
                 variable=" or ".join(names) or f"group {tiers[port['tier']].group}",
                 value=str(port["port"]),
                 accepted="a port of its own for each tier on a host",
-                mend=f"Move one of the tiers to other hosts{', or set ' + ' or '.join(names) + ' to a free port' if names else ''}.",
+                fix=f"Move one of the tiers to other hosts{', or set ' + ' or '.join(names) + ' to a free port' if names else ''}.",
             )
 
 

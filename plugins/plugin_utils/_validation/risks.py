@@ -33,7 +33,7 @@ def check_risks(findings: Findings, hosts: Hosts, tiers: Tiers) -> None:
             variable="platform_accept_risks",
             value=show(name),
             accepted=", ".join(acceptable),
-            mend=f"Did you mean {guess}?" if guess else f"Remove {name}.",
+            fix=f"Did you mean {guess}?" if guess else f"Remove {name}.",
         )
 
 

@@ -93,5 +93,5 @@ def check_secret_templates(
                 variable=name,
                 value="<secret>",
                 accepted="a value without two opening braces, or a brace before % or #; a value marked !unsafe; or a template of defined variables",
-                mend=f"Write `{name}: !unsafe '<the value>'`, or encrypt the value by itself (ansible-vault encrypt_string).",
+                fix=f"Write `{name}: !unsafe '<the value>'`, or encrypt the value by itself (ansible-vault encrypt_string).",
             )

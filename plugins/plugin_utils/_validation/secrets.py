@@ -121,7 +121,7 @@ def missing_secret(findings: Findings, name: str, hosts: t.Iterable[str]) -> Non
         variable=name,
         value="undefined",
         accepted=f"a random value of {minimum_length(name)} or more characters",
-        mend=f"Add {name} to group_vars/all/vault.yml (ansible-vault edit); if there is no vault yet, {MAKE_SECRET}.",
+        fix=f"Add {name} to group_vars/all/vault.yml (ansible-vault edit); if there is no vault yet, {MAKE_SECRET}.",
     )
 
 
@@ -137,10 +137,10 @@ def check_secrets(findings: Findings, hosts: Hosts, secrets: t.Iterable[str], ow
                 "variable": name,
                 "value": show(value, True),
                 "accepted": f"{minimum_length(name)} or more random characters without white space",
-                "mend": f"Put a new value into the vault, for example from: openssl rand -base64 {max(24, minimum_length(name))}",
+                "fix": f"Put a new value into the vault, for example from: openssl rand -base64 {max(24, minimum_length(name))}",
             }
             if value.startswith(SOPS_PREFIX):
-                fields["mend"] = "In ansible.cfg, set vars_plugins_enabled = host_group_vars, community.sops.sops, in this order."
+                fields["fix"] = "In ansible.cfg, set vars_plugins_enabled = host_group_vars, community.sops.sops, in this order."
                 findings.add("SECRET_FORMAT", f"The secret {name} is still encrypted with SOPS.", host, **fields)
             elif any(character.isspace() or not character.isprintable() for character in value):
                 where = "begins or ends with white space" if value != value.strip() else "has white space or control characters in it"
@@ -161,5 +161,5 @@ def check_secrets(findings: Findings, hosts: Hosts, secrets: t.Iterable[str], ow
                 variable=", ".join([first, *others]),
                 value=show(value, True),
                 accepted="a value of its own for each secret",
-                mend=f"Put new values for {listing(others)} into the vault.",
+                fix=f"Put new values for {listing(others)} into the vault.",
             )

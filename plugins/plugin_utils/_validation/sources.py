@@ -27,7 +27,7 @@ def check_sources(findings: Findings, unparsed: t.Iterable[str]) -> None:
             variable="inventory",
             value=show(source),
             accepted="a file that Ansible reads as an inventory",
-            mend="Correct the file (Ansible's warning above says what is wrong), or move it out of the inventory.",
+            fix="Correct the file (Ansible's warning above says what is wrong), or move it out of the inventory.",
         )
 
 
@@ -41,5 +41,5 @@ def check_host_names(findings: Findings, everybody: t.Iterable[str], managed: t.
                 variable="inventory_hostname",
                 value=ascii(host),
                 accepted="letters, digits, dots, hyphens and underscores",
-                mend="Save the file as UTF-8 without a byte order mark." if marked else "Rename the host, and put its address into ansible_host.",
+                fix="Save the file as UTF-8 without a byte order mark." if marked else "Rename the host, and put its address into ansible_host.",
             )

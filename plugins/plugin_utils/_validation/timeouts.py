@@ -23,7 +23,7 @@ ACCEPTED = {
 }
 
 
-def check_patience(findings: Findings, hosts: Hosts) -> None:
+def check_timeouts(findings: Findings, hosts: Hosts) -> None:
     for host, values in hosts.items():
         deadline = number(values.get("rollout_gate_deadline"), 3600)
         for name, (least, most) in ACCEPTED.items():
@@ -38,5 +38,5 @@ def check_patience(findings: Findings, hosts: Hosts) -> None:
                     variable=name,
                     value=show(values[name]),
                     accepted=f"{least:g} to {most:g} seconds" + f", and less than rollout_gate_deadline, {deadline:g}" * proof,
-                    mend=f"Change {name} where the inventory or the command line sets it.",
+                    fix=f"Change {name} where the inventory or the command line sets it.",
                 )

@@ -104,7 +104,7 @@ def check_value(findings: Findings, host: str, name: str, value: t.Any, spec: t.
     """One variable against its entry in an argument spec; all that is wrong inside it is reported. Returns the value in its type."""
     hidden = secret or bool(spec.get("no_log")) or has_nested_secret(spec)
     kind = spec.get("type", "str")
-    fields = {"variable": name, "value": show(value, hidden), "accepted": accepted_by(spec), "mend": f"Change {name} where the inventory sets it."}
+    fields = {"variable": name, "value": show(value, hidden), "accepted": accepted_by(spec), "fix": f"Change {name} where the inventory sets it."}
     if value is None:
         if spec.get("required"):
             findings.add("VARIABLE_MISSING", f"{name} is empty (null).", host, **fields)
@@ -137,7 +137,7 @@ def check_format(findings: Findings, host: str, option: Option, value: t.Any, se
         refused.append((value, "a text: put the value in quotes, or YAML reads it as a number or a boolean"))
     for part, accepted in refused:
         message = f"{name} does not have the accepted form." if hidden else f"{name} {'is' if part is value else 'has'} {show(part)}."
-        findings.add("VARIABLE_VALUE", message, host, variable=name, value=show(part, hidden), accepted=accepted, mend=f"Change {name} where it is set.")
+        findings.add("VARIABLE_VALUE", message, host, variable=name, value=show(part, hidden), accepted=accepted, fix=f"Change {name} where it is set.")
     return option.converted(value)
 
 
@@ -169,7 +169,7 @@ def check_role_variables(
                     variable=name,
                     value="undefined",
                     accepted=accepted_by(spec),
-                    mend=f"Set {name} in the inventory (group_vars/all, or for the group {role}).",
+                    fix=f"Set {name} in the inventory (group_vars/all, or for the group {role}).",
                 )
     return missing
 
@@ -185,11 +185,11 @@ def check_problems(findings: Findings, host: str, problems: t.Mapping[str, Templ
         if problem.undefined:
             wanted = listing(problem.undefined)
             message = f"{name} refers to {wanted}, which is not defined."
-            mend = f"Define {wanted} for this host, or change {name}."
+            fix = f"Define {wanted} for this host, or change {name}."
         else:
             message = f"{name} cannot be resolved" + ("." if name in secrets else f": {problem.text}")
-            mend = f"Correct the template of {name}."
-        findings.add("VARIABLE_TEMPLATE", message, host, variable=name, value="<cannot be resolved>", accepted="a value that can be resolved", mend=mend)
+            fix = f"Correct the template of {name}."
+        findings.add("VARIABLE_TEMPLATE", message, host, variable=name, value="<cannot be resolved>", accepted="a value that can be resolved", fix=fix)
 
 
 def check_unknown(
@@ -212,7 +212,7 @@ def check_unknown(
                 variable=name,
                 value=show_value(name),
                 accepted=guess or "a variable of a role's meta/argument_specs.yml",
-                mend=f"Rename {name} to {guess}, or remove it." if guess else f"Remove {name}, or give it a name without a role's prefix.",
+                fix=f"Rename {name} to {guess}, or remove it." if guess else f"Remove {name}, or give it a name without a role's prefix.",
             )
         elif "_" in name and len(name) >= 8:
             near = difflib.get_close_matches(name, by_initial.get(name[:1], ()), n=1, cutoff=0.9)
@@ -224,5 +224,5 @@ def check_unknown(
                     variable=name,
                     value=show_value(name),
                     accepted=near[0],
-                    mend=f"Rename {name} to {near[0]}, or choose a name that is less alike.",
+                    fix=f"Rename {name} to {near[0]}, or choose a name that is less alike.",
                 )

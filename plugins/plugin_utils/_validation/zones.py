@@ -39,7 +39,7 @@ def check_zones(findings: Findings, hosts: Hosts) -> None:
             variable="platform_zone",
             value="undefined",
             accepted="a zone for every host, or for none",
-            mend="Set platform_zone for the hosts named.",
+            fix="Set platform_zone for the hosts named.",
         )
     for host in with_zone:
         values = hosts[host]
@@ -53,5 +53,5 @@ def check_zones(findings: Findings, hosts: Hosts) -> None:
                 variable="platform_zone",
                 value=show(values["platform_zone"]),
                 accepted="one of " + ", ".join(names),
-                mend=f"Correct platform_zone of {host}, or add the zone to platform_zones.",
+                fix=f"Correct platform_zone of {host}, or add the zone to platform_zones.",
             )

@@ -191,7 +191,7 @@ def test_all_missing_packages_come_in_one_finding(tmp_path: pathlib.Path) -> Non
     findings = Findings()
     check_packages(findings, [str(tmp_path)])
     (finding,) = findings.sorted()
-    assert str(finding.mend).endswith("install not-installed 'pytest>=999' && sudo apt install no-program && ansible-galaxy collection install no.such")
+    assert str(finding.fix).endswith("install not-installed 'pytest>=999' && sudo apt install no-program && ansible-galaxy collection install no.such")
 
 
 def test_the_execution_environment_has_what_the_roles_need() -> None:

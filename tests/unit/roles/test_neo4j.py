@@ -82,12 +82,12 @@ def test_data_are_moved_aside_on_their_own_disk_once(tmp_path: pathlib.Path) -> 
 
 def test_members_that_are_new_are_settled_before_another_one_goes() -> None:
     """By what staging said: one has run for long, one was started by a run that was killed, one starts now, one is lost."""
-    proven = [{"set": "s", "release": "r"}]
+    known_good = [{"set": "s", "release": "r"}]
     told = {
-        "old": {"state": "changed", "current": "r", "proven": proven},
+        "old": {"state": "changed", "current": "r", "proven": known_good},
         "begun": {"state": "current", "current": "r", "proven": []},
         "started": {"state": "new", "current": "", "proven": []},
-        "emptied": {"state": "new", "current": "r", "proven": proven},
+        "emptied": {"state": "new", "current": "r", "proven": known_good},
         "lost": {"unreachable": True},
     }
     (task,) = yaml.safe_load((REPOSITORY / "roles/neo4j/tasks/settle_new.yml").read_text(encoding="utf-8"))

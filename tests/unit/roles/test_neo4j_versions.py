@@ -24,7 +24,7 @@ class Server:
 
 
 def test_the_kernel_tells_version_and_edition() -> None:
-    member = CommunityFetcher({}, "neo4j", None).look(t.cast(t.Any, Server()))
+    member = CommunityFetcher({}, "neo4j", None).poll(t.cast(t.Any, Server()))
     assert (member.version, member.edition, member.position) == ("2025.05.0", "community", 7)
     assert [row["edition"] for row in Server().query("neo4j", COMPONENTS)[0]] == ["community"]
 

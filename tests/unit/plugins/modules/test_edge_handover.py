@@ -198,7 +198,7 @@ def test_clients_may_leave_before_nginx_stops(docker: t.Callable[[], list[str]],
 
 
 def test_an_address_that_nobody_takes_comes_back(docker: t.Callable[[], list[str]], tmp_path: pathlib.Path, run_module: t.Any, monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(edge_handover, "PATIENCE", 0.3)
+    monkeypatch.setattr(edge_handover, "WAIT_TIMEOUT", 0.3)
     with socket.create_server(("127.0.0.1", 0)) as closed:
         port = closed.getsockname()[1]
     assert "No other host took 127.0.0.1" in left(run_module, tmp_path, "127.0.0.1", port)["msg"]

@@ -294,9 +294,9 @@ def test_a_set_with_an_arbiter(run_module, tmp_path):
             "required": False,
             **QUICK,
         }
-        well = run_module("mongodb_gate", phase="final", expect_version=cluster.members[2].version, **common)
-        assert well["verdict"] == "pass", well["msg"]
-        assert well["observed"]["members"]["data3"]["role"] == "arbiter"
+        is_healthy = run_module("mongodb_gate", phase="final", expect_version=cluster.members[2].version, **common)
+        assert is_healthy["verdict"] == "pass", is_healthy["msg"]
+        assert is_healthy["observed"]["members"]["data3"]["role"] == "arbiter"
         assert run_module("mongodb_gate", phase="before", target="data3", **common)["verdict"] == "pass"
         secondary = run_module("mongodb_gate", phase="before", target=name_of(cluster, cluster.secondaries[0]), **common)
         assert (secondary["verdict"], keys(secondary)) == ("fail", {"MDB_ARBITER"})

@@ -363,7 +363,7 @@ def seen(run_module: t.Callable[..., dict[str, t.Any]], tmp_path: pathlib.Path, 
             "a:1": replica_set.Node("a:1", initialised=True, writable=True, states={"a:1": 1, "b:1": state}),
             "b:1": replica_set.Node("b:1", problem=problem),
         }
-        monkeypatch.setattr(configure.MongodbSettings, "look", lambda self: nodes)
+        monkeypatch.setattr(configure.MongodbSettings, "poll", lambda self: nodes)
         (tmp_path / "keyfile").write_text("a-key")
         members = [{"host": host} for host in nodes]
         return run_module("mongodb_settings", set_name="rs", ca_file="ca", key_file=str(tmp_path / "keyfile"), members=members, **params)
@@ -372,7 +372,7 @@ def seen(run_module: t.Callable[..., dict[str, t.Any]], tmp_path: pathlib.Path, 
 
 
 def test_a_member_that_still_copies_its_data_is_no_fault_of_a_release(seen: t.Callable[..., dict[str, t.Any]], monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(configure.MongodbSettings, "settle_set", lambda self: self.wait_for_members())
+    monkeypatch.setattr(configure.MongodbSettings, "configure_set", lambda self: self.wait_for_members())
     said = seen(5, sync_timeout=0)
     assert (said["failed"], said["verdict"]) == (True, "unknown") and "b:1 is STARTUP2" in said["msg"], said
 
@@ -382,7 +382,7 @@ def test_a_member_that_is_away_gets_its_profiler_later(seen: t.Callable[..., dic
         assert host == "a:1"
         return {"was": 0}
 
-    monkeypatch.setattr(configure.MongodbSettings, "settle_set", lambda self: "a:1")
+    monkeypatch.setattr(configure.MongodbSettings, "configure_set", lambda self: "a:1")
     monkeypatch.setattr(configure.Servers, "command", command)
     said = seen(8, problem="does not answer", profilers=[{"database": "platform", "level": 1}])
     assert [action.partition(":")[0] for action in said["actions"]] == ["set_profiler platform on a"], said

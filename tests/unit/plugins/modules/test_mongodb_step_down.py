@@ -148,7 +148,7 @@ def test_a_dry_run_names_the_successor_and_changes_nothing(servers: Set):
 
 
 def test_nobody_is_caught_up(servers: Set, monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(drain, "PATIENCE", 3.0)
+    monkeypatch.setattr(drain, "WAIT_TIMEOUT", 3.0)
     old = servers.primary
     for member in servers.secondaries:
         member.fail("stopReplProducer")

@@ -170,7 +170,7 @@ def test_a_run_that_was_killed_after_the_failover_is_finished(platform: Platform
 
 
 def test_no_replica_that_would_do(platform: Platform, monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(drain, "PATIENCE", 2.0)
+    monkeypatch.setattr(drain, "WAIT_TIMEOUT", 2.0)
     old = platform.master("queue")
     for name in NAMES:
         if name != old:

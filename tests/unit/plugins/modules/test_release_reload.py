@@ -102,7 +102,7 @@ def test_an_edit_on_the_host_is_undone(host):
 
 def test_an_idle_run_may_skip_a_reloaded_member_unless_its_files_were_edited(host, tmp_path):
     host.roll("second")
-    host.call("prove", set="1")
+    host.call("record_known_good", set="1")
     converged = Converged(host, str(host.root), str(tmp_path / "state"))
     assert converged.member("api")
     (host.root / "api/loaded/config/server/routes.conf").unlink()

@@ -109,7 +109,7 @@ class Host:
                 return 1, "", "the name is in use"
             release = os.path.basename(folder)
             if self.containers.get(project, {}).get("release") != release:
-                well = "bad" not in pathlib.Path(folder, "compose.yml").read_text()
+                is_healthy = "bad" not in pathlib.Path(folder, "compose.yml").read_text()
                 if project in self.containers:
                     # The new one is made before the old one goes.
                     self.containers[REPLACES + project] = {"release": release, "well": False, "port": "none yet", "started": None}
@@ -117,7 +117,7 @@ class Host:
                     del self.containers[project]
                     self.step()
                     del self.containers[REPLACES + project]
-                self.containers[project] = {"release": release, "well": well, "port": environment.get("SLOT_PORT"), "started": self.now()}
+                self.containers[project] = {"release": release, "well": is_healthy, "port": environment.get("SLOT_PORT"), "started": self.now()}
         if command == "exec":
             live = (self.root / "api/live/tls.crt").read_text()
             if words[-1] == "check":
@@ -278,8 +278,8 @@ def test_releases_of_proven_sets_are_kept(host: Host):
         host.roll(f"release {number}", keep_releases=0)
         names.append(next(iter(running(host).values())))
         if number < 2:
-            assert host.call("prove", set=f"s{number}")["changed"]
-            assert not host.call("prove", set=f"s{number}")["changed"]
+            assert host.call("record_known_good", set=f"s{number}")["changed"]
+            assert not host.call("record_known_good", set=f"s{number}")["changed"]
     host.call("activate", keep_releases=0)
     assert [entry["release"] for entry in host.stage("release 5")["proven"]] == [names[1], names[0]]
     host.roll("release 6", keep_releases=0)
@@ -298,8 +298,8 @@ def test_a_renewed_certificate_takes_the_place_of_the_one_before_it_in_its_set(h
         releases.append(next(iter(running(host).values())))
         if number == 3:
             shutil.rmtree(host.root / "api/releases" / releases[2])
-        proven = host.call("prove", set=f"s{number}")["proven"]
-        assert {entry["set"]: releases.index(entry["release"]) for entry in proven} == expected[number]
+        known_good = host.call("record_known_good", set=f"s{number}")["proven"]
+        assert {entry["set"]: releases.index(entry["release"]) for entry in known_good} == expected[number]
 
 
 def test_images_go_with_the_last_release_that_has_them(host: Host):
@@ -315,10 +315,10 @@ def test_a_member_that_was_never_staged_is_new(host: Host):
 def test_a_member_tells_which_server_a_proven_release_has(host: Host):
     # A way back asks whether that server can start on the data.
     host.roll("one", images=["mongodb@sha256:1"])
-    host.call("prove", set="s1")
-    assert [proven["version"] for proven in host.call("report")["proven"]] == ["8.0.4"]
+    host.call("record_known_good", set="s1")
+    assert [known_good["version"] for known_good in host.call("report")["proven"]] == ["8.0.4"]
     host.images.clear()
-    assert [proven["version"] for proven in host.call("report")["proven"]] == [""]
+    assert [known_good["version"] for known_good in host.call("report")["proven"]] == [""]
 
 
 @pytest.mark.parametrize("content", ["one", "two"])
@@ -368,7 +368,7 @@ def test_live_files_that_a_server_refuses_are_taken_back_before_it_reads_them(ho
 def test_what_happened_is_in_the_journal(host: Host):
     host.roll("one")
     host.roll("two")
-    host.call("prove", set="s1")
+    host.call("record_known_good", set="s1")
     assert host.call("revert")["changed"]
     events = [json.loads(line) for line in (host.root / "journal/journal.jsonl").read_text().splitlines()]
     assert [event["event"] for event in events] == ["activating", "activated", "activating", "activated", "retired", "proven", "reverted"]

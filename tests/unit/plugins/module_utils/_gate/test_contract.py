@@ -12,10 +12,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract, module
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import Dials, Evaluation, Question, Reason
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import Evaluation, Question, Reason, Timing
 
 QUESTION = Question(phase="after", target="data1")
-DIALS = Dials(successes=3, failures=2, interval=2, min_healthy_time=5, healthy_deadline=60, progress_deadline=120, hard_deadline=600)
+DIALS = Timing(successes=3, failures=2, interval=2, min_healthy_time=5, healthy_deadline=60, progress_deadline=120, hard_deadline=600)
 
 
 def finding(verdict: str, code: str = "X", forceable: bool = False) -> Evaluation:
@@ -36,8 +36,8 @@ class World:
         assert seconds > 0
         self.now += seconds
 
-    def ask(self, dials=DIALS, question=QUESTION):
-        return contract.wait_for(self.fetch, lambda snapshot, _question, _earlier: snapshot, question, dials, lambda: self.now, self.sleep)
+    def ask(self, timing=DIALS, question=QUESTION):
+        return contract.wait_for(self.fetch, lambda snapshot, _question, _earlier: snapshot, question, timing, lambda: self.now, self.sleep)
 
 
 @pytest.mark.parametrize(
@@ -70,7 +70,7 @@ def test_a_healthy_system_is_looked_at_no_more_often_than_said():
 
 def test_the_end_of_a_wait_is_seen_soon():
     world = World(lambda now: finding("pass" if now >= 40 else "wait"))
-    outcome = world.ask(Dials(successes=1, min_healthy_time=0, healthy_deadline=60, progress_deadline=60, hard_deadline=60))
+    outcome = world.ask(Timing(successes=1, min_healthy_time=0, healthy_deadline=60, progress_deadline=60, hard_deadline=60))
     assert outcome.verdict == "pass"
     assert 40 <= outcome.elapsed <= 40.25
 
@@ -169,7 +169,7 @@ def test_no_policy_turns_unknown_into_pass(policy, baseline, forceable, others):
     + [({"healthy_deadline": 3}, "healthy_deadline"), ({"hard_deadline": 10}, "hard_deadline")],
 )
 def test_bad_dials_are_named(change, name):
-    problems = Dials(**change).problems()
+    problems = Timing(**change).problems()
     assert problems and name in problems[0] and "accepted" in problems[0]
 
 
@@ -179,8 +179,8 @@ def test_bad_dials_are_named(change, name):
 )
 def test_who_is_patient_has_later_deadlines_too(asked, later):
     params = {name: option.get("default") for name, option in module.OPTIONS.items()}
-    dials = module.dials_of({**params, **asked})
-    assert (dials.progress_deadline, dials.hard_deadline) == later
+    timing = module.dials_of({**params, **asked})
+    assert (timing.progress_deadline, timing.hard_deadline) == later
     with pytest.raises(module.GateError, match="rise in this order"):
         module.dials_of({**params, **asked, "progress_deadline": 200})
 

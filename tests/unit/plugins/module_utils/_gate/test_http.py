@@ -15,27 +15,27 @@ from hypothesis import strategies as st
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import https
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract, http
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import Earlier, Question
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.http import Keys, Limits, Look, Snapshot, Through
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.http import Keys, Limits, Poll, Snapshot, Through
 
-READY = Look(status=200, seconds=0.01, version="1.4.2", started=2000.0, dependencies={"minio": ("up", True), "redis": ("up", False)})
+READY = Poll(status=200, seconds=0.01, version="1.4.2", started=2000.0, dependencies={"minio": ("up", True), "redis": ("up", False)})
 HEALTHY = Snapshot({"app1": READY, "app2": READY, "app3": READY})
 VERSION = {"expect_version": "1.4.2"}
 
 
-def but(look: Look = READY, **change) -> Look:
-    return dataclasses.replace(look, **change)
+def but(poll: Poll = READY, **change) -> Poll:
+    return dataclasses.replace(poll, **change)
 
 
-def unseen(problem: str) -> Look:
-    return Look(problem=problem, error=problem)
+def unseen(problem: str) -> Poll:
+    return Poll(problem=problem, error=problem)
 
 
-def cluster(**members: Look) -> Snapshot:
+def cluster(**members: Poll) -> Snapshot:
     return Snapshot({**HEALTHY.members, **members})
 
 
-def through(*looks: Look, served=None) -> Snapshot:
-    return Snapshot(HEALTHY.members, Through(looks, served))
+def through(*polls: Poll, served=None) -> Snapshot:
+    return Snapshot(HEALTHY.members, Through(polls, served))
 
 
 def ask(snapshot: Snapshot, phase: str, limits: Limits = Limits(), **question) -> contract.Evaluation:  # noqa: B008 - frozen
@@ -152,13 +152,13 @@ PHASES = st.sampled_from(contract.PHASES)
 ASKED = {"expect_version": "1.4.2", "not_before": 1000.0}
 
 
-def healthy(look: Look) -> bool:
-    return not http.member_reasons("", look, Limits())
+def healthy(poll: Poll) -> bool:
+    return not http.member_reasons("", poll, Limits())
 
 
 @given(snapshot=CLUSTERS, needed=st.integers(1, 5))
 def test_before_never_passes_below_what_must_remain(snapshot, needed):
-    remaining = sum(healthy(look) for name, look in snapshot.members.items() if name != "app1")
+    remaining = sum(healthy(poll) for name, poll in snapshot.members.items() if name != "app1")
     assert (ask(snapshot, "before", Limits(min_available=needed)).verdict == "pass") == (remaining >= needed)
 
 
@@ -190,16 +190,16 @@ def answer(body: object = None, **headers: str) -> https.Answer:
 
 
 def test_an_answer_of_the_reference_app():
-    look = http.look_of(answer(BODY), Keys(started="started"))
-    assert look == Look(200, 0.01, version="1.4.2", started=2000.0, dependencies={"minio": ("up", True), "redis": ("down", True)})
+    poll = http.poll_of(answer(BODY), Keys(started="started"))
+    assert poll == Poll(200, 0.01, version="1.4.2", started=2000.0, dependencies={"minio": ("up", True), "redis": ("down", True)})
 
 
 def test_a_header_and_a_dotted_way():
-    look = http.look_of(answer({"build": {"at": 12.5}}, **{"x-version": "7"}), Keys(version_header="X-Version", started="build.at"))
-    assert (look.version, look.started) == ("7", 12.5)
+    poll = http.poll_of(answer({"build": {"at": 12.5}}, **{"x-version": "7"}), Keys(version_header="X-Version", started="build.at"))
+    assert (poll.version, poll.started) == ("7", 12.5)
 
 
 @pytest.mark.parametrize("body", [b"", b"ok", b"[1]", b'{"version": 3, "dependencies": [], "started": "yesterday"}', b'{"started": NaN}', b"\xff\xfe"])
 def test_an_answer_that_tells_nothing(body):
-    look = http.look_of(https.Answer(200, {}, body), Keys(started="started"))
-    assert (look.version, look.started, look.dependencies) == ("", None, None)
+    poll = http.poll_of(https.Answer(200, {}, body), Keys(started="started"))
+    assert (poll.version, poll.started, poll.dependencies) == ("", None, None)

@@ -307,6 +307,6 @@ def test_looks_are_a_scrape_apart(monkeypatch):
         place, "", https.tls_context(None), 1, {}, LABELS, "instance", "up", limits, lambda: now[0], lambda seconds: now.append(now.pop() + seconds)
     )
     monkeypatch.setattr(fetcher, "query", lambda _client, _query, moment: asked.append(moment) or Series())
-    assert [fetcher.fetch().time for _look in range(3)] == [NOW, NOW + 5, NOW + 10]
+    assert [fetcher.fetch().time for _poll in range(3)] == [NOW, NOW + 5, NOW + 10]
     now[0] += 60
     assert fetcher.fetch().time == NOW + 70

@@ -55,7 +55,7 @@ IF_INET6 = "00000000000000000000000000000001 01 80 10 80       lo\n20010db800000
 
 def codes(findings: list[checks.Finding]) -> list[str]:
     for finding in findings:
-        assert set(finding) == {"code", "level", "message", "variable", "value", "accepted", "mend"}
+        assert set(finding) == {"code", "level", "message", "variable", "value", "accepted", "fix", "mend"}
         assert all(finding.values())
     return [finding["code"] for finding in findings]
 
@@ -72,7 +72,7 @@ def codes(findings: list[checks.Finding]) -> list[str]:
     ],
 )
 def test_operating_system(text: str, expected: list[str]) -> None:
-    findings = checks.judge_os(host_facts.parse_os_release(text), checks.SUPPORTED)
+    findings = checks.check_os(host_facts.parse_os_release(text), checks.SUPPORTED)
     assert codes(findings) == expected
     if findings:
         assert findings[0]["accepted"] == "debian 13"
@@ -90,7 +90,7 @@ def test_operating_system(text: str, expected: list[str]) -> None:
     ],
 )
 def test_machine(architecture: str, python: tuple[int, ...], init: str, expected: list[str]) -> None:
-    assert codes(checks.judge_machine(architecture, python, init)) == expected
+    assert codes(checks.check_machine(architecture, python, init)) == expected
 
 
 @pytest.mark.parametrize(
@@ -103,7 +103,7 @@ def test_machine(architecture: str, python: tuple[int, ...], init: str, expected
     ],
 )
 def test_processor(architecture: str, flags: list[str], tiers: list[str], expected: list[str]) -> None:
-    assert codes(checks.judge_processor(architecture, flags, tiers)) == expected
+    assert codes(checks.check_processor(architecture, flags, tiers)) == expected
 
 
 @pytest.mark.skipif(sys.byteorder != "little", reason="recorded on a little-endian machine")
@@ -116,11 +116,11 @@ def test_listeners() -> None:
 def test_addresses() -> None:
     own = host_facts.parse_local_addresses(FIB_TRIE, IF_INET6)
     assert own == {"192.0.2.31", "127.0.0.1", "::1", "2001:db8::1"}
-    assert codes(checks.judge_address("192.0.2.31", own)) == []
-    assert codes(checks.judge_address("2001:0db8::1", own)) == []
-    assert codes(checks.judge_address("192.0.2.255", own)) == ["ADDRESS_NOT_ON_HOST"]
-    assert codes(checks.judge_address("data1.example.org", own)) == []
-    assert codes(checks.judge_address(None, own)) == []
+    assert codes(checks.check_address("192.0.2.31", own)) == []
+    assert codes(checks.check_address("2001:0db8::1", own)) == []
+    assert codes(checks.check_address("192.0.2.255", own)) == ["ADDRESS_NOT_ON_HOST"]
+    assert codes(checks.check_address("data1.example.org", own)) == []
+    assert codes(checks.check_address(None, own)) == []
 
 
 def test_meminfo() -> None:
@@ -187,7 +187,7 @@ def test_ports(
     containers: list[host_facts.Container] | None,
     text: str | None,
 ) -> None:
-    findings = checks.judge_ports([port], [listener] if listener else [], {1: holder} if holder else {}, containers)
+    findings = checks.check_ports([port], [listener] if listener else [], {1: holder} if holder else {}, containers)
     assert codes(findings) == (["PORT_TAKEN"] if text else [])
     if text:
         assert text in findings[0]["message"] and findings[0]["value"] == str(port["port"])
@@ -206,7 +206,7 @@ def test_ports(
 )
 def test_tiers_without_their_group(groups: list[str] | None, running: list[str | None] | None, left: list[str]) -> None:
     containers = running and [host_facts.Container("1", "name", tier) for tier in running]
-    findings = checks.judge_left(groups, containers)
+    findings = checks.check_left(groups, containers)
     assert codes(findings) == ["TIER_LEFT"] * len(left)
     assert [finding["variable"] for finding in findings] == [f"group {tier}" for tier in left]
 
@@ -214,18 +214,18 @@ def test_tiers_without_their_group(groups: list[str] | None, running: list[str |
 def test_a_tier_from_outside_can_be_left_and_an_application_cannot() -> None:
     labels = [{"novacorrente.tier": "cache"}, {"novacorrente.tier": "api", "novacorrente.app": "api"}, {"novacorrente.tier": "redis"}]
     containers = host_facts.parse_containers(json.dumps([{"Id": OUTER, "Labels": each} for each in labels]))
-    assert [finding["variable"] for finding in checks.judge_left([], containers, ["api", "cache"])] == ["group cache"]
+    assert [finding["variable"] for finding in checks.check_left([], containers, ["api", "cache"])] == ["group cache"]
 
 
 @pytest.mark.parametrize(("processes", "found"), [(["memcached"], []), (None, ["PORT_TAKEN"])])
 def test_a_process_that_the_descriptor_names_may_hold_its_port(processes, found) -> None:
-    assert codes(checks.judge_ports([{**MINIO, "processes": processes}], [ANY], {1: host_facts.Holder(812, "memcached")}, None)) == found
+    assert codes(checks.check_ports([{**MINIO, "processes": processes}], [ANY], {1: host_facts.Holder(812, "memcached")}, None)) == found
 
 
 def test_how_to_free_a_port() -> None:
-    unit = checks.judge_ports([MINIO], [ANY], {1: host_facts.Holder(812, "nginx", "nginx.service")}, None)[0]
+    unit = checks.check_ports([MINIO], [ANY], {1: host_facts.Holder(812, "nginx", "nginx.service")}, None)[0]
     assert "systemctl disable --now nginx.service" in unit["mend"]
-    process = checks.judge_ports([MINIO], [ANY], {1: host_facts.Holder(812, "python3")}, None)[0]
+    process = checks.check_ports([MINIO], [ANY], {1: host_facts.Holder(812, "python3")}, None)[0]
     assert "minio_port" in process["mend"]
 
 
@@ -279,7 +279,7 @@ def test_the_engine_is_asked(tmp_path: pathlib.Path) -> None:
     ],
 )
 def test_disk(spaces: list[host_facts.Space], expected: list[str]) -> None:
-    assert codes(checks.judge_disk(spaces, 5, 100000)) == expected
+    assert codes(checks.check_disk(spaces, 5, 100000)) == expected
 
 
 def test_a_full_disk_names_the_images_of_the_registry_on_it(tmp_path: pathlib.Path) -> None:
@@ -291,7 +291,7 @@ def test_a_full_disk_names_the_images_of_the_registry_on_it(tmp_path: pathlib.Pa
     images = host_facts.space_of_images(root)
     assert images and images.path == f"{tmp_path}/images"
     full = [host_facts.Space("/srv/platform", "/", device, 1.0, None) for device in (images.device, images.device + 1)]
-    assert [images.path in finding["mend"] for finding in checks.judge_disk(full, 5, 100000, images)] == [True, False]
+    assert [images.path in finding["mend"] for finding in checks.check_disk(full, 5, 100000, images)] == [True, False]
 
 
 def test_space_of_a_directory_that_is_not_there_yet(tmp_path: pathlib.Path) -> None:
@@ -301,7 +301,7 @@ def test_space_of_a_directory_that_is_not_there_yet(tmp_path: pathlib.Path) -> N
 
 @pytest.mark.parametrize(("total", "needed", "expected"), [(8000, 4000, []), (3900, 4000, []), (3000, 4000, ["MEMORY_TOO_SMALL"]), (100, 0, [])])
 def test_memory(total: int, needed: int, expected: list[str]) -> None:
-    findings = checks.judge_memory(total, needed, {"minio_memory_limit": 2048})
+    findings = checks.check_memory(total, needed, {"minio_memory_limit": 2048})
     assert codes(findings) == expected
     if findings:
         assert "minio_memory_limit 2048 MiB" in findings[0]["message"]
@@ -320,23 +320,23 @@ def test_memory(total: int, needed: int, expected: list[str]) -> None:
     ],
 )
 def test_clock(host: float, before: float, after: float, expected: str | None) -> None:
-    findings = checks.judge_clock(host, before, after, 5)
+    findings = checks.check_clock(host, before, after, 5)
     assert codes(findings) == (["CLOCK_OFF"] if expected else [])
     if expected:
         assert expected in findings[0]["message"]
 
 
 def test_kernel_and_user() -> None:
-    assert codes(checks.judge_kernel({"overlay": True, "nf_tables": False})) == ["KERNEL_FEATURE_MISSING"]
-    assert codes(checks.judge_user(0)) == []
-    assert codes(checks.judge_user(1000)) == ["BECOME_FAILED"]
+    assert codes(checks.check_kernel({"overlay": True, "nf_tables": False})) == ["KERNEL_FEATURE_MISSING"]
+    assert codes(checks.check_user(0)) == []
+    assert codes(checks.check_user(1000)) == ["BECOME_FAILED"]
 
 
 def test_a_dry_run_needs_a_package_that_a_real_one_installs(tmp_path: pathlib.Path) -> None:
-    assert codes(checks.judge_dry_run(host_facts.installed(["python3-apt"], str(tmp_path)))) == ["DRY_RUN_WITHOUT_APT"]
+    assert codes(checks.check_dry_run(host_facts.installed(["python3-apt"], str(tmp_path)))) == ["DRY_RUN_WITHOUT_APT"]
     (tmp_path / "var/lib/dpkg/info").mkdir(parents=True)
     (tmp_path / "var/lib/dpkg/info/python3-apt.md5sums").touch()
-    assert codes(checks.judge_dry_run(host_facts.installed(["python3-apt"], str(tmp_path)))) == []
+    assert codes(checks.check_dry_run(host_facts.installed(["python3-apt"], str(tmp_path)))) == []
 
 
 def test_all_codes_are_known_with_their_level() -> None:
@@ -346,7 +346,7 @@ def test_all_codes_are_known_with_their_level() -> None:
     names = {line.strip().strip('",') for line in source.splitlines() if line.strip().startswith('"') and line.strip().strip('",').isupper()}
     names = {name for name in names if "_" in name}
     assert len(names) >= 12 and names <= set(CODES)
-    assert checks.judge_kernel({"overlay": False})[0]["level"] == CODES["KERNEL_FEATURE_MISSING"].level
+    assert checks.check_kernel({"overlay": False})[0]["level"] == CODES["KERNEL_FEATURE_MISSING"].level
 
 
 @pytest.mark.parametrize(
@@ -370,13 +370,13 @@ def test_what_is_in_the_way_of_the_platforms_own(tmp_path: pathlib.Path, files: 
         (tmp_path / name).write_text(content, encoding="utf-8")
     firewalls, engine = host_facts.other_firewalls(str(tmp_path)), host_facts.foreign_engine(str(tmp_path))
     assert firewalls + engine == expected
-    found = codes(checks.judge_firewalls(firewalls) + checks.judge_engine(engine))
+    found = codes(checks.check_firewalls(firewalls) + checks.check_engine(engine))
     assert found == ["FIREWALL_FOREIGN"] * len(firewalls) + ["ENGINE_FOREIGN"] * len(engine)
 
 
 def test_this_machine_can_be_read() -> None:
     wanted = preflight.Wanted("127.0.0.1", [MINIO], ["/srv/platform"], 0, 0, 0, {})
-    findings, facts = preflight.look(wanted)
+    findings, facts = preflight.poll(wanted)
     assert "ADDRESS_NOT_ON_HOST" not in codes(findings)
     assert facts["memory_mib"] > 0 and facts["python"].count(".") == 2 and "127.0.0.1" in facts["addresses"]
 
@@ -395,8 +395,8 @@ def test_this_machine_can_be_read() -> None:
     ],
 )
 def test_kernels_on_which_mongodb_does_not_start(release: str, found: bool) -> None:
-    assert [item["code"] for item in checks.judge_kernel_release(release, ["mongodb"])] == ["KERNEL_BREAKS_MONGODB"] * found
-    assert checks.judge_kernel_release(release, ["redis"]) == []
+    assert [item["code"] for item in checks.check_kernel_release(release, ["mongodb"])] == ["KERNEL_BREAKS_MONGODB"] * found
+    assert checks.check_kernel_release(release, ["redis"]) == []
 
 
 SNAPSHOTTER = '{"DockerRootDir": "/mnt/docker", "DriverStatus": [["driver-type", "io.containerd.snapshotter.v1"]]}'

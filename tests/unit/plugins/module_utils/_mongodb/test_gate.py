@@ -17,7 +17,7 @@ from bson import Timestamp
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import SEVERITY, Dials, Earlier, Question, apply_policy, wait_for
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import SEVERITY, Earlier, Question, Timing, apply_policy, wait_for
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import fetch, gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import snapshot as mongodb_snapshot
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.gate import Limits
@@ -344,7 +344,7 @@ def test_a_version_that_cannot_follow_is_told_at_once():
         documents.snapshot,
         lambda snapshot, asked, earlier: gate.evaluate(snapshot, asked, earlier, Limits()),
         Question("preflight", expect_version="8.0.4"),
-        Dials(successes=1, min_healthy_time=0, healthy_deadline=60, progress_deadline=60, hard_deadline=60),
+        Timing(successes=1, min_healthy_time=0, healthy_deadline=60, progress_deadline=60, hard_deadline=60),
         lambda: sum(slept),
         slept.append,
     )

@@ -11,9 +11,9 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
     Container,
     Seen,
     Wanted,
-    add_proven,
+    add_known_good,
+    compare,
     current_project,
-    judge,
     parse_containers,
     releases_to_remove,
     repo_digest,
@@ -65,7 +65,7 @@ BOTH = [container("cache"), container("queue")]
     ],
 )
 def test_the_state_of_a_member(seen, state, reason):
-    found, reasons = judge(WANTED, seen)
+    found, reasons = compare(WANTED, seen)
     assert found == state
     if reason is None:
         assert reasons == []
@@ -135,21 +135,21 @@ def test_what_serves_goes_on_serving(slot, seen):
 
 
 def test_proven_sets_are_remembered_newest_first():
-    proven = []
+    known_good = []
     for number in range(7):
-        proven = add_proven(proven, f"s{number}", f"r{number}")
-    assert [entry["set"] for entry in proven] == ["s6", "s5", "s4", "s3", "s2"]
-    assert add_proven(proven, "s6", "r6") == proven
-    assert add_proven(proven, "s7", "r6") == proven, "a restart has pushed out what there is to go back to"
-    assert [entry["set"] for entry in add_proven(proven, "s4", "r4")] == ["s4", "s3", "s2"]
+        known_good = add_known_good(known_good, f"s{number}", f"r{number}")
+    assert [entry["set"] for entry in known_good] == ["s6", "s5", "s4", "s3", "s2"]
+    assert add_known_good(known_good, "s6", "r6") == known_good
+    assert add_known_good(known_good, "s7", "r6") == known_good, "a restart has pushed out what there is to go back to"
+    assert [entry["set"] for entry in add_known_good(known_good, "s4", "r4")] == ["s4", "s3", "s2"]
 
 
 def test_a_renewed_certificate_is_nothing_to_go_back_from():
-    proven = [{"set": "s2", "release": "r2"}, {"set": "s1", "release": "r1"}]
+    known_good = [{"set": "s2", "release": "r2"}, {"set": "s1", "release": "r1"}]
     label = "compose.yml: labels.novacorrente.certificate 1f0c... -> 9b2e..."
-    assert add_proven(proven, "s3", "r3", lambda before: [label] if before == "r2" else []) == [{"set": "s2", "release": "r3"}, proven[1]]
+    assert add_known_good(known_good, "s3", "r3", lambda before: [label] if before == "r2" else []) == [{"set": "s2", "release": "r3"}, known_good[1]]
     for reasons in ([], [label, "image neo4j 5.25 -> 5.26"], [f"{label}, neo4j.cpus 1 -> 2"]):
-        assert add_proven(proven, "s3", "r3", lambda _before, reasons=reasons: reasons) == [{"set": "s3", "release": "r3"}, *proven]
+        assert add_known_good(known_good, "s3", "r3", lambda _before, reasons=reasons: reasons) == [{"set": "s3", "release": "r3"}, *known_good]
 
 
 @pytest.mark.parametrize(

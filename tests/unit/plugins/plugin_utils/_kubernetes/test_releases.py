@@ -80,7 +80,7 @@ def member(api):
 def roll_out(api, release, name="set1"):
     member(api).activate(release.id, release)
     member(api).retire()
-    member(api).prove(name)
+    member(api).record_known_good(name)
 
 
 def running(api):

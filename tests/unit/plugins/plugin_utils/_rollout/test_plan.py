@@ -11,7 +11,7 @@ from ansible.errors import AnsibleFilterError
 from ansible_collections.novacorrente.platform.plugins.filter.rollback_set import rollback_set
 from ansible_collections.novacorrente.platform.plugins.filter.rollout_members import rollout_members
 from ansible_collections.novacorrente.platform.plugins.filter.rollout_plan import rollout_plan
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Container, Seen, Wanted, judge, serving
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Container, Seen, Wanted, compare, serving
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
 
 ZONES = {"data1": "a", "data2": "b", "data3": "c", "data4": "a"}
@@ -331,7 +331,7 @@ def test_an_unknown_policy():
 def test_a_drifted_member_that_serves_is_no_broken_one():
     def drifted(services, *containers):
         wanted, seen = Wanted("new", services), Seen("new", containers)
-        state, reasons = judge(wanted, seen)
+        state, reasons = compare(wanted, seen)
         assert state == "drifted"
         return staged(state, *reasons, serving=serving(wanted, seen))
 
@@ -346,8 +346,8 @@ def test_a_drifted_member_that_serves_is_no_broken_one():
 # The way back
 
 
-def reported(current, **proven):
-    return {"current": current, "proven": [{"set": name, "release": release} for name, release in sorted(proven.items(), reverse=True)]}
+def reported(current, **known_good):
+    return {"current": current, "proven": [{"set": name, "release": release} for name, release in sorted(known_good.items(), reverse=True)]}
 
 
 def test_a_rollback_leads_to_the_newest_set_that_is_not_what_runs():
@@ -367,11 +367,14 @@ def test_what_a_rollout_of_one_tier_left_alone_goes_back_too():
 
 
 def test_a_rollback_that_was_interrupted_is_finished_and_takes_nobody_forward():
-    proven = {"s1": "r1", "s2": "r2"}
-    assert rollback_set({"api": {"app1": reported("r1", **proven), "app2": reported("r2", **proven)}}) == {"set": "s1", "tiers": {"api": {"app2": "r1"}}}
-    assert rollback_set({"api": {"app1": reported("r1", **proven)}}) == {"set": "s1", "tiers": {}}
+    known_good = {"s1": "r1", "s2": "r2"}
+    assert rollback_set({"api": {"app1": reported("r1", **known_good), "app2": reported("r2", **known_good)}}) == {
+        "set": "s1",
+        "tiers": {"api": {"app2": "r1"}},
+    }
+    assert rollback_set({"api": {"app1": reported("r1", **known_good)}}) == {"set": "s1", "tiers": {}}
     # The inventory may have come back to an older release since.
-    again = {"app1": reported("r1", **proven, s3="r1"), "app2": reported("r1", **proven, s3="r1")}
+    again = {"app1": reported("r1", **known_good, s3="r1"), "app2": reported("r1", **known_good, s3="r1")}
     assert rollback_set({"api": again}) == {"set": "s2", "tiers": {"api": {"app1": "r2", "app2": "r2"}}}
 
 

@@ -117,7 +117,7 @@ def test_an_application_migrates_before_its_first_member_and_watches_its_canary_
     canary = turns.forward(run)[2]["steps"][3]
     assert (canary["do"], canary["role"], canary["prefix"]) == ("hook", "any.role", "app_my_shop")
     assert [each["seen"] for each in member_turns(run)[1:]] == [["c"], ["c", "a"]]
-    assert told(turns.rehearsals(run)) == ["my-shop a: migrate plan"]
+    assert told(turns.dry_runs(run)) == ["my-shop a: migrate plan"]
 
 
 def test_members_that_go_together_share_a_turn_only_with_equal_steps():
@@ -127,7 +127,7 @@ def test_members_that_go_together_share_a_turn_only_with_equal_steps():
 def test_an_empty_plan_only_configures_the_clusters():
     run = run_of({tier: {"a": CURRENT, "b": CURRENT} for tier in ("redis", "mongodb", "api")})
     assert told(turns.forward(run)) == ["mongodb a: settle"]
-    assert turns.forward(run, configures=False) == turns.backward(run) == turns.rehearsals(run) == []
+    assert turns.forward(run, configures=False) == turns.backward(run) == turns.dry_runs(run) == []
     assert outcome.after_success(turns.forward(run)[0], "a", {}).outcome == ""
     assert turns.hosts_of(turns.forward(run), run.facts) == ["a", "b"] and turns.hosts_of([], run.facts) == []
 
@@ -140,7 +140,7 @@ def test_what_a_killed_run_has_left_gets_its_final_gate():
 def test_a_dry_run_changes_no_member():
     run = run_of({"mongodb": {"a": CHANGED}, "minio": {"a": NEW}, "api": {"a": FIRST}}, dry=True)
     assert told(turns.forward(run)) == ["mongodb a: settle"]
-    assert told(turns.rehearsals(run)) == ["mongodb a: drain", "api a: drain"]
+    assert told(turns.dry_runs(run)) == ["mongodb a: drain", "api a: drain"]
 
 
 def test_backups_wait_from_the_first_member_to_the_last():
@@ -295,7 +295,7 @@ def test_what_stops_a_tier(apart, facts, stops):
 def test_a_refused_plan_has_no_turns():
     run = run_of({"mongodb": {"a": CHANGED}})
     run.plan["refused"].append("a member is missing")
-    assert turns.forward(run) == turns.rehearsals(run) == [] and run.problems() == ["a member is missing"]
+    assert turns.forward(run) == turns.dry_runs(run) == [] and run.problems() == ["a member is missing"]
 
 
 def rolled_back(run):
@@ -445,8 +445,8 @@ def test_the_report_is_headed_by_the_outcome(end, back_to, title):
     ids=["rolled itself back", "stopped halfway", "stopped at the end", "rolled back by hand", "nothing runs"],
 )
 def test_after_a_failed_rollout_only_what_it_left_is_rolled_back(current, wanted):
-    proven = [{"set": "s2", "release": "good"}, {"set": "s1", "release": "old"}]
-    staged = {host: {"state": "current", "release": release, "current": release, "proven": proven} for host, release in zip("ab", current, strict=True)}
+    known_good = [{"set": "s2", "release": "good"}, {"set": "s1", "release": "old"}]
+    staged = {host: {"state": "current", "release": release, "current": release, "proven": known_good} for host, release in zip("ab", current, strict=True)}
     # A member that has never passed a gate has nothing to roll back to.
     run = run_of({"redis": {**staged, "c": {"state": "current", "release": "bad", "current": "bad", "proven": []}}})
     reported = members.collected(run.catalog, run.facts)
@@ -519,7 +519,7 @@ def test_a_turn_is_an_outage_only_if_the_plan_says_so(tier, staged, announced):
     run = run_of({tier: staged})
     assert bool(run.plan["tiers"][tier]["outage"]) is announced
     assert turns.timed(member_turns(run)[0], 1, 2) == [{"begin": 1, "end": 2, "tiers": [tier], "unavailable": [tier] if announced else []}]
-    assert not any(turns.timed(each, 1, 2) for each in turns.rehearsals(run))
+    assert not any(turns.timed(each, 1, 2) for each in turns.dry_runs(run))
 
 
 def test_the_maintenance_of_the_only_host_is_an_announced_outage():

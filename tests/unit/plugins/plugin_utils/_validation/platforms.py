@@ -21,7 +21,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import check_risks
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import check_secrets
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import tiers_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.timeouts import check_patience
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.timeouts import check_timeouts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import check_zones
 
 DIGEST = "sha256:" + "ab" * 32
@@ -85,7 +85,7 @@ def shrink(**members: list[str]) -> Findings:
     hosts, groups = platform()
     groups.update(members)
     kept = {name for names in groups.values() for name in names}
-    return judge({name: values for name, values in hosts.items() if name in kept}, groups)
+    return compare({name: values for name, values in hosts.items() if name in kept}, groups)
 
 
 def table(groups, *more):
@@ -93,7 +93,7 @@ def table(groups, *more):
     return tiers_of(with_agents(build([*own_sources(), *more], groups), everyone))
 
 
-def judge(hosts: dict[str, dict[str, t.Any]], groups: dict[str, list[str]], *more: Source) -> Findings:
+def compare(hosts: dict[str, dict[str, t.Any]], groups: dict[str, list[str]], *more: Source) -> Findings:
     """All rules that need no disk and no network, in the order of the action."""
     findings = Findings()
     sources = [*own_sources(), *more]
@@ -103,7 +103,7 @@ def judge(hosts: dict[str, dict[str, t.Any]], groups: dict[str, list[str]], *mor
     check_secrets(findings, hosts, GOOD_SECRETS)
     check_addresses(findings, hosts, groups.get("edge", ()))
     check_names(findings, hosts, lambda name: name != "Mars/Olympus")
-    check_patience(findings, hosts)
+    check_timeouts(findings, hosts)
     check_zones(findings, hosts)
     check_clusters(findings, hosts, tiers)
     check_ports(findings, hosts, tiers)
@@ -121,12 +121,12 @@ def only(findings: Findings, code: str) -> Finding:
 def check_mistake(host: str, changes: dict[str, t.Any], code: str, text: str) -> None:
     """Variables changed on a host, or on ``all``, must give one finding, of this code, which says this."""
     hosts, groups = platform(**{host: changes})
-    findings = judge(hosts, groups)
+    findings = compare(hosts, groups)
     assert set(findings.codes()) == {code}, report(findings.sorted())
     finding = only(findings, code)
     assert finding.level == CODES[code].level
-    assert text in " | ".join(filter(None, (finding.message, finding.value, finding.accepted, finding.mend)))
-    assert finding.variable and finding.accepted and finding.mend
+    assert text in " | ".join(filter(None, (finding.message, finding.value, finding.accepted, finding.fix)))
+    assert finding.variable and finding.accepted and finding.fix
     for value in changes.values():
         if code.startswith("SECRET"):
             assert str(value).strip() not in report([finding])

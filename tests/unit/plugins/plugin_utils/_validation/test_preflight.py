@@ -11,7 +11,7 @@ from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._
 
 
 @pytest.mark.parametrize(
-    ("text", "mend"),
+    ("text", "fix"),
     [
         ("ssh: connect to host 192.0.2.31 port 22: Connection timed out", "is up"),
         ("ssh: connect to host 192.0.2.31 port 22: Connection refused", "SSH server"),
@@ -20,12 +20,12 @@ from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._
         ("Could not resolve hostname data1: Name or service not known", "resolvable"),
     ],
 )
-def test_unreachable_hosts(text: str, mend: str) -> None:
+def test_unreachable_hosts(text: str, fix: str) -> None:
     findings = Findings()
     values = {"ansible_host": "192.0.2.31", "ansible_user": "operator", "ansible_port": 22}
     check_preflight_result(findings, "data1", values, {"unreachable": True, "msg": text})
     finding = only(findings, "HOST_UNREACHABLE")
-    assert "operator at 192.0.2.31, port 22" in finding.message and text in finding.message and mend in str(finding.mend)
+    assert "operator at 192.0.2.31, port 22" in finding.message and text in finding.message and fix in str(finding.fix)
 
 
 def test_answers_of_hosts_are_taken_over() -> None:

@@ -9,7 +9,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 
 def test_the_report_is_for_a_person() -> None:
     findings = Findings()
-    findings.add("ZONE_UNKNOWN", "data1 is in zone 'd'.", ["data1"], variable="platform_zone", value="'d'", accepted="one of a, b", mend="Correct it.")
+    findings.add("ZONE_UNKNOWN", "data1 is in zone 'd'.", ["data1"], variable="platform_zone", value="'d'", accepted="one of a, b", fix="Correct it.")
     findings.add("CA_EXPIRES_SOON", "soon", ["data1", "data2"])
     text = report(findings.sorted(), ["data1", "data2"])
     assert text.splitlines()[0] == "Validation: 1 error and 1 warning."

@@ -113,7 +113,7 @@ def test_a_missing_secret_is_left_to_the_secrets() -> None:
     assert missing == {"minio_root_password"} and findings.codes() == []
     missing_secret(findings, "minio_root_password", ["h"])
     assert "24 or more" in str(only(findings, "SECRET_MISSING").accepted)
-    assert "playbooks/secrets.yml" in str(only(findings, "SECRET_MISSING").mend)
+    assert "playbooks/secrets.yml" in str(only(findings, "SECRET_MISSING").fix)
 
 
 @pytest.mark.parametrize(
@@ -163,4 +163,4 @@ def test_what_follows_from_a_missing_variable_is_not_reported_again() -> None:
     problems["e"] = fault_from_error("'other' is undefined", (), "{{ b }}")
     check_problems(findings, "h", problems, {"gone"})
     assert [finding.variable for finding in findings.sorted()] == ["b", "c"]
-    assert "Define other" in str(findings.sorted()[0].mend)
+    assert "Define other" in str(findings.sorted()[0].fix)
