@@ -148,7 +148,9 @@ def test_the_loss_of_a_replica_does_not_stop_the_primary(host, etcd_leader):
 def in_client(script: str) -> str:
     """What a script prints in the application's running container."""
     labels = "--filter label=novacorrente.tier=client --filter label=com.docker.compose.service=app"
-    return support.ssh("ha4", f"docker exec $(docker ps --quiet {labels}) sh -c {shlex.quote(script)} 2>&1", check=False)
+    # Only the launcher has the secrets.
+    command = f"/.platform/busybox sh /.platform/launch.sh sh -c {shlex.quote(script)}"
+    return support.ssh("ha4", f"docker exec $(docker ps --quiet {labels}) {command} 2>&1", check=False)
 
 
 @pytest.mark.parametrize("fails", [False, True], ids=["that succeeds", "that fails halfway while a member is down"])
