@@ -9,8 +9,10 @@ Private to this collection.
 from __future__ import annotations
 
 import datetime
+import os
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.local_files import read_optional
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import quantity, show
 
@@ -92,3 +94,21 @@ def _may_sign(x509: t.Any, cert: t.Any) -> bool:
     except x509.ExtensionNotFound as error:
         # A missing key usage restricts nothing, missing basic constraints make no CA.
         return bool(error.oid == x509.oid.ExtensionOID.KEY_USAGE)
+
+
+def check_ca_files(findings: Findings, hosts: dict[str, t.Any]) -> None:
+    directories: dict[tuple[str, str | None], list[str]] = {}
+    for host, values in hosts.items():
+        if isinstance(values.get("platform_pki_dir"), str):
+            directories.setdefault((values["platform_pki_dir"], values.get("platform_ca_passphrase")), []).append(host)
+    now = datetime.datetime.now(datetime.UTC)
+    for (directory, passphrase), names in directories.items():
+        try:
+            certificate = read_optional(os.path.join(directory, "ca.crt"))
+            key = read_optional(os.path.join(directory, "ca.key"))
+        except OSError as error:
+            fields = {"variable": "platform_pki_dir", "value": show(directory), "accepted": "files that the controller's user may read"}
+            findings.add("CA_UNREADABLE", f"The private CA cannot be read: {error}", names, fix="Correct owner and mode of the files.", **fields)
+            continue
+        if certificate is not None:
+            check_ca(findings, certificate, key, passphrase if isinstance(passphrase, str) else None, now, directory, names)

@@ -19,8 +19,10 @@ import urllib.parse
 import urllib.request
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.https import basic, tls_context
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import Image, parse_image
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Presence, digests_of_index
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import Image, parse_image, registry_logins, source_for
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Presence, check_images, check_presence, digests_of_index
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
 
 MANIFEST_TYPES = (
     "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, "
@@ -148,3 +150,35 @@ def registry_presences(images: t.Iterable[Image], access: RegistryAccess) -> dic
         return {}
     with concurrent.futures.ThreadPoolExecutor(max_workers=min(8, len(images))) as pool:
         return dict(zip(images, pool.map(lambda image: registry_presence(image, access), images), strict=True))
+
+
+def check_image_sources(findings: Findings, hosts: dict[str, t.Any], tiers: Tiers, online: bool, locked: bool) -> None:
+    images = check_images(findings, hosts, tiers, locked)
+    sources: list[t.Any] = []
+    for values in hosts.values():
+        listed = values.get("registry_images")
+        sources += listed if isinstance(listed, list) else []
+    users: dict[str, tuple[str, list[str]]] = {}
+    for host, values in hosts.items():
+        named = values.get("platform_images")
+        for name, reference in named.items() if isinstance(named, dict) else ():
+            if reference in images:
+                users.setdefault(reference, (f"platform_images.{name}", []))[1].append(host)
+    from_source = {}
+    for reference, image in images.items():
+        entry = source_for(image, sources)
+        from_source[reference] = source_presence(image, str(entry.get("source", "")), online) if entry else Presence(None)
+    asked = [image for reference, image in images.items() if not from_source[reference].found] if online else []
+    answers = registry_presences(asked, registry_access(hosts)) if asked else {}
+    for reference, image in images.items():
+        source, answer = from_source[reference], answers.get(image, Presence(None))
+        if source.found is None and answer.found is False:
+            source = Presence(None, "it is not listed in registry_images")
+        variable, names = users[reference]
+        check_presence(findings, image, reference, variable, names, source, answer)
+
+
+def registry_access(hosts: dict[str, t.Any]) -> RegistryAccess:
+    values: dict[str, t.Any] = next(iter(hosts.values()), {})
+    ca_path = os.path.join(str(values.get("platform_pki_dir") or ""), "ca.crt")
+    return RegistryAccess(str(values.get("platform_registry") or ""), registry_logins(hosts), ca_path if os.path.isfile(ca_path) else None)

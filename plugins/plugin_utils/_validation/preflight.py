@@ -12,6 +12,7 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.architecture import check_architecture
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
 
@@ -75,3 +76,19 @@ def check_preflight_result(findings: Findings, host: str, values: Values, result
             accepted="Python 3.9 or newer",
             fix="Install python3 on the host, or set ansible_python_interpreter.",
         )
+
+
+def with_preflight(checked: dict[str, t.Any], preflight: dict[str, t.Any]) -> tuple[Findings, dict[str, t.Any]]:
+    findings = Findings()
+    for finding in checked.get("findings", ()):
+        findings.add_dict(finding)
+    hosts = checked.get("hosts", {})
+    for host, answer in preflight.items():
+        if host in hosts:
+            check_preflight_result(findings, host, hosts[host].get("connection", {}), answer)
+            check_architecture(findings, host, answer.get("preflight", {}).get("architecture", ""), hosts[host].get("architectures", {}))
+        else:
+            # Without a tier it is of interest only if one still runs there.
+            left = [finding for finding in answer.get("findings") or () if finding["code"] == "TIER_LEFT"]
+            check_preflight_result(findings, host, {}, {"findings": left})
+    return findings, hosts

@@ -8,9 +8,11 @@ Private to this collection.
 
 from __future__ import annotations
 
+import functools
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import origin_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
 
@@ -43,3 +45,13 @@ def check_host_names(findings: Findings, everybody: t.Iterable[str], managed: t.
                 accepted="letters, digits, dots, hyphens and underscores",
                 fix="Save the file as UTF-8 without a byte order mark." if marked else "Rename the host, and put its address into ansible_host.",
             )
+
+
+def locate(findings: Findings, task_vars: dict[str, t.Any]) -> None:
+    """Gives each finding the file and line of its variable."""
+    variables_of = functools.cache(task_vars["hostvars"].raw_get)
+    everybody = task_vars["groups"]["all"]
+    for finding in findings.sorted():
+        if finding.variable and not finding.origin:
+            host = next((name for name in finding.hosts if name in everybody), everybody[0])
+            finding.origin = origin_of(variables_of(host), finding.variable)

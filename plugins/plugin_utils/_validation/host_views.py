@@ -1,0 +1,169 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Resolves each host's variables as its roles will see them."""
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import ApplicationError, Inventory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import Role
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number, plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry, on_host
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import fingerprints
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import COMMON_ROLES, role_name
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.resources import memory_of, ports_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import risks_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.shared_values import SharedValues
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.variables import (
+    TemplateFault,
+    fault_from_error,
+    follows_from,
+)
+
+# Provided by a run itself, so that nothing can be said about them before it.
+LATER = ("ansible_facts", "rollout")
+ISSUED = ("platform_leaf_certificate", "platform_leaf_key")
+# How a host is reached, for the message when it cannot be.
+CONNECTION = ("ansible_host", "ansible_user", "ansible_port", "ansible_python_interpreter")
+
+
+class HostView:
+    """One host's variables as the roles on it will see them."""
+
+    def __init__(self, name: str, raw: dict[str, t.Any], tiers: Catalog) -> None:
+        self.name = name
+        self.raw = raw
+        self.tiers = tiers
+        self.roles = list(dict.fromkeys([*COMMON_ROLES, *map(role_name, tiers.values())]))
+        self.values: dict[str, t.Any] = {}
+        self.problems: dict[str, TemplateFault] = {}
+
+
+def registered_names(task_vars: t.Mapping[str, t.Any]) -> dict[str, set[str]]:
+    """What earlier tasks of the run registered or set is not the inventory's. Nothing public tells the two apart."""
+    manager = getattr(task_vars["hostvars"], "_variable_manager", None)
+    volatile = getattr(manager, "_nonpersistent_fact_cache", None) or {}
+    return {str(host): set(names) for host, names in volatile.items()}
+
+
+class Resolver:
+    """``registered`` has, by host, the names that earlier tasks of the run have set."""
+
+    def __init__(self, templar: t.Any, loader: t.Any, roles: t.Mapping[str, Role], registered: t.Mapping[str, set[str]]) -> None:
+        self.templar, self.loader, self.roles, self.registered = templar, loader, roles, registered
+        self.shared = SharedValues()
+
+    def views(self, catalog: Catalog, variables: dict[str, dict[str, t.Any]], managed: list[str]) -> list[HostView]:
+        trees = {role: self.role_files(role) for role in self.roles}
+        views = []
+        for name in dict.fromkeys([*(host for entry in catalog.values() for host in entry["hosts"]), *managed]):
+            raw = variables[name]
+            if not raw.get("ansible_facts"):
+                # Its absence gives an error that names it, instead of one about an attribute.
+                raw.pop("ansible_facts", None)
+            view = HostView(name, raw, on_host(catalog, name))
+            for role in COMMON_ROLES:
+                self.resolve(view, role, trees)
+            for entry in view.tiers.values():
+                self.resolve(view, role_name(entry), trees, entry)
+            # check_apps names the application and the key, and shows no secret.
+            view.problems.pop("platform_apps", None)
+            views.append(view)
+        return views
+
+    def role_files(self, role: str) -> tuple[dict[str, t.Any], dict[str, t.Any]]:
+        loaded = []
+        for kind in ("defaults", "vars"):
+            path = os.path.join(self.roles[role].path, kind, "main.yml")
+            content = self.loader.load_from_file(path, cache="all", trusted_as_template=True) if os.path.isfile(path) else None
+            loaded.append(content or {})
+        return loaded[0], loaded[1]
+
+    def chain(self, role: str) -> list[str]:
+        """A role and those it depends on, these first."""
+        chain: list[str] = []
+        for dependency in self.roles[role].dependencies if role in self.roles else ():
+            chain += [item for item in self.chain(dependency) if item not in chain]
+        return [*chain, role]
+
+    def resolve(self, view: HostView, role: str, trees: dict[str, tuple[dict[str, t.Any], dict[str, t.Any]]], entry: Entry | None = None) -> None:
+        variables: dict[str, t.Any] = {}
+        chain = [item for item in dict.fromkeys(["platform", *self.chain(role)]) if item in trees]
+        for item in chain:
+            variables.update(trees[item][0])
+        variables.update(view.raw)
+        for item in chain:
+            variables.update(trees[item][1])
+        variables["tier"] = entry["name"] if entry else role
+        # Issued by the run, and dear to open: nothing is judged by them here.
+        variables.update((name, "") for name in ISSUED if name not in view.raw)
+        templar = self.templar.copy_with_new_env(available_variables=variables)
+        named = [*entry["memory"], *(port["variable"] for port in entry["ports"]), *(row["name"] for row in entry["validation"]["variables"])] if entry else []
+        for name in [*self.roles[role].options, *named]:
+            if name not in variables or name in view.values or name in view.problems:
+                continue
+            try:
+                view.values[name] = self.shared.resolve(name, variables, lambda value: plain(templar.template(value)))
+            except Exception as error:  # filters and lookups raise anything; each becomes a finding
+                later = [*LATER, *([str(view.values["platform_pki_dir"])] if view.values.get("platform_pki_dir") else [])]
+                view.problems[name] = fault_from_error(str(error), later, str(variables[name]))
+                if follows_from(error, ApplicationError):
+                    view.problems[name] = TemplateFault("", later=True)
+        if role == "platform":
+            for name in CONNECTION:
+                if name in variables:
+                    try:
+                        view.values[name] = plain(templar.template(variables[name]))
+                    except Exception as error:
+                        view.problems[name] = fault_from_error(str(error), LATER)
+
+    def app_view(self, variables: dict[str, t.Any]) -> Inventory:
+        variables = {**self.role_files("platform")[0], **variables}
+        return Inventory(variables, self.templar.copy_with_new_env(available_variables=variables))
+
+    def inventory_variables(self, view: HostView) -> set[str]:
+        """What the inventory and the command line define: no facts, results or magic variables of a run."""
+        names = {name for name in view.raw if not name.startswith("ansible_")}
+        names -= {"groups", "group_names", "hostvars", "inventory_dir", "inventory_file", "inventory_hostname", "inventory_hostname_short"}
+        names -= {"omit", "playbook_dir", "play_hosts", "role_name", "role_names", "role_path", "environment"}
+        # The artifact of status.yml, which a workflow of AWX passes to the jobs that follow.
+        names -= {"platform_status"}
+        return names - self.registered.get(view.name, set())
+
+    def all_values(self, view: HostView) -> dict[str, t.Any]:
+        """Also what the inventory sets for roles that the host does not run, since a role may read that too."""
+        given = {name: view.raw[name] for name in self.inventory_variables(view) - view.values.keys()}
+        known = {name for role in self.roles.values() for name in role.options}
+        templar, found = self.app_view(view.raw).templar, {}
+        for name in sorted(name for name in given if name in known or name.startswith("__") and name != "__platform_catalog"):
+            try:
+                found[name] = plain(templar.template(given[name]))
+            except Exception:  # filters and lookups raise anything
+                found[name] = fingerprints.UNKNOWN
+        return {**found, **view.values}
+
+
+def host_summary(view: HostView, tiers: Tiers) -> dict[str, t.Any]:
+    """What the check of the host itself needs, and what a later report says about it."""
+    values = view.values
+    mine = {name: tiers[name] for name in view.tiers}
+    memory = memory_of(values, mine)
+    return {
+        "tiers": list(mine),
+        "address": values.get("platform_address"),
+        "pki": values.get("platform_pki_dir"),
+        "zone": values.get("platform_zone"),
+        "root": values.get("platform_root") or "/srv/platform",
+        "ports": ports_of(view.name, values, tiers),
+        "memory": memory,
+        "memory_mib": int(sum(memory.values()) + number(values.get("platform_memory_reserve_mib"), 0)),
+        "disk_gib": number(values.get("platform_minimum_disk_gib"), 0),
+        "inodes": int(number(values.get("platform_minimum_inodes"), 0)),
+        "clock_tolerance": number(values.get("platform_clock_tolerance"), 5),
+        "risks": risks_of(values),
+        "connection": {name: values[name] for name in CONNECTION if values.get(name) is not None},
+    }
