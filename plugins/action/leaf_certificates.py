@@ -71,7 +71,7 @@ class Due(t.NamedTuple):
 
 
 class ActionModule(ActionBase):
-    """Judges and issues certificates in the process of the controller; no module is executed."""
+    """Checks and issues certificates in the process of the controller; no module is executed."""
 
     TRANSFERS_FILES = False
     _requires_connection = False

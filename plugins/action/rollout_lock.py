@@ -35,7 +35,7 @@ def machine() -> str:
 
 
 def computer() -> str:
-    """What stays the same when this machine starts anew; empty where it has no such name, as in most containers."""
+    """What stays the same when this machine reboots; empty where it has no such name, as in most containers."""
     try:
         name = MACHINE_ID.read_text("ascii").strip()
     except OSError:
@@ -63,7 +63,7 @@ def is_gone(holder: dict[str, t.Any]) -> bool:
 
 
 class ActionModule(ActionBase):
-    """Tells the module who asks, and judges a holder on this controller."""
+    """Tells the module who asks, and checks a holder on this controller."""
 
     TRANSFERS_FILES = False
     _requires_connection = True
@@ -113,7 +113,7 @@ class ActionModule(ActionBase):
             due = time.monotonic() + seconds
             while not is_gone(args["holder"]):
                 if time.monotonic() >= due:
-                    # The keeper may be away for a while, as when it is rebooted.
+                    # The lock host may be away for a while, as when it is rebooted.
                     with contextlib.suppress(AnsibleError, OSError):
                         if self._touch(args)["rc"] == NOT_HELD:
                             return

@@ -135,7 +135,7 @@ class CallbackModule(CallbackBase):
         self.course: Course | None = None
         self.rollout = ""
         self.started = 0.0
-        # Once members are taken back the plan tells nothing of what is left.
+        # Once members are rolled back the plan tells nothing of what is left.
         self.forward = True
 
     def set_options(self, *args: t.Any, **kwargs: t.Any) -> None:
@@ -154,7 +154,7 @@ class CallbackModule(CallbackBase):
             self._end_all()
             self.turn = turn
         running = self.steps.get(host.get_name())
-        # Tasks without a step lie between steps, or within the way back.
+        # Tasks without a step are between steps, or within a rollback.
         if name and (running is None or running.name != name):
             self._begin(host, task, name)
 
@@ -186,7 +186,7 @@ class CallbackModule(CallbackBase):
         except AnsibleError:
             # The task itself will say what is wrong with its condition.
             skipped = False
-        # The way back is one step, whatever it consists of.
+        # A rollback is one step, whatever it consists of.
         name = BACK if value("rollout_goes_back", False) else name
         member = str(host.get_name())
         if skipped or (member in self.steps and self.steps[member].name == name):

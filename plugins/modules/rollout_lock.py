@@ -104,7 +104,7 @@ run:
   type: str
   sample: 20261217T060000-a1b2
 since:
-  description: When the run took the lock, by the keeper's clock in seconds since 1970.
+  description: When the run took the lock, by the lock host's clock in seconds since 1970.
   returned: when the lock is held
   type: float
   sample: 1797487200.25
@@ -152,7 +152,7 @@ def is_dead(holder: Record, params: Record, now: float) -> bool:
     """Of a holder on the same machine the action plugin knows whether he lives, however long he says nothing: a gate may wait for hours."""
     here = bool(holder["machine"]) and holder["machine"] == params["holder"]["machine"]
     lease = MISSED * holder.get("heartbeat", 0)
-    # A keeper that has just been booted could not hear him: the monotonic clock counts from there.
+    # A lock host that has just been booted could not hear him: the monotonic clock counts from there.
     if not lease or time.monotonic() < lease:
         lease = params["lease"]
     return bool(holder["run"] == params["dead"] or (not here and now - holder["renewed"] > lease))

@@ -124,7 +124,7 @@ class Client:
         self._connection: http.client.HTTPConnection | None = None
 
     def get(self, path: str, keep: bool = True) -> Answer:
-        """The answer to GET ``path``. ``keep=False`` closes the connection, so that a load balancer chooses anew the next time."""
+        """The answer to GET ``path``. ``keep=False`` closes the connection, so that a load balancer chooses again the next time."""
         kept = self._connection is not None
         answer = self._get(path)
         # A connection that was idle may have been closed by then, which says nothing about the server. Silence does.
@@ -154,7 +154,7 @@ class Client:
 
     def _connect(self) -> http.client.HTTPConnection:
         connection = http.client.HTTPConnection(self.place.host, self.place.port, timeout=self.timeout)
-        connection.auto_open = 0  # it would open anew without TLS
+        connection.auto_open = 0  # it would open again without TLS
         connection.connect()
         self._connection = connection
         if self.place.secure:

@@ -29,7 +29,7 @@ def lock_path(root: str) -> str:
 
 
 class Journal:
-    """The journal of the host. ``root`` is the directory under which all tiers lie."""
+    """The journal of the host. ``root`` is the directory under which all tiers are stored."""
 
     def __init__(self, root: str) -> None:
         self.base = os.path.join(root, "journal")

@@ -158,7 +158,7 @@ def changed_lines(before: bytes, after: bytes) -> int:
 
 
 def ensure_directory(path: str, mode: int, owner: Owner | None, check_mode: bool) -> bool:
-    """Make a directory (and its parents, 0755) or mend its mode and owner. Returns whether anything differs."""
+    """Make a directory (and its parents, 0755) or fix its mode and owner. Returns whether anything differs."""
     try:
         status = os.lstat(path)
     except FileNotFoundError:
@@ -175,7 +175,7 @@ def ensure_directory(path: str, mode: int, owner: Owner | None, check_mode: bool
 
 
 def mount_of(path: str) -> str:
-    """Mount point of the file system that a path lies on."""
+    """Mount point of the file system that holds a path."""
     place = os.path.realpath(path)
     while not os.path.ismount(place):
         place = os.path.dirname(place)

@@ -212,7 +212,7 @@ def steady(container: Container, snapshot: Snapshot, question: Question, earlier
 
 
 def same(container: Container, snapshot: Snapshot | None) -> Container | None:
-    """The same container in an earlier snapshot; one that was made anew is another."""
+    """The same container in an earlier snapshot; one that was recreated is another."""
     found = [c for c in (snapshot.containers or () if snapshot else ()) if c.service == container.service and c.created == container.created]
     return found[0] if found else None
 
@@ -308,7 +308,7 @@ def read_container(document: t.Mapping[str, t.Any], digests: tuple[str, ...] | N
 class Fetcher:
     """Asks the engine of this host.
 
-    ``containers`` are names; without any, all containers in the current slot of ``tier`` are meant, which lies under ``root``. ``full`` asks for the
+    ``containers`` are names; without any, all containers in the current slot of ``tier`` are meant, which is stored under ``root``. ``full`` asks for the
     host too: whether it has ``images``, how much room, and the engine's settings.
     """
 

@@ -21,7 +21,7 @@ PASS = "pass"
 WAIT = "wait"
 FAIL = "fail"
 UNKNOWN = "unknown"
-# What several findings come to. A fact that will not mend itself weighs more than something unseen, and that more than something under way.
+# What several findings come to. A fact that will not fix itself weighs more than something unseen, and that more than something under way.
 SEVERITY = (PASS, WAIT, UNKNOWN, FAIL)
 
 PREFLIGHT = "preflight"
@@ -38,7 +38,7 @@ POLICIES = (STRICT, NO_WORSE, FORCED)
 HEALTHY_DEADLINE = "GATE_HEALTHY_DEADLINE"
 PROGRESS_DEADLINE = "GATE_PROGRESS_DEADLINE"
 HARD_DEADLINE = "GATE_HARD_DEADLINE"
-# Findings about the gate's own patience, beside those about the system.
+# Findings about the gate's own deadlines, beside those about the system.
 DEADLINES = (HEALTHY_DEADLINE, PROGRESS_DEADLINE, HARD_DEADLINE)
 HISTORY = 30
 
@@ -93,7 +93,7 @@ class Evaluation:
 
 
 def joined(clusters: t.Mapping[str, Evaluation]) -> Evaluation:
-    """One evaluation of several clusters with the same members, which one gate judges at the same time. The facts stay with each cluster."""
+    """One evaluation of several clusters with the same members, which one gate checks at the same time. The facts stay with each cluster."""
     named = {
         name: dataclasses.replace(seen, reasons=tuple(dataclasses.replace(reason, cluster=name) for reason in seen.reasons)) for name, seen in clusters.items()
     }
@@ -140,7 +140,7 @@ class Timing:
     The verdict must be pass ``successes`` times in a row and for ``min_healthy_time``, and the gate must have run for ``min_watch_time``.
     A verdict fail must be seen ``failures`` times in a row.
     A member has ``healthy_deadline`` to become healthy; while its recovery advances it has ``progress_deadline`` from the last advance on instead.
-    ``hard_deadline`` ends the wait whatever happens. ``interval`` lies between looks at a system that is healthy, ``eager_interval`` between
+    ``hard_deadline`` ends the wait whatever happens. ``interval`` is the time between polls of a system that is healthy, ``eager_interval`` between
     looks at one that is not yet. Source: https://developer.hashicorp.com/nomad/docs/job-specification/update
     """
 
@@ -229,7 +229,7 @@ def wait_for(
     """Looks until the verdict stands or a deadline has passed.
 
     A pass must last, a fail must be confirmed, what waits may wait until its deadline and is then a fail, what is unknown stays unknown at its
-    deadline: then a person is asked, nothing is taken back. Of several clusters each has its own deadline: one that recovers gives no time to another.
+    deadline: then a person is asked, nothing is rolled back. Of several clusters each has its own deadline: one that recovers gives no time to another.
     """
     begin = clock()
     earlier: Earlier[Snapshot] = Earlier()

@@ -237,7 +237,7 @@ def unmet_by(document: t.Any, condition: t.Any) -> str:
 
 
 def at(document: t.Any, way: str) -> t.Any:
-    """What lies at a dotted way in a document, None where nothing does."""
+    """The value at a dotted path in a document, None where nothing does."""
     if not way:
         return None
     for key in way.split("."):

@@ -62,7 +62,7 @@ def question_of(params: t.Mapping[str, t.Any]) -> contract.Question:
 
 
 def timing_of(params: t.Mapping[str, t.Any]) -> contract.Timing:
-    """The dials in the module's parameters. Raises GateError on bad values.
+    """The timing in the module's parameters. Raises GateError on bad values.
 
     Only a member that came back has to prove that it stays. Who is patient and names no later deadline has later ones, too.
     """

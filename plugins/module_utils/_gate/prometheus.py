@@ -4,7 +4,7 @@
 """Gate of metrics: thresholds on PromQL queries, by member and by service, against the other members.
 
 A value is good, bad or neither. Neither, and all that cannot be relied on (no data, NaN, too few samples, a scrape that is old), is unknown: then a
-person decides, nothing is taken back. Private to this collection.
+person decides, nothing is rolled back. Private to this collection.
 """
 
 from __future__ import annotations

@@ -19,7 +19,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.journa
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, read_file, sync_directory, write_file
 
 SOCKET = "edge/run/haproxy/admin.sock"
-# Lies beside the socket. HAProxy reads it when it starts (server-state-file).
+# Stored beside the socket. HAProxy reads it when it starts (server-state-file).
 STATE_FILE = "servers.state"
 # In the column srv_admin_state: drained by order of the runtime API.
 DRAINED = 0x08

@@ -104,7 +104,7 @@ class Files:
         write_file(self.marker, TreeFile("marker", json.dumps(commands).encode("utf-8"), "0600"), None)
 
     def write(self, wanted: list[tuple[str, TreeFile]], unwanted: list[str]) -> None:
-        """All files are written and judged beside their places first, so that one refused file leaves every old one."""
+        """All files are written and checked beside their places first, so that one refused file leaves every old one."""
         written: list[tuple[str, str]] = []
         try:
             for path, item in wanted:

@@ -74,7 +74,7 @@ class Wanted:
 
 
 def poll(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
-    """Read the host and judge it. Returns findings and facts."""
+    """Read the host and check it. Returns findings and facts."""
     release = parse_os_release(_read("/etc/os-release"))
     machine = os.uname()
     memory = parse_meminfo(_read("/proc/meminfo"))

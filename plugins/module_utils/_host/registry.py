@@ -62,7 +62,7 @@ def copy_command(
         command += ["--src-authfile", source_authfile]
     if preserves:
         return [*command, "--preserve-digests", image.source, f"docker://{registry}/{image.name}:{image.tag}"]
-    # skopeo before 1.6 (Ubuntu 22.04) would compress layers anew for a tag, which gives another digest. What goes to a digest it leaves as it is.
+    # skopeo before 1.6 (Ubuntu 22.04) would compress layers again for a tag, which gives another digest. What goes to a digest it leaves as it is.
     return [*command, image.source, f"docker://{image.reference(registry)}"]
 
 

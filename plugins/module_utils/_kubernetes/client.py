@@ -130,7 +130,7 @@ class Api:
         return [{**item, "kind": kind, "apiVersion": KINDS[kind][0]} for item in answer.get("items") or ()]
 
     def apply(self, wanted: Object, dry: bool = False) -> Object:
-        """Server-side apply. The platform takes back the fields that others have changed."""
+        """Server-side apply. The platform takes over the fields that others have changed."""
         query = {"fieldManager": MANAGER, "force": "true", "fieldValidation": "Strict", **({"dryRun": "All"} if dry else {})}
         return self.request("PATCH", self.path(wanted["kind"], wanted["metadata"]["name"]), wanted, query, "application/apply-patch+yaml")
 

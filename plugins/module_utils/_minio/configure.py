@@ -286,7 +286,7 @@ class MinioSettings:
         except S3Error as exc:
             if exc.code != "ReplicationDestinationMissingLockError":
                 raise
-            # As where this deployment was lost and is made anew. That must not keep the other settings from being made.
+            # As where this deployment was lost and is recreated. That must not keep the other settings from being made.
             self.module.warn(f"Bucket {bucket} is not replicated: it has an object lock, and the one at {self.replication['endpoint']} was made without.")
             return
         for arn in (former & set(there)) - {used}:

@@ -32,7 +32,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contra
 )
 
 OK = "ok"
-# States of a drive that the server mends by itself: it reconnects, and it formats and heals an empty drive.
+# States of a drive that the server fixes by itself: it reconnects, and it formats and heals an empty drive.
 RECOVERING = ("offline", "unformatted", "unknown")
 
 
@@ -235,7 +235,7 @@ def of_nodes(snapshot: Snapshot, question: Question) -> t.Iterator[Reason]:
         elif not node.ready:
             yield Reason("MINIO_QUORUM", pending, "Sees too few drives for writing.", node.name)
     healing = max(snapshot.nodes, key=lambda node: node.healing or 0)
-    # Drives that are filled anew, which may take days, are no fault of a release. Where nodes go one by one, the next one waits for them.
+    # Drives that are filled again, which may take days, are no fault of a release. Where nodes go one by one, the next one waits for them.
     if healing.healing and question.phase not in (AFTER, FINAL):
         yield Reason("MINIO_HEALING", WAIT, f"{healing.healing} drives are healing, says {healing.name}.")
 

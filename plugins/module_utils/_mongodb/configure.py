@@ -222,7 +222,7 @@ class MongodbSettings:
                     self.done.append(step)
                 return primary, nodes, compatibility
             except NotPrimaryError:
-                # An election meanwhile, as a busy set has right after its first start. What was done is seen, and the rest is planned anew.
+                # An election meanwhile, as a busy set has right after its first start. What was done is seen, and the rest is planned again.
                 if not attempts_left:
                     raise
                 time.sleep(1)
@@ -462,7 +462,7 @@ class MongodbSettings:
 
     def write(self, primary: str, command: Document, database: str, wait_timeout: float = COMMAND_TIMEOUT) -> None:
         answer = self.servers.command(primary, {**command, "writeConcern": MAJORITY}, database, wait_timeout)
-        # Of a command PyMongo does not raise this. What no majority has, the next primary may take back.
+        # Of a command PyMongo does not raise this. What no majority has, the next primary may roll back.
         error = answer.get("writeConcernError")
         if error and error["code"] in NOT_NOW:
             raise NotPrimaryError(error["errmsg"])

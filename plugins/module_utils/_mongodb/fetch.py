@@ -183,7 +183,7 @@ class Heartbeat(ServerHeartbeatListener):
 
 
 class Line:
-    """The connection to one member. A broken one is made anew at the next look, which finds a member that is back sooner than waiting for the driver."""
+    """The connection to one member. A broken one is opened again at the next look, which finds a member that is back sooner than waiting for the driver."""
 
     def __init__(self, name: str, address: str, options: t.Mapping[str, t.Any], login: t.Mapping[str, t.Any], full: bool) -> None:
         self.name, self.address, self.options, self.login, self.full = name, address, options, login, full

@@ -534,7 +534,7 @@ def departure(scene: Scene, question: Question, target: Post | None) -> t.Iterat
 
 
 def back(scene: Scene, question: Question, target: Post, earlier: Earlier[Snapshot]) -> t.Iterator[Reason]:
-    """The target runs anew, with the right version, is seen by the others, and is caught up."""
+    """The target runs again, with the right version, is seen by the others, and is caught up."""
     member = target.member
     if member is None:
         return

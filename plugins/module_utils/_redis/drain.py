@@ -16,7 +16,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._redis.gate 
 if not fetch.REDIS_ERROR:
     from redis.exceptions import RedisError, ResponseError
 
-# Seconds for which the old master holds back writes at most. It is told anew while the change lasts, so they count from the end of this module.
+# Seconds for which the old master holds back writes at most. It is told again while the change lasts, so they count from the end of this module.
 PAUSE = 15.0
 # Seconds that replicas have for the last bytes, while no writes are made.
 CATCH_UP = 3.0
@@ -24,7 +24,7 @@ CATCH_UP = 3.0
 PROMOTION = 12.0
 # Seconds until all replicas are in sync, before and after.
 WAIT_TIMEOUT = 60.0
-# Seconds until they are in a rehearsal, long before the member's turn. One that is late for a moment is no reason to refuse a rollout.
+# Seconds until they are in a dry run, long before the member's turn. One that is late for a moment is no reason to refuse a rollout.
 DRY_RUN = 10.0
 POLL = 0.05
 CHANNEL = "platform:hand-over"

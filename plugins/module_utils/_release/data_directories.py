@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Directories for the data of a member, and the disks that they lie on.
+"""Directories for the data of a member, and the disks that hold them.
 
 Private to this collection.
 """
@@ -31,7 +31,7 @@ class DataDirectories:
 
     def __init__(self, base: str) -> None:
         self.base = base
-        # Holds by data directory the mount point of the file system that it lies on.
+        # Holds by data directory the mount point of the file system that holds it.
         self.mount_list = os.path.join(base, "mounts.json")
 
     def make(self, directories: list[dict[str, t.Any]], owner: Owner, check_mode: bool, volumes: t.Iterable[str] = ()) -> bool:
@@ -51,7 +51,7 @@ class DataDirectories:
         return changed
 
     def check_mounts(self, paths: list[str]) -> None:
-        """Data must not begin anew on the system's disk where their own one is not mounted, as after a reboot: MinIO would heal a whole drive onto it."""
+        """Data must not begin again on the system's disk where their own one is not mounted, as after a reboot: MinIO would heal a whole drive onto it."""
         known = self.known_mounts()
         for path in paths:
             mount = known.get(path, "/")
@@ -65,6 +65,6 @@ class DataDirectories:
         return dict(json.loads(read_file(self.mount_list) or b"{}"))
 
     def disks(self) -> dict[str, str]:
-        """Where the disk of each data directory is mounted now. Empty where all of them lie on the disk of the member's own directory."""
+        """Where the disk of each data directory is mounted now. Empty where all of them are on the disk of the member's own directory."""
         mounts = {path: mount_of(path) for path in self.known_mounts()}
         return {} if {*mounts.values()} <= {mount_of(self.base)} else mounts

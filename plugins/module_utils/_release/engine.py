@@ -82,7 +82,7 @@ class Engine:
         return [dataclasses.replace(c, blind_to=blind.get(c.name, "")) for c in containers]
 
     def start(self, place: Place, recreate: list[str], timeout: int) -> None:
-        """Start a release in a slot and wait until it is healthy; services in ``recreate`` are made anew even where nothing about them changed."""
+        """Start a release in a slot and wait until it is healthy; services in ``recreate`` are recreated even where nothing about them changed."""
         # Compose would fail by its name, or start it under that.
         left_over = [c.name for c in self.containers() if c.slot == place.slot and c.left_over]
         if left_over:

@@ -59,7 +59,7 @@ class LiveFiles:
             os.unlink(self.reload_marker)
 
     def keep(self, files: list[TreeFile], owner: Owner) -> None:
-        """Keep these live files as they are now, for the way back, and no others. After a reload that was cut short, those from before it stay."""
+        """Keep these live files as they are now, for a rollback, and no others. After a reload that was cut short, those from before it stay."""
         if self.reload_owed():
             return
         shutil.rmtree(self.former, ignore_errors=True)

@@ -79,7 +79,7 @@ class Release:
         seen, renews = self.seen(self.live.differ(live, owner)), self.live.renewed_by(live)
         self.check_owner(seen)
         state, reasons = compare(self.wanted(release, self.params["services"]), seen)
-        # What nobody has seen healthy is nothing to compare with, nor to go back to.
+        # What nobody has seen healthy is nothing to compare with, nor to roll back to.
         current = (seen.current or "") if seen.switched_from is None else seen.switched_from
         diff = []
         if current != release:
@@ -378,12 +378,12 @@ class Release:
         self.engine.start(Place(origin, place.slot), recreate, self.params["wait_timeout"])
 
     def forget_rollback(self) -> None:
-        """There is nothing to go back to any more."""
+        """There is nothing to roll back to any more."""
         self.live.keep([], ROOT)
         self.last_switch.forget()
 
     def validate_live(self, steps: list[dict[str, t.Any]], owner: Owner) -> None:
-        """Have the running containers judge the new live files; what they refuse is taken back before a server has read it."""
+        """Have the running containers check the new live files; what they refuse is rolled back before a server has read it."""
         here = self.releases.here()
         for step in steps:
             code, out, err = self.engine.execute(here, step["service"], step["command"])

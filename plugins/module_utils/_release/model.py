@@ -150,7 +150,7 @@ def version_in(images: t.Iterable[str], there: t.Mapping[str, list[str]]) -> str
 
 @dataclasses.dataclass(frozen=True)
 class Wanted:
-    """What the member should be. Containers that were started before ``since`` (seconds since the epoch) are to be made anew."""
+    """What the member should be. Containers that were started before ``since`` (seconds since the epoch) are to be recreated."""
 
     release: str
     services: t.Sequence[str]
@@ -253,7 +253,7 @@ def slot_to_start(wanted: Wanted, seen: Seen) -> str:
     """Where a tier with slots starts the wanted release, so that what serves goes on serving.
 
     Where it runs well already, it stays. Else in the free slot; where nothing runs, or only the other slot is well, in the current one. There too where a
-    switch has not come to its end, and what ran before it still does: that is the way back.
+    switch has not come to its end, and what ran before it still does: that is the target of a rollback.
     """
     for slot in sorted(SLOTS, key=lambda slot: slot != seen.slot):
         if not faults(wanted, dataclasses.replace(seen, slot=slot)) and not any(older(c, wanted.since) for c in seen.containers if c.slot == slot):
@@ -277,8 +277,8 @@ def add_known_good(
 ) -> list[dict[str, str]]:
     """The list of proven releases, newest first, after ``release`` has passed the final gate as part of a set.
 
-    Names of sets begin with their time. Who goes back to an older set has done with those that came after it: the next way back leads further back.
-    A release that is proven once more, as by a restart, has its first entry: others would push out the releases to go back to. So has one that differs from
+    Names of sets begin with their time. A rollback to an older set drops those that came after it: the next rollback leads further back.
+    A release that is proven once more, as by a restart, has its first entry: others would push out the releases to roll back to. So has one that differs from
     it in its certificates only (``differs`` tells in what): a rollback is to lead to another release, and not to an old certificate.
     """
     earlier = [dict(entry) for entry in known_good if entry["set"] < release_set]

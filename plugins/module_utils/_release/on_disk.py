@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The releases of a member as they lie on its host, and which of them is staged, current, proven, or the way back.
+"""The releases of a member as they are stored on its host, and which of them is staged, current, known good, or the target of a rollback.
 
 docs/design/releases.md shows the directory. Private to this collection.
 """
@@ -44,7 +44,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
 PARTIAL = ".partial-"
 # Seconds after which an unfinished release directory is what a killed run left.
 PARTIAL_AGE = 3600
-# What lies in the directory of a release beside what the role rendered.
+# What is stored in the directory of a release beside what the role rendered.
 ENVIRONMENT = ".env"
 RECORD = ".record"
 VALIDATED = ".validated"
@@ -68,11 +68,11 @@ class Record(t.TypedDict, total=False):
 
 
 class Switch:
-    """What ran before the last switch of a member, for whoever has to go back."""
+    """What ran before the last switch of a member, for whoever has to roll back."""
 
     def __init__(self, base: str) -> None:
         self.base = base
-        # Holds the release and slot to go back to, from before a switch until the new release is healthy and nothing runs beside it.
+        # Holds the release and slot to roll back to, from before a switch until the new release is healthy and nothing runs beside it.
         self.marker = os.path.join(base, "switching")
         # The same afterwards, until the next release is staged: the gate may still refuse what was healthy.
         self.ended_marker = os.path.join(base, "switched")
@@ -93,7 +93,7 @@ class Switch:
             self._rename(self.marker, self.ended_marker)
 
     def reopen(self) -> None:
-        """The way back is a switch as well: one that is cut short is finished by the next run."""
+        """A rollback is a switch as well: one that is cut short is finished by the next run."""
         self._rename(self.ended_marker, self.marker)
 
     def forget(self) -> None:
@@ -169,7 +169,7 @@ class Releases:
         """Write the directory under another name and rename it, so that a release is there as a whole or not at all."""
         target = self.path(release)
         if os.path.isdir(target):
-            # Mends what somebody has changed.
+            # Fixes what somebody has changed.
             _close_mounted(target, files)
             write_tree(target, files, owner)
             return

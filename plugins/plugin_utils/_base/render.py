@@ -80,7 +80,7 @@ def render_tree(action: ActionBase, base: str, task_vars: dict[str, t.Any], mode
 
 
 def read_extra(items: t.Sequence[t.Mapping[str, str]], mode_of: ModeOf) -> list[TreeFile]:
-    """Files that lie on the controller outside the role: ``path`` (in the tree) and ``src`` (on the controller)."""
+    """Files that are stored on the controller outside the role: ``path`` (in the tree) and ``src`` (on the controller)."""
     files = []
     for item in items:
         try:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Judge leaf certificates, is this one still what is wanted and if not why, and issue them.
+"""Check leaf certificates, is this one still what is wanted and if not why, and issue them.
 
 Private to this collection.
 """
@@ -93,7 +93,7 @@ def issued_by(certificate: x509.Certificate, ca: x509.Certificate) -> bool:
 
 
 def reason_to_issue(pem: bytes | None, wanted: Wanted, ca: x509.Certificate, renew_days: float, now: datetime.datetime) -> str:
-    """Why a leaf must be issued (anew); empty where the present one will do.
+    """Why a leaf must be issued (again); empty where the present one will do.
 
     ``pem`` is the content of the leaf's file: certificate and encrypted key. They share one file, written at once, so a
     certificate can't be there with the key of another.

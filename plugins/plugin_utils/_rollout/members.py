@@ -36,7 +36,7 @@ class Member:
 
     ``broken``: it serves nobody now, so that nothing is lost by working on it. ``leads``: what another
     has to be elected for, such as ``primary`` or ``cache master``. ``holds``: what moves without an election, such as the virtual address. ``votes``:
-    whether it counts in its cluster. ``stays``: why it cannot go back to its last proven release once it has left it. ``unfinished``: a killed run
+    whether it counts in its cluster. ``stays``: why it cannot be rolled back to its last known good release once it has left it. ``unfinished``: a killed run
     has begun its switch.
     """
 
@@ -122,7 +122,7 @@ def renews(told: Values) -> bool:
 
 
 def clusters_of(name: str, gate: Values | None) -> dict[str, Values]:
-    """What the gate of the tier ``name`` found, by cluster. One that judges several has an answer for each; of others the tier is the cluster."""
+    """What the gate of the tier ``name`` found, by cluster. One that checks several has an answer for each; of others the tier is the cluster."""
     return dict(gate.get("clusters") or {name: gate}) if gate else {}
 
 
@@ -156,7 +156,7 @@ def member_of(tier: str, descriptor: Values, host: str, staged: Values | None, g
 
 
 def why_no_rollback(rule: str, staged: Values, seen: Values) -> str:
-    """Why the data of a member that has taken up the new release cannot be opened by its last proven one; empty where they can, or nobody knows."""
+    """Why the data of a member that has taken up the new release cannot be opened by its last known good one; empty where they can, or nobody knows."""
     known_good = staged.get("proven") or [{}]
     before = str(known_good[0].get("version") or "")
     if rule == "never" and before and staged.get("version"):

@@ -33,7 +33,7 @@ def rollback_set(reported: Reported, tiers: t.Iterable[str] | None = None) -> di
             if then is not None and releases[then] != member.get("current"):
                 wanted.setdefault(tier, {})[host] = releases[then]
                 forward |= "" < max((each for each in releases if releases[each] == member.get("current")), default="") < then
-        # All may be back already, with nobody to have judged it.
+        # All may be back already, with nobody to have checked it.
         if not forward and (wanted or interrupted):
             return {"set": name, "tiers": wanted}
         interrupted |= forward

@@ -99,7 +99,7 @@ class Resolver:
         for item in chain:
             variables.update(trees[item][1])
         variables["tier"] = entry["name"] if entry else role
-        # Issued by the run, and dear to open: nothing is judged by them here.
+        # Issued by the run, and dear to open: nothing is checked by them here.
         variables.update((name, "") for name in ISSUED if name not in view.raw)
         templar = self.templar.copy_with_new_env(available_variables=variables)
         named = [*entry["memory"], *(port["variable"] for port in entry["ports"]), *(row["name"] for row in entry["validation"]["variables"])] if entry else []
