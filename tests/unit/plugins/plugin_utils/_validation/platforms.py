@@ -85,7 +85,7 @@ def shrink(**members: list[str]) -> Findings:
     hosts, groups = platform()
     groups.update(members)
     kept = {name for names in groups.values() for name in names}
-    return compare({name: values for name, values in hosts.items() if name in kept}, groups)
+    return judge({name: values for name, values in hosts.items() if name in kept}, groups)
 
 
 def table(groups, *more):
@@ -93,7 +93,7 @@ def table(groups, *more):
     return tiers_of(with_agents(build([*own_sources(), *more], groups), everyone))
 
 
-def compare(hosts: dict[str, dict[str, t.Any]], groups: dict[str, list[str]], *more: Source) -> Findings:
+def judge(hosts: dict[str, dict[str, t.Any]], groups: dict[str, list[str]], *more: Source) -> Findings:
     """All rules that need no disk and no network, in the order of the action."""
     findings = Findings()
     sources = [*own_sources(), *more]
@@ -121,7 +121,7 @@ def only(findings: Findings, code: str) -> Finding:
 def check_mistake(host: str, changes: dict[str, t.Any], code: str, text: str) -> None:
     """Variables changed on a host, or on ``all``, must give one finding, of this code, which says this."""
     hosts, groups = platform(**{host: changes})
-    findings = compare(hosts, groups)
+    findings = judge(hosts, groups)
     assert set(findings.codes()) == {code}, report(findings.sorted())
     finding = only(findings, code)
     assert finding.level == CODES[code].level

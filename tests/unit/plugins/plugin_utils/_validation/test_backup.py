@@ -8,7 +8,7 @@ import shutil
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
-from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import compare, platform
+from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import judge, platform
 
 KEYS = {"backup_s3_access_key": "platform", "backup_s3_secret_key": "Gt5LcX8wRn2VzK7qMj4HdYb9"}
 
@@ -27,7 +27,7 @@ KEYS = {"backup_s3_access_key": "platform", "backup_s3_secret_key": "Gt5LcX8wRn2
 def test_a_repository_in_s3_has_a_bucket_and_keys(places: list[str], keys: dict[str, str], says: list[str]) -> None:
     hosts, groups = platform(ops1={"backup_extra_repositories": places, "backup_escrow_recipient": "age1example", **keys})
     groups["backup"] = ["ops1"]
-    findings = compare(hosts, groups)
+    findings = judge(hosts, groups)
     assert set(findings.codes()) == ({"BACKUP_S3"} if says else set()), report(findings.sorted())
     assert [text in finding.message for text, finding in zip(says, findings.sorted(), strict=True)] == [True] * len(says)
 
@@ -35,7 +35,7 @@ def test_a_repository_in_s3_has_a_bucket_and_keys(places: list[str], keys: dict[
 def test_backups_whose_password_may_be_lost_with_the_platform_are_a_warning() -> None:
     hosts, groups = platform(ops1={"backup_escrow_recipient": ""})
     groups["backup"] = ["ops1"]
-    found = compare(hosts, groups).sorted()
+    found = judge(hosts, groups).sorted()
     assert [(finding.code, finding.level) for finding in found] == [("BACKUP_NO_ESCROW", "warning")], report(found)
 
 
@@ -43,11 +43,11 @@ def test_an_escrow_needs_its_program_before_anything_is_changed(monkeypatch: pyt
     monkeypatch.setattr(shutil, "which", lambda name: None)
     hosts, groups = platform(ops1={"backup_escrow_recipient": "age1example"})
     groups["backup"] = ["ops1"]
-    found = compare(hosts, groups).sorted()
+    found = judge(hosts, groups).sorted()
     assert [(finding.code, finding.level) for finding in found] == [("BACKUP_NO_AGE", "error")], report(found)
 
 
 @pytest.mark.parametrize(("days", "codes"), [(0, []), (3650, []), (-1, ["BACKUP_KEEP"])])
 def test_a_period_is_not_negative(days, codes):
     hosts, groups = platform(ops1={"backup_escrow_recipient": "age1example", "backup_keep": {"yearly_days": days}})
-    assert compare(hosts, {**groups, "backup": ["ops1"]}).codes() == codes
+    assert judge(hosts, {**groups, "backup": ["ops1"]}).codes() == codes

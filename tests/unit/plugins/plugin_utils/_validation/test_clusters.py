@@ -11,11 +11,11 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import accept_risks
-from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import compare, only, platform, shrink
+from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import judge, only, platform, shrink
 
 
 def test_a_good_platform_has_no_findings() -> None:
-    findings = compare(*platform())
+    findings = judge(*platform())
     assert findings.codes() == [], report(findings.sorted())
 
 
@@ -43,7 +43,7 @@ def test_topology(members: dict[str, list[str]], codes: set[str]) -> None:
 def test_a_misspelt_group_is_recognised() -> None:
     hosts, groups = platform()
     groups["reddis"] = groups.pop("redis")
-    assert "did you mean the group reddis?" in only(compare(hosts, groups), "GROUP_MISSING").message
+    assert "did you mean the group reddis?" in only(judge(hosts, groups), "GROUP_MISSING").message
 
 
 def test_an_optional_tier_is_missed_only_where_it_is_asked_for() -> None:
@@ -57,17 +57,17 @@ def test_an_optional_tier_is_missed_only_where_it_is_asked_for() -> None:
 @pytest.mark.parametrize(("routes", "codes"), [([], []), ([{"path": "/"}], ["GROUP_MISSING"])])
 def test_only_routes_need_the_edge(routes, codes):
     hosts, _groups = platform()
-    assert compare({"app1": hosts["app1"]}, {"app": ["app1"]}, Source("shop", "app", "", {"group": "app", "routes": routes})).codes() == codes
+    assert judge({"app1": hosts["app1"]}, {"app": ["app1"]}, Source("shop", "app", "", {"group": "app", "routes": routes})).codes() == codes
 
 
 def test_a_tier_from_outside_has_codes_of_its_own():
     cache = Source("cache", "cache", "", {"group": "caches", "members": {"minimum": 2}})
     hosts, groups = platform(all={"platform_accept_risks": ["CACHE_TOO_FEW_HOSTS"]})
-    (finding,) = compare(hosts, {**groups, "caches": ["app1"]}, cache).sorted()
+    (finding,) = judge(hosts, {**groups, "caches": ["app1"]}, cache).sorted()
     assert (finding.code, finding.level, finding.variable) == ("CACHE_TOO_FEW_HOSTS", "error", "group caches")
     assert accept_risks([finding], hosts)[0].accepted_risk
-    assert compare(hosts, {**groups, "caches": ["app1", "data1"]}, cache).codes() == ["CACHE_ZONE_LOSS"]
-    assert compare(hosts, groups).codes() == ["RISK_UNKNOWN"]
+    assert judge(hosts, {**groups, "caches": ["app1", "data1"]}, cache).codes() == ["CACHE_ZONE_LOSS"]
+    assert judge(hosts, groups).codes() == ["RISK_UNKNOWN"]
 
 
 @pytest.mark.parametrize(("given", "codes"), [(["frontend"], []), (["nginx"], []), ([], ["IMAGE_MISSING"])])
@@ -75,4 +75,4 @@ def test_one_of_two_images_is_enough(given, codes):
     hosts, groups = platform()
     images = hosts["edge1"]["platform_images"]
     images.update(dict.fromkeys(given, images.pop("frontend")))
-    assert compare(hosts, groups).codes() == codes
+    assert judge(hosts, groups).codes() == codes

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import REFERENCE_FORM, parse_image, registry_logins, source_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Presence, check_presence
-from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import DIGEST, compare, only, platform
+from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import DIGEST, judge, only, platform
 
 
 @pytest.mark.parametrize(
@@ -33,7 +33,7 @@ def test_image_references(reference: t.Any, code: str | None) -> None:
     hosts, groups = platform()
     for values in hosts.values():
         values["platform_images"]["redis"] = reference
-    findings = compare(hosts, groups)
+    findings = judge(hosts, groups)
     assert findings.codes() == ([code] if code else [])
     if code:
         assert only(findings, code).accepted == REFERENCE_FORM
@@ -43,14 +43,14 @@ def test_unpinned_images_can_be_allowed() -> None:
     hosts, groups = platform(all={"platform_allow_unpinned_images": True})
     for values in hosts.values():
         values["platform_images"]["redis"] = "192.0.2.20:5000/redis:7"
-    assert compare(hosts, groups).codes() == []
+    assert judge(hosts, groups).codes() == []
 
 
 def test_an_image_that_a_tier_needs_is_missing() -> None:
     hosts, groups = platform()
     for values in hosts.values():
         values["platform_images"].pop("haproxy")
-    finding = only(compare(hosts, groups), "IMAGE_MISSING")
+    finding = only(judge(hosts, groups), "IMAGE_MISSING")
     assert finding.hosts == ["edge1", "edge2"] and "edge runs" in finding.message
 
 

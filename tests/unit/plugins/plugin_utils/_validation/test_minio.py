@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import WARNING
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.minio import erasure, erasure_set_size
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
-from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import check_mistake, compare, only, platform, shrink
+from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import check_mistake, judge, only, platform, shrink
 
 
 @pytest.mark.parametrize(
@@ -45,7 +45,7 @@ def test_nodes_of_minio(members: dict[str, list[str]], codes: set[str]) -> None:
 def test_three_drives_make_no_erasure_set() -> None:
     hosts, groups = platform(all={"minio_drives": 1})
     groups["minio"] = ["data1", "data2", "data3"]
-    findings = compare({name: values for name, values in hosts.items() if name not in ("data4", "data5", "data6")}, groups)
+    findings = judge({name: values for name, values in hosts.items() if name not in ("data4", "data5", "data6")}, groups)
     assert findings.codes() == ["MINIO_TOO_FEW_NODES", "MINIO_ERASURE_SET"]
     assert "4 to 16 drives" in str(only(findings, "MINIO_ERASURE_SET").accepted)
 
@@ -60,7 +60,7 @@ def test_two_minio_nodes_are_told_what_is_accepted() -> None:
 def test_a_zone_that_minio_cannot_lose_is_named_with_the_reason() -> None:
     hosts, groups = platform()
     groups["minio"] = ["data1", "data2", "data3", "data4"]
-    finding = only(compare({name: values for name, values in hosts.items() if name not in ("data5", "data6")}, groups), "MINIO_ZONE_LOSS")
+    finding = only(judge({name: values for name, values in hosts.items() if name not in ("data5", "data6")}, groups), "MINIO_ZONE_LOSS")
     assert finding.level == WARNING
     assert "zone a" in finding.message and "data1 and data4, 4 of 8 drives" in finding.message and "writes need 5" in finding.message
 

@@ -8,7 +8,7 @@ import typing as t
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
-from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import compare, platform, table
+from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import judge, platform, table
 
 KEY = "dR4kWz8TnX2vLq6MhY9pJc3GbS7fKt5N"
 OTHER_KEY = "Vu7yQm3HxZ9sBw2KdP6nRf8JtC4gLa5E"
@@ -64,7 +64,7 @@ APART = ["data1", "data2", "data3", "app1", "app2", "edge1", "edge2", "ops1"]
     ],
 )
 def test_mongodb(members: list[str], values: dict[str, t.Any], single: dict[str, dict[str, t.Any]], codes: list[str], says: str) -> None:
-    findings = compare(*with_mongodb(members, single, **values))
+    findings = judge(*with_mongodb(members, single, **values))
     assert findings.codes() == codes, report(findings.sorted())
     text = report(findings.sorted())
     assert says in text

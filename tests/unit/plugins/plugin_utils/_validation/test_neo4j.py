@@ -9,7 +9,7 @@ import typing as t
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
-from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import compare, only, platform
+from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import judge, only, platform
 
 
 def with_neo4j(members: list[str], **values: t.Any) -> tuple[dict[str, dict[str, t.Any]], dict[str, list[str]]]:
@@ -50,7 +50,7 @@ NEO4J: list[tuple[list[str], dict[str, t.Any], list[str], str]] = [
 
 @pytest.mark.parametrize(("members", "values", "codes", "says"), NEO4J)
 def test_neo4j(members: list[str], values: dict[str, t.Any], codes: list[str], says: str) -> None:
-    findings = compare(*with_neo4j(members, **values))
+    findings = judge(*with_neo4j(members, **values))
     assert sorted(set(findings.codes())) == codes, report(findings.sorted())
     assert says in " ".join(finding.message for finding in findings.sorted())
 
@@ -58,7 +58,7 @@ def test_neo4j(members: list[str], values: dict[str, t.Any], codes: list[str], s
 def test_members_of_neo4j_are_of_one_edition() -> None:
     hosts, groups = with_neo4j(["data1", "data2", "data3"])
     hosts["data2"].update(ENTERPRISE)
-    assert "data1 community, data2 enterprise, data3 community" in only(compare(hosts, groups), "NEO4J_EDITION").message
+    assert "data1 community, data2 enterprise, data3 community" in only(judge(hosts, groups), "NEO4J_EDITION").message
 
 
 WRITER = {"backend": {"uses": {"neo4j": {}}}, "web": {"uses": {"redis": {}}}, "bare": {}, "wrong": None}
@@ -75,7 +75,7 @@ WRITER = {"backend": {"uses": {"neo4j": {}}}, "web": {"uses": {"redis": {}}}, "b
     ids=["an outbox pair", "independent members", "one member with the outbox", "a cluster with the outbox"],
 )
 def test_a_direct_writer_is_told_how_to_get_one_writer(members: list[str], values: dict[str, t.Any], steps: list[str]) -> None:
-    (found,) = (each for each in compare(*with_neo4j(members, platform_apps=WRITER, **values)).sorted() if each.code == "NEO4J_DIRECT_WRITER")
+    (found,) = (each for each in judge(*with_neo4j(members, platform_apps=WRITER, **values)).sorted() if each.code == "NEO4J_DIRECT_WRITER")
     assert (found.level, found.variable) == ("error", "platform_apps.backend.uses.neo4j")
     assert "application backend" in found.message
     assert [step for step in ("leave one host", "neo4j_applier: false") if step in str(found.fix)] == steps
@@ -83,11 +83,11 @@ def test_a_direct_writer_is_told_how_to_get_one_writer(members: list[str], value
 
 @pytest.mark.parametrize(("members", "values", "codes"), [(["data1"], {}, ["NEO4J_SINGLE"]), (["data1", "data2", "data3"], ENTERPRISE, [])])
 def test_a_direct_writer_is_accepted_with_one_writer(members: list[str], values: dict[str, t.Any], codes: list[str]) -> None:
-    assert compare(*with_neo4j(members, platform_apps=WRITER, neo4j_applier=False, **values)).codes() == codes
+    assert judge(*with_neo4j(members, platform_apps=WRITER, neo4j_applier=False, **values)).codes() == codes
 
 
 @pytest.mark.parametrize(("risks", "says"), [([], "platform_accept_risks: [NEO4J_SINGLE]"), (["NEO4J_SINGLE"], "The plan announces")])
 def test_the_outage_of_a_single_member_can_be_accepted(risks: list[str], says: str) -> None:
-    findings = compare(*with_neo4j(["data1"], neo4j_applier=False, platform_accept_risks=risks))
+    findings = judge(*with_neo4j(["data1"], neo4j_applier=False, platform_accept_risks=risks))
     assert findings.codes() == ["NEO4J_SINGLE"]
     assert says in str(only(findings, "NEO4J_SINGLE").fix)

@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
-from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import check_mistake, compare, platform, shrink
+from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import check_mistake, judge, platform, shrink
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[5]
 
@@ -41,4 +41,4 @@ def test_data_that_do_not_fit_into_the_container(server: str, data: t.Any, limit
 def test_the_memory_of_the_inventories_fits(inventory: str) -> None:
     files = [REPOSITORY / "roles/redis/defaults/main.yml", REPOSITORY / f"inventories/{inventory}/group_vars/redis.yml"]
     values = {name: value for file in files if file.exists() for name, value in yaml.safe_load(file.read_text(encoding="utf-8")).items() if "memory" in name}
-    assert compare(*platform(data1=values)).codes() == []
+    assert judge(*platform(data1=values)).codes() == []

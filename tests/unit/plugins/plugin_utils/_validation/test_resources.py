@@ -6,13 +6,13 @@ from __future__ import annotations
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.resources import memory_of, ports_of
-from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import compare, platform, shrink, table
+from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import judge, platform, shrink, table
 
 
 def test_two_tiers_want_one_port() -> None:
     hosts, groups = platform(data2={"platform_registry": "192.0.2.20:9000"})
     groups["registry"] = ["data2"]
-    findings = compare(hosts, groups)
+    findings = judge(hosts, groups)
     assert set(findings.codes()) == {"PORT_CONFLICT"}, report(findings.sorted())
 
 
@@ -44,6 +44,6 @@ def test_memory_of_a_host() -> None:
 def test_ports_and_memory_of_an_application_count():
     shop = Source("shop", "app", "", {"group": "app", "memory_mib": 600, "ports": [{"port": 8001}]})
     hosts, groups = platform()
-    assert compare(hosts, {**groups, "app": ["data1"]}, shop).codes() == []
-    assert compare(hosts, {**groups, "app": ["app1"]}, shop).codes() == ["PORT_CONFLICT"]
+    assert judge(hosts, {**groups, "app": ["data1"]}, shop).codes() == []
+    assert judge(hosts, {**groups, "app": ["app1"]}, shop).codes() == ["PORT_CONFLICT"]
     assert memory_of({}, table({"app": ["app1"]}, shop)) == {"shop": 600}
