@@ -211,7 +211,8 @@ class Platform:
                 .replace("port 8009", f"port {PORTS['router']}")
             )
             text = re.sub(rf":{ROLE_PORTS[mode]}\b", f":{PORTS[mode]}", text)
-            write_files(self.home, {f"{mode}/proxy.cfg": text, f"{mode}/proxy.lua": (templates / "proxy.lua").read_text(encoding="utf-8")})
+            scripts = {f"{mode}/{file.name}": file.read_text(encoding="utf-8") for file in templates.glob("*.lua")}
+            write_files(self.home, {f"{mode}/proxy.cfg": text, **scripts})
             mounts = [f"--volume={self.home / mode}:/etc/platform:ro", f"--volume={self.authority.file}:/.platform/ca.crt:ro"]
             options = ["--detach", f"--name={PREFIX}-proxy-{mode}", "--network=host", *CONFINED, *mounts]
             docker("run", *options, IMAGE, "/usr/sbin/haproxy", "-db", "-f", "/etc/platform/proxy.cfg")

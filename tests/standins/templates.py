@@ -51,7 +51,7 @@ def evaluate(role: str, text: str, of: Inventory | None = None, typed: bool = Tr
     Templates get their options `typed`, and tasks get them as they were given.
     """
     groups, hostvars = of or inventory()
-    values: dict[str, t.Any] = {}
+    values: dict[str, t.Any] = {"role_path": str(REPOSITORY / "roles" / role)}
     roles = [REPOSITORY / "roles" / name for name in ("platform", *SHARED.get(role, ()), role)]
     for folder in roles:
         for part in ("defaults", "vars"):

@@ -8,5 +8,6 @@ __app_kubernetes_proxy_files:
   proxy.cfg: "{{ lookup('ansible.builtin.template', __app_kubernetes_templates ~ '/release/config/proxy/proxy.cfg.j2') | default('', true) }}"
   inbound.cfg: "{{ lookup('ansible.builtin.template', __app_kubernetes_templates ~ '/release/config/proxy/inbound.cfg.j2') | default('', true) }}"
   proxy.lua: "{{ lookup('ansible.builtin.file', __app_kubernetes_templates ~ '/release/config/proxy/proxy.lua') }}"
+  cut_sessions.lua: "{{ lookup('ansible.builtin.file', __app_kubernetes_templates ~ '/release/config/proxy/cut_sessions.lua') }}"
 __app_kubernetes_certificate: "{{ lookup('ansible.builtin.template', __app_kubernetes_templates ~ '/live/tls/private/proxy.pem.j2') }}"
 __app_kubernetes_restarted: "{{ rollout.run | default('now') if tier == platform_restart else '' }}"
