@@ -260,14 +260,15 @@ class _Checker:
         for key, option in value.items():
             if key not in accepted:
                 self.fail(f"{where}.{key}", f"unknown option of format {fmt}; accepted: {', '.join(accepted) or 'none'}")
+            elif key == "nullstr" and not _is_text_or_texts(option):
+                kinds = 'text or a list of texts; put NULL and numbers in quotes, such as nullstr: "NULL"'
+                self.fail(f"{where}.nullstr", f"{option!r} is not accepted; accepted: {kinds}")
             elif not isinstance(option, accepted[key]) or (int in accepted[key] and isinstance(option, bool)):
                 self.fail(f"{where}.{key}", f"{option!r} is not accepted; accepted: {' or '.join(kind.__name__ for kind in accepted[key])}")
             elif key == "types":
                 for column, kind in t.cast("dict[t.Any, t.Any]", option).items():
                     if not isinstance(column, str) or not isinstance(kind, str) or not _TYPE.fullmatch(kind):
                         self.fail(f"{where}.types.{column}", f"{kind!r} is not accepted; accepted: a DuckDB type such as DATE or DECIMAL(18,2)")
-            elif key == "nullstr" and isinstance(option, list) and not all(isinstance(v, str) for v in option):
-                self.fail(f"{where}.nullstr", f"{option!r} is not accepted; accepted: text or a list of texts")
             elif key in _CHOICES and option not in _CHOICES[key]:
                 self.fail(f"{where}.{key}", f"{option!r} is not accepted; accepted: {' or '.join(map(repr, _CHOICES[key]))}")
             elif key in _MINIMUM and isinstance(option, int) and option < _MINIMUM[key]:
@@ -337,6 +338,10 @@ def with_source(table: Table, fmt: str, options: dict[str, t.Any]) -> Table:
     if check.findings:
         raise ConfigError(check.findings)
     return dataclasses.replace(table, format=fmt, options=options)
+
+
+def _is_text_or_texts(value: t.Any) -> bool:
+    return all(isinstance(item, str) for item in (value if isinstance(value, list) else [value]))
 
 
 def _scalar(value: t.Any) -> t.Any:

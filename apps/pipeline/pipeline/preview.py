@@ -70,6 +70,7 @@ def _text(report: dict[str, t.Any], rows: list[tuple[str | None, ...]]) -> str:
     lines.append("lines: " + ", ".join(f"{count} {name}" for name, count in report["lines"].items()))
     lines += [f"skipped line {item['line']} ({item['reason']}): {_printable(item['text'])}" for item in report["skipped_text"]]
     lines += [f"column {_printable(column['name'])}: {column['note']}" for column in report["columns"] if "note" in column]
+    lines += [f"warning: {_printable(warning)}" for warning in report["warnings"]]
     grid = [[column[part] for column in report["columns"]] for part in ("name", "type")]
     grid = [[_printable(cell) for cell in row] for row in (*grid, *rows)]
     widths = [max(map(len, column)) for column in zip(*grid, strict=True)]

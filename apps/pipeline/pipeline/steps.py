@@ -43,7 +43,7 @@ LATEST = "_latest.json"
 MANIFEST = "_manifest.json"
 PARQUET = "application/vnd.apache.parquet"
 # Part of every fingerprint: raise it when the way tables are built changes, and all are built again.
-BUILD = 4
+BUILD = 5
 # Loads kept for a table: the one in use, the one that silver is built from where the new one is refused, and one more for a source that goes back.
 BRONZE_KEEP = 3
 
@@ -143,6 +143,8 @@ def transform_with_duckdb(context: Context, table: Table) -> Outcome:
             raise StoreError(f"s3://{buckets.bronze}/{load['object']} is not what was loaded: its SHA-256 differs", retryable=False)
         with context.duckdb(scratch) as connection:
             read = reader.read_source(connection, table, raw, consume=True)
+            for warning in read["warnings"]:
+                log.warning("source of table %s: %s", table.name, warning, extra={"table": table.name})
             engine.make(connection, "silver", table.silver_sql, f"the silver SQL of table {table.name}")
             engine.drop(connection, "source")
             pathlib.Path(raw).unlink(missing_ok=True)

@@ -40,6 +40,13 @@ def test_it_takes_the_options_of_a_configured_table(preview: Preview, orders: t.
     assert json.loads(done.stdout)["first_rows"][:2] == [["1", "2026-01-01", "paid", "10.50"], ["2", "2026-01-02", "open", None]]
 
 
+def test_it_shows_warnings(preview: Preview, tmp_path: pathlib.Path) -> None:
+    (tmp_path / "mixed.csv").write_text('a,b\n1,2\n"two\nlines",5\n7,8\n')
+    done = preview("mixed.csv")
+    assert done.returncode == 0, done.stderr
+    assert "warning: line 3, column 'a': 'two\\nlines' is not a number" in done.stdout
+
+
 def test_it_shows_parquet(preview: Preview, tmp_path: pathlib.Path) -> None:
     duckdb.sql("SELECT 7 AS n").write_parquet(str(tmp_path / "rows.parquet"))
     assert json.loads(preview("rows.parquet", "--json").stdout)["first_rows"] == [["7"]]

@@ -85,7 +85,8 @@ def test_a_late_cell_counts_like_an_early_one(tmp_path: pathlib.Path, early: str
 
 
 @pytest.mark.parametrize(
-    ("early", "late"), [("12", "n/d"), ("12", "12x"), ("1.5", "2,5"), ("25/02/2024", "02/25/2024"), ("2024-02-01", "2024-02-31"), ("true", "?")]
+    ("early", "late"),
+    [("12", "n/d"), ("1.5", "2,5"), ("25/02/2024", "02/25/2024"), ("2024-02-01", "2024-02-31"), ("true", "?")],
 )
 def test_a_late_odd_cell_is_refused_with_its_line(tmp_path: pathlib.Path, early: str, late: str) -> None:
     text = f'Title;;\n\nid;v;note\n1;{early};"two\nlines"\n;;\n' + f"1;{early};x\n" * 3000 + f"2;{late};x\n" + f"1;{early};x\n" * 100

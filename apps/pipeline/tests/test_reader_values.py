@@ -38,6 +38,7 @@ def column(cells: str) -> str:
         ("12345678901234567,89|1,500", typed("DECIMAL(20,2)", **BR), "DECIMAL(20,2)", "12345678901234567.89|1.50"),
         ("5.899|4.100", typed("DOUBLE"), "DOUBLE", "5.899|4.1"),
         ("1|n/d", {"nullstr": ["", "n/d"]}, "BIGINT", "1|None"),
+        ('1|"none; see note"|"5"" disk"', {"nullstr": ["none; see note", '5" disk']}, "BIGINT", "1|None|None"),
         ("25/11/2024|1/2/2024", {}, "DATE", "2024-11-25|2024-02-01"),
         ("11/25/2024|12/25/2024|01/02/2024", {}, "DATE", "2024-11-25|2024-12-25|2024-01-02"),
         ("01/01/2024|2024/03/05", {}, "DATE", "2024-01-01|2024-03-05"),
@@ -98,7 +99,7 @@ def test_codes_stay_text(tmp_path: pathlib.Path, options: dict[str, t.Any]) -> N
         ("05/03/24|05/03/55", BR, 3, "dateformat"),
         ("05/03/24", typed("DATE", dateformat="%d/%m/%Y"), 2, "dateformat"),
         ("28/02/2024|30/02/2024", BR, 3, "types"),
-        ("20240305|20240306|pending", {"dateformat": "%Y%m%d"}, 4, "nullstr"),
+        ("20240305|20240306|pending", {"dateformat": "%Y%m%d", **BR}, 4, "nullstr"),
         ("2024-03-05 10:00:00", typed("DATE"), 2, "types"),
         ("2024-03-05T23:30:00-03:00", typed("TIMESTAMP"), 2, "types"),
         ("2024-03-05 10:00:00.123456789", {}, 2, "types"),
@@ -109,6 +110,31 @@ def test_a_doubtful_cell_is_refused(tmp_path: pathlib.Path, cells: str, options:
     message = refusal(tmp_path / "rows.csv", column(cells), **options)
     assert message.startswith(f"line {line}, column 'v': '{cells.split('|')[line - 2]}' ")
     assert option in message
+
+
+@pytest.mark.parametrize(
+    ("cells", "options", "line"),
+    [
+        ("1|one more|7", {}, 3),
+        ("2024-03-05|2024-03-06|soon", {}, 4),
+        ("20240305|20240306|pending", {"dateformat": "%Y%m%d"}, 4),
+        ("true|false|maybe", {}, 4),
+        ("R$ 5,00|R$ 6,00|US$ 5,00", {}, 4),
+        pytest.param("12|" * 3000 + "12x|12", {}, 3002, id="late"),
+    ],
+)
+def test_mixed_cells_are_text_with_a_warning(
+    tmp_path: pathlib.Path,
+    cells: str,
+    options: dict[str, t.Any],
+    line: int,
+) -> None:
+    path, start = tmp_path / "rows.csv", f"line {line}, column 'v': '{cells.split('|')[line - 2]}' "
+    table = read(path, column(cells), **options)
+    assert [row[1] for row in table.rows] == cells.split("|")
+    assert [warning[: len(start)] for warning in table.report["warnings"]] == [start]
+    assert read(path, column(cells), **typed("VARCHAR", **options)).report["warnings"] == []
+    assert refusal(path, column(cells), **options, **BR).startswith(start)
 
 
 def test_other_columns_show_how_the_file_is_written(tmp_path: pathlib.Path) -> None:

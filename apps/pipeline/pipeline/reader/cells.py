@@ -32,10 +32,10 @@ class Column:
 
 
 class Cells:
-    def __init__(self, path: str, file_format: str, nullstr: t.Sequence[str] = ("",), delimiter: str = ",") -> None:
+    def __init__(self, path: str, file_format: str, nullstr: t.Sequence[str] = (), delimiter: str = ",") -> None:
         self.path = path
         self.format = file_format
-        self.nullstr = list(nullstr)
+        self.nullstr = ["", *nullstr]
         self.delimiter = delimiter
         self.columns: list[Column] = []
         self.rows = 0
@@ -74,7 +74,14 @@ class Cells:
     def relation(self, types: t.Mapping[Column, str] | None = None) -> str:
         """The cells as text, except in the columns that have one of `types`."""
         columns = {column.cell: (types or {}).get(column, "VARCHAR") for column in self.columns}
-        return self._read(columns=columns, delim=self.delimiter, quote='"', escape='"', nullstr=self.nullstr or [""], allow_quoted_nulls=self.format != "json")
+        # DuckDB's reader accepts no nullstr with a delimiter or a quote in it.
+        special = [null for null in self.nullstr if self._special.search(null)]
+        nulls = {"nullstr": [n for n in self.nullstr if n not in special], "allow_quoted_nulls": self.format != "json"}
+        rows = self._read(columns=columns, delim=self.delimiter, quote='"', escape='"', **nulls)
+        if not special:
+            return rows
+        values = [f"CASE WHEN {cell}::VARCHAR NOT IN {literal(special)} THEN {cell} END AS {cell}" for cell in columns]
+        return f"(SELECT {', '.join(values)} FROM {rows})"
 
     def lines(self) -> str:
         """The file's lines, in the column `line`."""

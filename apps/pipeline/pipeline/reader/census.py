@@ -143,6 +143,12 @@ class Survey:
     def error(self, row: int, column: Column, cell: str, problem: str) -> ReadError:
         return ReadError(f"{self.cells.place(row)}, column {quoted(column.name)}: {quoted(cell.removeprefix(NATIVE))} {problem}")
 
+    def missing_signs(self, column: Column) -> list[str]:
+        """The column's signs for a missing value, exactly as they are written."""
+        is_sign = matches(forms.trimmed(column.cell), forms.MISSING)
+        rows = self.query(f"SELECT DISTINCT {column.cell} FROM {self.relation} WHERE {is_sign} ORDER BY ALL LIMIT 20")
+        return [cell for (cell,) in rows]
+
     def _classified(self, cells: str) -> str:
         """`cells` has the columns place and cell."""
         edge = literal("^[^0-9.,]+|[^0-9.,]+$")

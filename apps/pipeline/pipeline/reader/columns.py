@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import dataclasses
+import json
 import typing as t
 
 from ..engine import literal
@@ -11,7 +12,7 @@ from . import dates, forms, numbers
 from .cells import NATIVE
 from .census import DATES, Census, Group
 from .forms import first_of, matches
-from .reading import AS_TEXT, Habits, Reading
+from .reading import AS_TEXT, Habits, MixedCells, Reading
 
 _FIX = "fix the cell, or set nullstr, or another type in types"
 # kind -> the words for true and false
@@ -58,7 +59,16 @@ def declared(census: Census, kind: str, habits: Habits) -> Reading:
 
 
 def inferred(census: Census, habits: Habits) -> Reading | None:
-    """None is text."""
+    """None is text. Mixed cells are text with a warning, but are refused with a locale and in a workbook."""
+    try:
+        return _detected(census, habits)
+    except MixedCells as exc:
+        if census.survey.options.locale or census.survey.cells.format == "xlsx":
+            raise
+        return Reading(census.column.cell, warning=f"{exc}. The column is loaded as text")
+
+
+def _detected(census: Census, habits: Habits) -> Reading | None:
     options, column = census.survey.options, census.column
     if not census.groups:
         return None
@@ -105,7 +115,7 @@ def _has_many_dashes(census: Census) -> bool:
 
 
 def _is_mostly(census: Census, fitting: list[Group], what: str, harmless: t.Sequence[str] = ()) -> bool:
-    """Whether all cells fit. A few that do not are refused: they must not turn the column into text.
+    """Whether all cells fit. A few that do not are reported: they must not turn the column into text unnoticed.
 
     A column with more of them is text, and so is one whose other cells are of a `harmless` kind.
     """
@@ -115,11 +125,14 @@ def _is_mostly(census: Census, fitting: list[Group], what: str, harmless: t.Sequ
         return bool(good)
     suspects = [group for group in odd if group.kind not in harmless]
     one_text = len({cell for group in odd for cell in (group.least, group.greatest)}) == 1
-    if suspects and (all(group.kind == "missing" for group in odd) or (good > bad and (one_text or bad * 10 <= good + bad))):
-        raise census.refusal(
-            suspects,
-            f"is not {what} like the other cells of the column; fix the cell, set nullstr if it means a missing value, or {AS_TEXT}",
-        )
+    problem = f"is not {what} like the other cells of the column; fix the cell"
+    if all(group.kind == "missing" for group in odd):
+        signs = [*census.survey.options.nullstr, *census.survey.missing_signs(census.column)]
+        nullstr = json.dumps(signs if len(signs) > 1 else signs[0], ensure_ascii=False)
+        raise census.refusal(odd, f"{problem}, set nullstr: {nullstr} if it means a missing value, or {AS_TEXT}")
+    if suspects and good > bad and (one_text or bad * 10 <= good + bad):
+        advice = f"add it to nullstr if it means a missing value, or {AS_TEXT}"
+        raise MixedCells(str(census.refusal(suspects, f"{problem}, {advice}")))
     return False
 
 

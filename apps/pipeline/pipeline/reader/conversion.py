@@ -61,6 +61,7 @@ def convert(connection: duckdb.DuckDBPyConnection, cells: Cells, options: Option
             raise _first_misfit(whole, plan) from None
     notes = {column.name: reading.note for column, reading in plan.readings.items()}
     report.columns = [column | ({"note": notes[column["name"]]} if notes.get(column["name"]) else {}) for column in engine.describe(connection, "source")]
+    report.warnings += [reading.warning for reading in plan.readings.values() if reading.warning]
     if plan.dropped:
         report.detected["empty_columns"] = [column.index + 1 for column in plan.dropped]
 

@@ -11,7 +11,7 @@ from . import forms
 from .cells import NATIVE
 from .census import Census, Group
 from .forms import EXPONENT, SPACES, WHOLE, first_of, grouped, matches
-from .reading import AS_TEXT, Habits, Plain, Reading
+from .reading import AS_TEXT, Habits, MixedCells, Plain, Reading
 
 KINDS = ("whole", "long", "native", "power", "not_finite", "dot", "dot3", "dots", "comma", "comma3", "commas", "spaces")
 _NAMES = {".": "dot", ",": "comma"}
@@ -137,7 +137,8 @@ def read(census: Census, kind: str | None, habits: Habits) -> Reading:
     currency = max(currencies, key=currencies.__getitem__, default="")
     if len(currencies) > 1:
         others = [group for group in census.of(*KINDS) if _currency(group) not in ("", currency)]
-        raise census.refusal(others, f"has another currency than the {currency} of other cells; fix the cell, or {AS_TEXT}")
+        problem = f"has another currency than the {currency} of other cells; fix the cell, or {AS_TEXT}"
+        raise MixedCells(str(census.refusal(others, problem)))
     fractions = census.count("native", "power", "not_finite", *((_NAMES[point], _NAMES[point] + "3") if point else ()))
     style = _Style(point, bool(given), currency, bool(kind), census.survey.cells.format)
     target = kind or ("DOUBLE" if fractions else "BIGINT")

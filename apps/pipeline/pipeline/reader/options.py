@@ -32,7 +32,7 @@ class Options:
     decimal_separator: str | None = None
     dateformat: str | None = None
     timestampformat: str | None = None
-    nullstr: tuple[str, ...] = ("",)
+    nullstr: tuple[str, ...] = ()
     # column -> DuckDB's own name of the type
     types: dict[str, str] = dataclasses.field(default_factory=dict)
     usage: Usage = Usage()
@@ -40,8 +40,8 @@ class Options:
     @classmethod
     def of(cls, table: Table, connection: duckdb.DuckDBPyConnection) -> Options:
         given: dict[str, t.Any] = dict(table.options)
-        given.setdefault("nullstr", [] if table.format == "json" else "")
-        given["nullstr"] = (given["nullstr"],) if isinstance(given["nullstr"], str) else tuple(given["nullstr"])
+        nulls = given.get("nullstr", [])
+        given["nullstr"] = (nulls,) if isinstance(nulls, str) else tuple(nulls)
         if "delimiter" in given:
             given["delimiter"] = given["delimiter"].replace("\\t", "\t")
         if "locale" in given:

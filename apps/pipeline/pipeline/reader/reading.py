@@ -6,10 +6,15 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ..errors import ReadError
 from .forms import trimmed
 
 UNREADABLE = "unreadable cell"
 AS_TEXT = "set the column's type to VARCHAR in types"
+
+
+class MixedCells(ReadError):
+    """The cells of a column have no type in common but text, which holds each of them unchanged."""
 
 
 class Plain(t.NamedTuple):
@@ -28,6 +33,7 @@ class Reading:
     # What was detected, for the report
     note: str = ""
     plain: Plain | None = None
+    warning: str = ""
 
     def misfits(self, cell: str) -> str:
         return f"({self.value}) IS NULL AND {trimmed(cell)} <> ''"

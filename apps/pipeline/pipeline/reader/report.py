@@ -22,6 +22,8 @@ class Report:
     lines_loaded: int = 0
     skipped: collections.Counter[str] = dataclasses.field(default_factory=collections.Counter)
     skipped_text: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)
+    # What was loaded although it may be a mistake
+    warnings: list[str] = dataclasses.field(default_factory=list)
 
     def skip(self, reason: str, line: int, lines: int = 1, text: str = "") -> None:
         self.skipped[reason] += lines
@@ -36,4 +38,5 @@ class Report:
             "skipped": dict(self.skipped),
             "skipped_text": self.skipped_text,
             "columns": self.columns,
+            "warnings": self.warnings,
         }

@@ -39,7 +39,7 @@ def read(path: str, target: str, options: Options, report: Report) -> Cells:
             sheet = _choose(load(values=True).worksheets, options.sheet)
         report.detected["sheet"] = sheet.title
         formulas = _Formulas(lambda: load(values=False)[sheet.title])
-        cells = stack.enter_context(contextlib.closing(Cells(target, "xlsx", ("", *options.nullstr))))
+        cells = stack.enter_context(contextlib.closing(Cells(target, "xlsx", options.nullstr)))
         layout.extract(_records(sheet, formulas, options.skip or 0, report), cells, options, report)
     return cells
 
