@@ -35,7 +35,7 @@ ENCODINGS = ("utf-8", "utf-16", "utf-16-le", "utf-16-be", "windows-1252", "latin
 # option -> the YAML types that it takes
 _Kinds = dict[str, tuple[type, ...]]
 _VALUES: _Kinds = {"locale": (str,), "types": (dict,), "dateformat": (str,), "timestampformat": (str,), "decimal_separator": (str,), "nullstr": (str, list)}
-_ROWS: _Kinds = {"header": (bool,), "skip": (int,), "skip_footer": (int,)}
+_ROWS: _Kinds = {"header": (bool,), "header_rows": (int,), "skip": (int,), "skip_footer": (int,)}
 OPTIONS: dict[str, _Kinds] = {
     "csv": {"delimiter": (str,), "quote": (str,), "escape": (str,), "comment": (str,), "encoding": (str,), **_ROWS, **_VALUES},
     "json": {"records": (str,), "encoding": (str,), **_VALUES},
@@ -43,7 +43,7 @@ OPTIONS: dict[str, _Kinds] = {
     "parquet": {},
 }
 _CHOICES = {"records": ("auto", "array", "newline_delimited", "unstructured"), "locale": tuple(LOCALES), "decimal_separator": (".", ",")}
-_MINIMUM = {"skip": 0, "skip_footer": 0, "sheet": 1}
+_MINIMUM = {"header_rows": 1, "skip": 0, "skip_footer": 0, "sheet": 1}
 
 # rule -> (required fields, optional fields)
 RULES: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
@@ -273,6 +273,8 @@ class _Checker:
                 self.fail(f"{where}.{key}", f"{option!r} is not accepted; accepted: {' or '.join(map(repr, _CHOICES[key]))}")
             elif key in _MINIMUM and isinstance(option, int) and option < _MINIMUM[key]:
                 self.fail(f"{where}.{key}", f"{option!r} is not accepted; accepted: a whole number from {_MINIMUM[key]}")
+            elif key == "header_rows" and value.get("header") is False:
+                self.fail(f"{where}.{key}", f"{option!r} is not accepted with header: false; remove one of the two")
             elif key == "encoding" and encoding_name(str(option)) is None:
                 self.fail(f"{where}.encoding", f"{option!r} is not accepted; accepted: {', '.join(ENCODINGS)}")
             elif key in ("quote", "escape", "comment") and len(str(option)) > 1:

@@ -46,6 +46,8 @@ CASES: list[tuple[t.Callable[[dict[str, t.Any]], t.Any], tuple[str, ...]]] = [
     (lambda x: x["source"]["options"].update(skip_footer=-1), ("source.options.skip_footer", "-1", "from 0")),
     (lambda x: x["source"]["options"].update(nullstr=None), ("source.options.nullstr", "None", 'nullstr: "NULL"')),
     (lambda x: x["source"]["options"].update(nullstr=["-", -99]), ("source.options.nullstr", "-99", "in quotes")),
+    (lambda x: x["source"]["options"].update(header_rows=0), ("source.options.header_rows", "0", "from 1")),
+    (lambda x: x["source"]["options"].update(header_rows=2, header=False), ("options.header_rows", "header: false")),
     (lambda x: x["source"]["options"].update(quote="''"), ("source.options.quote", "one character")),
     (lambda x: x["source"].update(format="xlsx", options={"sheet": 0}), ("source.options.sheet", "0", "from 1")),
     (lambda x: x["source"].update(format="parquet"), ("source.options.delimiter", "format parquet", "none")),

@@ -79,7 +79,7 @@ def test_codes_stay_text(tmp_path: pathlib.Path, options: dict[str, t.Any]) -> N
         ("1.000", typed("INTEGER"), 2, "locale"),
         ("5.899|4.125|3.750|2,5", {}, 2, "locale"),
         ("1.200|12.500|3.400|1.5", {}, 2, "locale"),
-        ("1,5|2,5|3.5", {}, 4, "locale"),
+        ("1,5|2,5|3.5", {}, 4, "VARCHAR"),
         ("1.200|850|3.5", BR, 4, "types"),
         ("1.20", typed("INTEGER", **BR), 2, "types"),
         ("10|20|n/d", {}, 4, "nullstr"),

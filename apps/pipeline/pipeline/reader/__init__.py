@@ -15,6 +15,7 @@ import duckdb
 
 from .. import engine
 from ..config import Table
+from ..errors import ReadError
 from . import conversion, delimited, json_file
 from .cells import Cells
 from .options import Options
@@ -36,6 +37,10 @@ def read_source(connection: duckdb.DuckDBPyConnection, table: Table, path: str, 
         if consume:
             os.remove(path)
         conversion.convert(connection, cells, options, report)
+    except ReadError as exc:
+        if report.warnings:  # a note or a header row among the rows may be why a cell does not fit
+            raise ReadError(f"{exc}. Check first: {'. '.join(report.warnings)}") from exc
+        raise
     finally:
         with contextlib.suppress(FileNotFoundError):
             os.remove(target)

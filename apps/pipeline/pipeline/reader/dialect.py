@@ -8,11 +8,11 @@ import dataclasses
 import re
 
 from ..errors import ReadError, quoted
+from . import footer
 from .options import Options
-from .records import HEAD, Dialect, QuoteError, Record, Splitter, regular_shape
+from .records import DELIMITERS, HEAD, Dialect, QuoteError, Record, Splitter, regular_shape
 from .report import Report
 
-DELIMITERS = (",", ";", "\t", "|")
 # The quotes are checked in so many lines. A later line that does not fit them is refused.
 QUOTE_LINES = 20480
 _DELIMITER_LINES = 200
@@ -62,15 +62,22 @@ class _Fit:
     delimiter: str
     rows: list[Record]
     fitting: list[Record]
+    # The number of notes below `rows`. If they outnumber the rows, another delimiter may fit more lines.
+    notes: int
 
     @property
-    def rank(self) -> tuple[bool, int, int]:
+    def rank(self) -> tuple[bool, bool, int, int]:
         clean = sum(not any(_STRAY.search(cell) and not _NUMBER.fullmatch(cell) for cell in row.cells) for row in self.fitting)
-        return len(self.fitting) == len(self.rows), clean, len(self.fitting)
+        count = len(self.fitting)
+        return count == len(self.rows) + self.notes, self.notes > count, clean, count
 
 
 def _fit(lines: list[bytes], first: int, dialect: Dialect) -> _Fit | None:
-    rows = _sample(lines, dialect, first)
+    sample = _sample(lines, dialect, first)
+    rows = footer.without_notes(sample)
+    notes = sample[len(rows) :]
+    if sum(bool(_STRAY.search(row.filled[0])) for row in notes) * 2 >= len(notes):
+        rows = sample  # what looks like notes may be a table with another delimiter
     split = [index for index, row in enumerate(rows) if len(row.cells) > 1]
     if not split:
         return None
@@ -79,7 +86,7 @@ def _fit(lines: list[bytes], first: int, dialect: Dialect) -> _Fit | None:
     # Where the first line is not split, the sign is a delimiter only if a table of some lines follows.
     if split[0] and (len(fitting) < 2 or len(fitting) * 2 <= split[-1] - split[0] + 1):
         return None
-    return _Fit(dialect.delimiter, rows, fitting)
+    return _Fit(dialect.delimiter, rows, fitting, len(sample) - len(rows))
 
 
 def _delimiter(lines: list[bytes], first: int, given: Dialect, options: Options) -> str:

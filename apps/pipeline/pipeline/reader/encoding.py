@@ -115,7 +115,8 @@ class _Decoder:
             before = data[: exc.start].decode(name).encode()
             place = self._place(before + data[exc.start : exc.start + 200].decode(name, "replace").encode(), len(before))
             cause = f"as the option encoding: {self.declared} says" if self.declared else "as the lines before it are"
-            raise ReadError(f"{place} is not {name}, {cause}; save the whole file as UTF-8, or set encoding to one of {_ACCEPTED}") from exc
+            other = f", or set encoding to one of {_ACCEPTED}" if self.declared else ""
+            raise ReadError(f"{place} is not {name}, {cause}; save the whole file as UTF-8{other}") from exc
         self.rest = decoder.getstate()[0]
         return text
 
@@ -123,8 +124,10 @@ class _Decoder:
         if not self.declared:
             for found in _UTF8_SIGN.finditer(data):
                 if "\ufffd" not in _line_at(data, found.start()).decode(errors="replace"):
+                    other = quoted(_line_at(data, found.start()).decode("windows-1252", "replace"))
                     raise ReadError(
-                        f"{self._place(data, found.start())} is UTF-8, but other lines are not; save the whole file as UTF-8, or set encoding: windows-1252"
+                        f"{self._place(data, found.start())} is UTF-8, but other lines are not; "
+                        f"save the whole file as UTF-8, or set encoding: windows-1252 if the line should read {other}"
                     )
             if foreign := _FOREIGN.search(data):
                 raise ReadError(f"{self._place(data, foreign.start())} is not UTF-8 and does not look like Windows-1252; set encoding to one of {_ACCEPTED}")

@@ -15,8 +15,8 @@ from .records import Record
 _MAX_TITLES = 30
 _VALUE = re.compile(r"(?i)\x01?[-+−(]?\s*(?:(?:R|US)?\$|[€£])?\s*-?[.,]?[0-9][0-9.,:/ T+Z-]*(?:e[-+]?[0-9]+)?(?:[AP]M|[)%])?|true|false")
 _YEAR = re.compile(r"(?:19|20)[0-9]{2}")
-_PERIOD = re.compile(rf"{_YEAR.pattern}(?:[-/][0-9]{{1,2}}){{0,2}}|(?:[0-9]{{1,2}}[-/.]){{1,2}}{_YEAR.pattern}")
-COMMENT_HINT = 'the file seems to have comments: its options need comment: "#", or comment: "" where # is text'
+PERIOD = re.compile(rf"{_YEAR.pattern}(?:[-/][0-9]{{1,2}}){{0,2}}|(?:[0-9]{{1,2}}[-/.]){{1,2}}{_YEAR.pattern}")
+COMMENT_HINT = 'the file seems to have comments; its options need comment: "#"'
 
 
 def is_value(cell: str) -> bool:
@@ -41,12 +41,13 @@ def count_titles(rows: list[Record], options: Options) -> int:
         return 0
     titles, head, body = rows[:start], rows[start], rows[start + 1 :]
     if titles[0].cells[0].startswith("#") and len(titles[0].cells) > len(head.cells) and options.comment is None:
-        raise ReadError(f"line {titles[0].line}: {quoted(text_of(titles[0]))}: {COMMENT_HINT}")
+        hint = f'{COMMENT_HINT}, or comment: "" if # is text'
+        raise ReadError(f"line {titles[0].line}: {quoted(text_of(titles[0]))}: {hint}")
     last = titles[-1]
     apart = head.line > last.line + last.span
     single = all(len(row.filled) == 1 and not is_value(row.filled[0]) or _is_label(row) for row in titles)
     narrow = all(len(row.cells) < len(head.cells) for row in titles)
-    evident = _names_over_values(head, body) or _has_periods(head, body)
+    evident = _names_over_values(head, body) or has_periods(head, body)
     if options.header is False or not (evident or not any(map(is_value, head.filled))):
         # Data follows at once. Above it is a title only if that cannot be a header or a row.
         return start if single and narrow and (apart or is_value(head.cells[0])) and not options.header else 0
@@ -55,12 +56,27 @@ def count_titles(rows: list[Record], options: Options) -> int:
         return start
     if evident and len(last.cells) != len(head.cells) and not any(map(is_value, last.filled)) and any(cell.startswith(" ") for cell in last.cells[1:]):
         return start  # a sentence with commas
+    if evident and narrow and last.cells[0] == head.cells[0] and options.header_rows is None:
+        return start  # the upper row of a header, which is too short to name the columns
     if not evident and len(titles[0].cells) != len(head.cells):
         return 0  # the first line that does not fit the header is refused
-    raise ReadError(
-        f"line {last.line}: {quoted(text_of(last))} may be the header or a title above it; "
-        f"set skip: {head.line - 1} if the header is line {head.line}, or skip: {titles[0].line - 1} if it is line {titles[0].line}"
-    )
+    raise _title_or_header(titles, head)
+
+
+def _title_or_header(titles: list[Record], head: Record) -> ReadError:
+    """The header may start in the first line above `head` that is more than one text at the table's left edge."""
+    upper = titles
+    for index, row in enumerate(titles):
+        if (len(row.filled) > 1 or row.indent > head.indent) and not _is_label(row):
+            upper = titles[index:]
+            break
+    first = upper[0]
+    advice = f"set skip: {head.line - 1} if the header is line {head.line}"
+    if len(first.cells) == len(head.cells):
+        advice += f", skip: {first.line - 1} and header_rows: 1 if it is line {first.line}"
+    lines = f"lines {first.line} to {head.line}"
+    advice += f", or skip: {first.line - 1} and header_rows: {len(upper) + 1} if it is {lines}"
+    return ReadError(f"line {first.line}: {quoted(text_of(first))} may be the header or a title above it; {advice}")
 
 
 def _first_full(rows: list[Record], width: int) -> int:
@@ -91,7 +107,7 @@ def _is_label(row: Record) -> bool:
     return len(row.filled) <= 2 and row.filled[0].endswith(":") and not row.filled[-1].endswith(":")
 
 
-def _columns(head: Record, body: list[Record]) -> t.Iterator[tuple[str, list[str]]]:
+def columns(head: Record, body: list[Record]) -> t.Iterator[tuple[str, list[str]]]:
     for index, name in enumerate(head.cells):
         yield name.strip(), [row.cells[index].strip() for row in body[:200] if index < len(row.cells) and row.cells[index].strip()]
 
@@ -101,19 +117,19 @@ def _holds_values(cells: list[str]) -> bool:
 
 
 def _names_over_values(head: Record, body: list[Record]) -> bool:
-    return any(name and not is_value(name) and _holds_values(cells) for name, cells in _columns(head, body))
+    return any(name and not is_value(name) and _holds_values(cells) for name, cells in columns(head, body))
 
 
-def _periods(head: Record, body: list[Record]) -> list[str]:
+def periods(head: Record, body: list[Record]) -> list[str]:
     """The cells that are a year, a month or a day, above a column of other things."""
-    return [name for name, cells in _columns(head, body) if _PERIOD.fullmatch(name) and cells and not all(map(_PERIOD.fullmatch, cells))]
+    named = [(name, cells) for name, cells in columns(head, body) if PERIOD.fullmatch(name)]
+    return [name for name, cells in named if cells and not all(map(PERIOD.fullmatch, cells))]
 
 
-def _has_periods(head: Record, body: list[Record]) -> bool:
+def has_periods(head: Record, body: list[Record]) -> bool:
     """Whether the record names its columns by periods, as in `state;2023;2024`."""
-    periods = _periods(head, body)
     values = list(filter(is_value, head.filled))
-    if len(periods) < 2 or len(set(values)) < len(values) or not all(map(_PERIOD.fullmatch, values)):
+    if len(periods(head, body)) < 2 or len(set(values)) < len(values) or not all(map(PERIOD.fullmatch, values)):
         return False
     return not all(map(str.isdigit, values)) or all(0 < abs(int(a) - int(b)) <= 10 for a, b in itertools.pairwise(values))
 
@@ -121,16 +137,18 @@ def _has_periods(head: Record, body: list[Record]) -> bool:
 def is_header(head: Record, body: list[Record], options: Options) -> bool:
     if options.header is not None:
         return options.header
+    if options.header_rows:
+        return True
     nulls = set(options.nullstr) - {""}
     known = head._replace(cells=["" if cell in nulls else cell for cell in head.cells])
-    if _names_over_values(known, body) or _has_periods(head, body) or any(options.declared(name) for name in head.filled):
+    if _names_over_values(known, body) or has_periods(head, body) or any(map(options.declared, head.filled)):
         return True
-    values = [(name, cells) for name, cells in _columns(head, body) if is_value(name)]
+    values = [(name, cells) for name, cells in columns(head, body) if is_value(name)]
     if not values:
         # A first row of data in which just the numbers are missing looks the same.
-        if not any(not name and _holds_values(cells) for name, cells in list(_columns(known, body))[1:]):
+        if not any(not name and _holds_values(cells) for name, cells in list(columns(known, body))[1:]):
             return True
-    elif not _periods(head, body) and not _stands_out(values, len(head.filled)):
+    elif not periods(head, body) and not _stands_out(values, len(head.filled)):
         return False
     raise ReadError(f"line {head.line}: {quoted(text_of(head))} may be the header or a row of data; set header: true or header: false")
 

@@ -59,7 +59,8 @@ def _survey(records: t.Iterator[tuple[int, t.Any]], options: Options) -> tuple[S
         is_object = isinstance(record, dict)
         first.setdefault(is_object, line)
         if len(first) > 1:
-            raise ReadError(f"line {line}: the record and that of line {min(first.values())} are not both objects; fix the file, or check the option records")
+            other = min(first.values())
+            raise ReadError(f"line {line}: the record and that of line {other} are not both objects; fix the file")
         try:
             (keyed if is_object else whole).see(record if is_object else {_WHOLE: record})
         except TooManyKeys:

@@ -63,7 +63,7 @@ def records(chunks: t.Iterator[bytes], layout: str) -> t.Iterator[tuple[int, t.A
         if text.peek() == ",":
             text.position += 1
         elif text.peek() != "]":
-            raise text.error("is not valid JSON: a comma or ] is missing; fix the file, or check the option records")
+            raise text.error("is not valid JSON: a comma or ] is missing; fix the file")
     text.position += 1
     if text.peek():
         raise NotOneArray(str(text.error("follows the array; fix the file, or set records: newline_delimited")))
@@ -111,11 +111,12 @@ class _Text:
                 if cut_off and self.more():
                     continue
                 self.position = exc.pos
-                raise self.error(f"is not valid JSON: {exc.msg.removesuffix(' at')}; fix the file, or check the options format and records") from exc
+                cause = exc.msg.removesuffix(" at")
+                raise self.error(f"is not valid JSON: {cause}; fix the file, or check the option format") from exc
             except KeyError as exc:
                 raise self.error(f"has the key {quoted(exc.args[0])} twice; remove one of them") from exc
             except RecursionError as exc:
-                raise self.error("is nested too deeply") from exc
+                raise self.error("is nested too deeply; save the record with fewer levels") from exc
             # A number at the end of the window may go on in the next chunk.
             if end < len(self.text) - 2 or not isinstance(value, Number) or not self.more():
                 line, self.position = self.line(), end

@@ -89,7 +89,8 @@ def _separator(census: Census, kind: str | None, habits: Habits) -> str | None:
     name, other = _NAMES[point], _NAMES[_OTHER[point]]
     sure = census.count(name)
     if sure and census.count(other):
-        raise census.refusal(census.of(other), f"has another decimal separator than other cells of the column; fix the cell, {_SET_LOCALE}, or {AS_TEXT}")
+        problem = f"has another decimal separator than other cells of the column; fix the cell, or {AS_TEXT}"
+        raise census.refusal(census.of(other), problem)
     doubtful = census.of(other + "3", *(() if sure else ("dots", "commas")))
     if not doubtful and (threes := census.of(name + "3")) and _may_be_thousands(census, point, kind, habits):
         doubtful = threes

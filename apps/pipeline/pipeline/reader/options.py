@@ -24,6 +24,7 @@ class Options:
     escape: str | None = None
     comment: str | None = None
     header: bool | None = None
+    header_rows: int | None = None
     skip: int | None = None
     skip_footer: int | None = None
     sheet: str | int | None = None

@@ -5,12 +5,14 @@ from __future__ import annotations
 
 import dataclasses
 import functools
+import json
 import re
 import typing as t
 
 from ..errors import ReadError, quoted
 from .report import Report
 
+DELIMITERS = (",", ";", "\t", "|")
 MAX_RECORD = 2 << 20
 # So many lines at the start are always split here: title and header are looked for in them.
 HEAD = 1000
@@ -28,7 +30,7 @@ class Dialect:
     @property
     def stored_delimiter(self) -> str:
         """The delimiter of blocks, and of the file that DuckDB reads."""
-        return self.delimiter if self.delimiter in (",", ";", "\t", "|") else ","
+        return self.delimiter if self.delimiter in DELIMITERS else ","
 
 
 class Record(t.NamedTuple):
@@ -58,13 +60,21 @@ class Block(t.NamedTuple):
     def records(self) -> t.Iterator[Record]:
         return Splitter(Dialect(self.delimiter), Report(), self.line - 1).lines(self.data)
 
+    def last(self) -> Record:
+        data = self.data[self.data.rfind(b"\n", 0, -1) + 1 :]
+        return next(self._replace(line=self.line + self.span - 1, span=1, data=data).records())
+
 
 class QuoteError(ReadError):
-    """`closed` says that the quotes are closed and text follows them."""
+    """`closed` says that the quotes are closed and text follows them. `after` is the first sign of that text."""
 
-    def __init__(self, line: int, text: str, *, closed: bool) -> None:
+    def __init__(self, line: int, text: str, *, closed: bool, after: str = "") -> None:
         problem = "has text after a closing quote" if closed else "has a quote that is never closed"
-        super().__init__(f'line {line}: {quoted(text.rstrip())} {problem}; fix the line, or set quote: "" if quotes are text, or escape if they are escaped')
+        advice = 'fix the line, or set quote: "" if quotes are text, or escape if they are escaped'
+        if closed and after in DELIMITERS:
+            problem = f"has {quoted(after)} after a closing quote, which is not the delimiter in use"
+            advice = f"fix the line, or set delimiter: {json.dumps(after)}"
+        super().__init__(f"line {line}: {quoted(text.rstrip())} {problem}; {advice}")
         self.closed = closed
 
 
@@ -166,7 +176,7 @@ class Splitter:
             if end == len(text) or (comment and text.startswith(comment, end)):
                 return cells
             if not delimiter or not text.startswith(delimiter, end):
-                raise QuoteError(line, text, closed="\n" not in text and "\r" not in text)
+                raise QuoteError(line, text, closed="\n" not in text and "\r" not in text, after=text[end])
             start = end + len(delimiter)
 
     def _block(self, chunk: bytes, tail: int) -> tuple[Block, bytes] | None:

@@ -22,6 +22,8 @@ class Usage:
     unnamed_columns: tuple[str, ...] = ()
     # The SQL knows of a row of totals.
     totals: bool = False
+    # The SQL leaves rows out, which may be those that are no data.
+    filters: bool = False
 
     @classmethod
     def of(cls, table: Table) -> Usage:
@@ -29,4 +31,9 @@ class Usage:
         rules = [*table.rules, *(rule for gold in table.gold for rule in gold.rules)]
         named = " ".join([sql, *table.key, *table.options.get("types", ()), *(word for rule in rules for word in (rule.sql, *rule.columns))])
         parsed = {name[1:-1].replace('""', '"') if name.startswith('"') else name for pattern in _AS_TEXT for name in re.findall(pattern, sql)}
-        return cls(tuple(sorted(parsed)), tuple(sorted(set(re.findall(r"\bcolumn[0-9]+\b", named.lower())))), bool(re.search(f"'%?(?:{TOTAL})[:%]?'", sql)))
+        return cls(
+            text_columns=tuple(sorted(parsed)),
+            unnamed_columns=tuple(sorted(set(re.findall(r"\bcolumn[0-9]+\b", named.lower())))),
+            totals=bool(re.search(f"'%?(?:{TOTAL})[:%]?'", sql)),
+            filters=bool(re.search(r"\b(?:where|qualify|offset|limit)\b", sql)),
+        )
