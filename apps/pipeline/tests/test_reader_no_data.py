@@ -79,6 +79,15 @@ def test_commas_in_long_notes_are_no_delimiter(tmp_path: pathlib.Path) -> None:
     assert table.rows == [("North", 1.5), ("South", 2.5)]
 
 
+def test_commas_in_each_row_above_a_footer_are_text(tmp_path: pathlib.Path) -> None:
+    table = read(tmp_path / "rows.csv", "id;name\n1;Silva, Ana\n2;Souza, Bia\nSource: a survey\n")
+    assert table.rows == [(1, "Silva, Ana"), (2, "Souza, Bia")]
+
+
+def test_a_row_called_legend_takes_no_rows_with_it(load: Load) -> None:
+    assert len(load("title;director\nAlien;Scott\n;\nLegend;\nHeat;Mann\n").rows) == 3
+
+
 def test_a_footer_below_one_column(load: Load) -> None:
     assert load("amount\n1\n2\n3\nSource: a survey\n").rows == [(1,), (2,), (3,)]
     (warning,) = load("name\nAna\nBia\nSource: a survey\n").report["warnings"]
@@ -166,6 +175,7 @@ def test_a_row_that_may_be_a_header_row_is_loaded_with_a_warning(tmp_path: pathl
         "name;state\nname;SP\nBia;RJ\n",
         "title;year;rank\nPart one: A;1999;1\nPart two: B;2001;\n",
         "id;name;state\n1;Ana;SP\n2;;\n3;;\n",
+        "year;code\n;A3\n2016;absent\n2018;12\n",
     ],
 )
 def test_rows_that_only_resemble_such_lines_are_data(load: Load, text: str) -> None:

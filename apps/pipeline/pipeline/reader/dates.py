@@ -52,7 +52,10 @@ def read(census: Census, kind: str | None, habits: Habits) -> Reading:
     target = kind or _inferred(census)
     pattern = options.dateformat if target == "DATE" else options.timestampformat
     formatted = [group for group in census.groups if (group.fits_dateformat if target == "DATE" else group.fits_timestampformat)]
-    advice = f"fix the cell, or set locale, {'dateformat' if target == 'DATE' else 'timestampformat'}, nullstr, or another type in types"
+    # A format that fits some cells applies to all, whatever the locale is.
+    locale = "" if pattern and formatted else "locale, "
+    option = "dateformat" if target == "DATE" else "timestampformat"
+    advice = f"fix the cell, or set {locale}{option}, nullstr, or another type in types"
     if pattern and formatted:
         return Reading(_by_format(forms.trimmed(cell), pattern, target), f"is not a {target} in the format {pattern}; {advice}", f"format {pattern}")
     order = options.date_order or _order(census, habits)

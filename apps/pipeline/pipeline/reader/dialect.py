@@ -62,14 +62,14 @@ class _Fit:
     delimiter: str
     rows: list[Record]
     fitting: list[Record]
-    # The number of notes below `rows`. If they outnumber the rows, another delimiter may fit more lines.
+    # So many of `rows` are notes at the end. If they outnumber the others, another delimiter may fit more lines.
     notes: int
 
     @property
     def rank(self) -> tuple[bool, bool, int, int]:
         clean = sum(not any(_STRAY.search(cell) and not _NUMBER.fullmatch(cell) for cell in row.cells) for row in self.fitting)
         count = len(self.fitting)
-        return count == len(self.rows) + self.notes, self.notes > count, clean, count
+        return count == len(self.rows), self.notes > count, clean, count
 
 
 def _fit(lines: list[bytes], first: int, dialect: Dialect) -> _Fit | None:
@@ -86,7 +86,7 @@ def _fit(lines: list[bytes], first: int, dialect: Dialect) -> _Fit | None:
     # Where the first line is not split, the sign is a delimiter only if a table of some lines follows.
     if split[0] and (len(fitting) < 2 or len(fitting) * 2 <= split[-1] - split[0] + 1):
         return None
-    return _Fit(dialect.delimiter, rows, fitting, len(sample) - len(rows))
+    return _Fit(dialect.delimiter, sample, fitting, len(sample) - len(rows))
 
 
 def _delimiter(lines: list[bytes], first: int, given: Dialect, options: Options) -> str:

@@ -34,15 +34,15 @@ def is_lone_text(row: Record) -> bool:
 
 def without_notes(rows: list[Record]) -> list[Record]:
     """The records above the labelled notes at the end, which must not count when the table's shape is detected."""
-    end = _legend_start(rows)
+    legend = end = _legend_start(rows)
     while end and len(rows[end - 1].filled) == 1:
         end -= 1
     if sum(len(row.filled) > 1 for row in rows[:end]) < 2:
         return rows
-    for index in range(end, len(rows)):
-        if _NOTE.match(rows[index].filled[0]) or _LEGEND.fullmatch(rows[index].filled[0]):
+    for index in range(end, legend):
+        if _NOTE.match(rows[index].filled[0]):
             return rows[:index]
-    return rows
+    return rows[:legend]
 
 
 def _legend_start(rows: list[Record]) -> int:
@@ -51,13 +51,21 @@ def _legend_start(rows: list[Record]) -> int:
         first, *rest = rows[index].filled
         if len(rest) > 1 or any(map(is_value, rest)):
             break
-        if not rest and _LEGEND.fullmatch(first) and _follows_notes(rows, index):
+        if not rest and _LEGEND.fullmatch(first) and _is_legend(rows, index):
             return index
     return len(rows)
 
 
-def _follows_notes(rows: list[Record], index: int) -> bool:
-    return _apart(rows, index) or (index > 0 and bool(_NOTE.match(rows[index - 1].filled[0])))
+def _is_legend(rows: list[Record], index: int) -> bool:
+    """Whether the heading follows labelled notes, or follows a blank line and explains a sign such as `-`."""
+    for row in reversed(rows[:index]):
+        if not is_lone_text(row):
+            break
+        if _NOTE.match(row.filled[0]):
+            return True
+    entries = [row.filled for row in rows[index + 1 :]]
+    has_sign = any(re.fullmatch(r"\W+", entry[0]) for entry in entries)
+    return _apart(rows, index) and has_sign and all(len(entry) == 2 for entry in entries)
 
 
 def count_footers(tail: list[Record], head: list[Record], width: int, options: Options, report: Report) -> int:

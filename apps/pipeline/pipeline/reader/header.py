@@ -41,7 +41,7 @@ def count_titles(rows: list[Record], options: Options) -> int:
         return 0
     titles, head, body = rows[:start], rows[start], rows[start + 1 :]
     if titles[0].cells[0].startswith("#") and len(titles[0].cells) > len(head.cells) and options.comment is None:
-        hint = f'{COMMENT_HINT}, or comment: "" if # is text'
+        hint = f"{COMMENT_HINT}, or skip: {head.line - 1} if the header is line {head.line} and # is text"
         raise ReadError(f"line {titles[0].line}: {quoted(text_of(titles[0]))}: {hint}")
     last = titles[-1]
     apart = head.line > last.line + last.span

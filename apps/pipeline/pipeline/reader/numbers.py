@@ -148,7 +148,8 @@ def read(census: Census, kind: str | None, habits: Habits) -> Reading:
     if kind:
         misfit = f"is not a {target}, or would be rounded; fix the cell, or set locale, nullstr, or another type in types"
     else:
-        misfit = f"does not fit {target} like the other cells of the column; fix the cell, or set locale, nullstr, or DECIMAL or VARCHAR in types"
+        advice = "fix the cell, or set nullstr, or DECIMAL or VARCHAR in types"
+        misfit = f"does not fit {target} like the other cells of the column; {advice}"
     notes = ["decimal comma" if point == "," else "decimal point" if point else "", f"currency {currency}" if currency else ""]
     return Reading(value, misfit, ", ".join(filter(None, notes)), _plain_form(census, target, point))
 

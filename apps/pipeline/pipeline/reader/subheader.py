@@ -19,16 +19,14 @@ _MISSING = re.compile(forms.MISSING)
 
 def check(head: Record, body: list[Record], options: Options, report: Report) -> None:
     """Refuse a table whose first rows continue the header. Warn if they may be data, or if the SQL may remove them."""
-    top = 0
-    while top < min(_MAX_FURTHER, len(body) - 1) and _has_only_names(body[top]):
-        top += 1
-    below = body[top:]
     count = 0
-    while count < top and (_has_words(body[count], below, options) or _has_periods(head, body[count], below)):
+    while count < min(_MAX_FURTHER, len(body) - 1) and _has_only_names(body[count]):
         count += 1
+    while count and not all(_continues(head, row, body[count:], options) for row in body[:count]):
+        count -= 1
     if not count:
         return
-    row = body[0]
+    row, below = body[0], body[count:]
     message = (
         f"line {row.line}: {quoted(header.text_of(row))} seems to be a part of the header; "
         f"set header_rows: {count + 1} to add it to the names, or header_rows: 1 to load it as a row"
@@ -36,6 +34,10 @@ def check(head: Record, body: list[Record], options: Options, report: Report) ->
     if (_shares_first_name(head, row, below) or _has_groups(head, row)) and not options.usage.filters:
         raise ReadError(message)
     report.warnings.append(message)
+
+
+def _continues(head: Record, row: Record, below: list[Record], options: Options) -> bool:
+    return _has_words(row, below, options) or _has_periods(head, row, below)
 
 
 def _has_only_names(row: Record) -> bool:
