@@ -15,7 +15,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate import
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import Evaluation, Question, Reason, Timing
 
 QUESTION = Question(phase="after", target="data1")
-DIALS = Timing(successes=3, failures=2, interval=2, min_healthy_time=5, healthy_deadline=60, progress_deadline=120, hard_deadline=600)
+TIMING = Timing(successes=3, failures=2, interval=2, min_healthy_time=5, healthy_deadline=60, progress_deadline=120, hard_deadline=600)
 
 
 def finding(verdict: str, code: str = "X", forceable: bool = False) -> Evaluation:
@@ -36,7 +36,7 @@ class World:
         assert seconds > 0
         self.now += seconds
 
-    def ask(self, timing=DIALS, question=QUESTION):
+    def ask(self, timing=TIMING, question=QUESTION):
         return contract.wait_for(self.fetch, lambda snapshot, _question, _earlier: snapshot, question, timing, lambda: self.now, self.sleep)
 
 
@@ -84,7 +84,7 @@ def test_a_break_begins_the_healthy_time_anew():
 
 @pytest.mark.parametrize("healthy_from", [0, 4])
 def test_a_gate_watches_for_its_whole_time_and_a_slow_beginning_does_not_add_to_it(healthy_from):
-    outcome = World(lambda now: finding("wait" if now < healthy_from else "pass")).ask(dataclasses.replace(DIALS, min_watch_time=12))
+    outcome = World(lambda now: finding("wait" if now < healthy_from else "pass")).ask(dataclasses.replace(TIMING, min_watch_time=12))
     assert (outcome.verdict, round(outcome.elapsed)) == ("pass", 12)
 
 
@@ -168,7 +168,7 @@ def test_no_policy_turns_unknown_into_pass(policy, baseline, forceable, others):
     [({"successes": 0}, "successes"), ({"failures": 0}, "failures"), ({"interval": 0}, "interval"), ({"min_healthy_time": -1}, "min_healthy_time")]
     + [({"healthy_deadline": 3}, "healthy_deadline"), ({"hard_deadline": 10}, "hard_deadline")],
 )
-def test_bad_dials_are_named(change, name):
+def test_a_bad_timing_is_named(change, name):
     problems = Timing(**change).problems()
     assert problems and name in problems[0] and "accepted" in problems[0]
 
@@ -179,10 +179,10 @@ def test_bad_dials_are_named(change, name):
 )
 def test_who_is_patient_has_later_deadlines_too(asked, later):
     params = {name: option.get("default") for name, option in module.OPTIONS.items()}
-    timing = module.dials_of({**params, **asked})
+    timing = module.timing_of({**params, **asked})
     assert (timing.progress_deadline, timing.hard_deadline) == later
     with pytest.raises(module.GateError, match="rise in this order"):
-        module.dials_of({**params, **asked, "progress_deadline": 200})
+        module.timing_of({**params, **asked, "progress_deadline": 200})
 
 
 def test_a_member_has_its_lag_with_the_unit_and_nothing_empty():
