@@ -20,6 +20,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 INDEX = "README.md"
+# The index leads with these, in this order.
+MOST_USED = ("site", "plan", "status", "rolling_update", "rollback", "backup", "restore", "maintenance")
 
 
 def header(source: str) -> list[str]:
@@ -57,7 +59,7 @@ def blocks(lines: t.Iterable[str]) -> t.Iterator[str]:
 
 def pages(playbooks: Path) -> dict[str, str]:
     """The text of each page by its file name."""
-    found, rows = {}, []
+    found, rows = {}, {}
     for path in sorted(playbooks.glob("*.yml")):
         parts = list(blocks(header(path.read_text(encoding="utf-8"))))
         if not parts:
@@ -65,9 +67,16 @@ def pages(playbooks: Path) -> dict[str, str]:
         source = f"Source: [playbooks/{path.name}](../../../playbooks/{path.name})"
         found[f"{path.stem}.md"] = page(path.name, *parts, source)
         summary = re.split(r"(?<=\.)\s", " ".join(parts[0].split()))[0].replace("|", "\\|")
-        rows.append(f"| [{path.name}]({path.stem}.md) | {summary} |")
-    about = "Run them from the repository's directory, and give options with `-e name=value`. `site.yml` in that directory runs `playbooks/site.yml`."
-    return {**found, INDEX: page("Playbooks", about, "\n".join(["| playbook | purpose |", "|---|---|", *rows]))}
+        rows[path.stem] = f"| [{path.name}]({path.stem}.md) | {summary} |"
+    about = "Run them in your project's directory, and give options with `-e name=value`. `site.yml` in that directory does the same as `playbooks/site.yml`."
+    unwrapped = "A project has no file for `init.yml` and `lab.yml`. Run `init` as `ansible-playbook novacorrente.platform.init`."
+    first = table(rows[name] for name in MOST_USED if name in rows)
+    others = table(row for name, row in rows.items() if name not in MOST_USED)
+    return {**found, INDEX: page("Playbooks", f"{about}\n{unwrapped}", "## Most used", first, "## All others", others)}
+
+
+def table(rows: t.Iterable[str]) -> str:
+    return "\n".join(["| playbook | purpose |", "|---|---|", *rows])
 
 
 def page(title: str, *parts: str) -> str:

@@ -131,6 +131,12 @@ def test_every_playbook_has_a_reference_page() -> None:
     assert pages == {path.stem for path in files("playbooks/*.yml")}, "run tools/docs_playbooks.py"
 
 
+def test_the_index_leads_with_the_most_used_playbooks() -> None:
+    tool = runpy.run_path(str(ROOT / "tools/docs_playbooks.py"))
+    listed = re.findall(r"(?m)^\| \[(\w+)\.yml\]", tool["pages"](ROOT / "playbooks")["README.md"])
+    assert listed == [*tool["MOST_USED"], *(path.stem for path in files("playbooks/*.yml") if path.stem not in tool["MOST_USED"])]
+
+
 def test_a_header_becomes_a_page(tmp_path: pathlib.Path) -> None:
     pages = runpy.run_path(str(ROOT / "tools/docs_playbooks.py"))["pages"]
     header = ["Does <it>. Safely.", "  run <it>      at once", "Options:", "- `a=<b>`: one", "  more"]
