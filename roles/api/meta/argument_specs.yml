@@ -56,7 +56,7 @@ argument_specs:
         description:
           - Users beside C(admin), whose password is O(api_admin_password). By name C(password_hash) and C(roles), a list of V(reader) and V(admin).
           - "C(PYTHONPATH=apps/api python3 -m app.passwords) reads a password and prints its hash."
-          - What is taken from a user ends with the rollout, also where he is logged in. A new user may have to log in again until all members know him.
+          - Removed rights end with the rollout, even if the user is logged in. A new user may have to log in again until all members are updated.
       api_token_ttl:
         type: int
         default: 3600
@@ -138,7 +138,7 @@ argument_specs:
       api_neo4j_members:
         type: list
         elements: str
-        description: Members of Neo4j as C(host:port). By default all where the outbox is in use, and otherwise none. Without any the API has no relations.
+        description: Members of Neo4j as C(host:port). By default all if the outbox is in use, and otherwise none. Without any the API has no relations.
       api_neo4j_edition:
         type: str
         default: "{{ __platform_neo4j_edition }}"

@@ -155,7 +155,7 @@ argument_specs:
             type: bool
             default: true
       awx_manage_people:
-        description: Whether the organization's users C(person_*) are created and deleted. By default they are where C(platform_people) is set.
+        description: Whether the organization's users C(person_*) are created and deleted. True by default if C(platform_people) is set.
         type: bool
       awx_people:
         description: The people. By default C(platform_people).
@@ -167,7 +167,7 @@ argument_specs:
           keys: {description: Not used here., type: list, elements: str, no_log: false}
           state: {description: V(absent) deletes the user., type: str, choices: [absent]}
       awx_people_passwords:
-        description: Passwords by the name of a person. Who has none gets no user. By default C(platform_people_passwords).
+        description: Passwords by the name of a person. A person without one gets no user. By default C(platform_people_passwords).
         type: dict
         no_log: true
       awx_notifications:

@@ -36,7 +36,7 @@ argument_specs:
       docker_open_files:
         type: int
         default: 1048576
-        description: Limit of open files of the engine and of each container. Not set where the host is itself a container.
+        description: Limit of open files of the engine and of each container. Not set if the host is itself a container.
       docker_daemon_options:
         type: dict
         default: {}

@@ -102,8 +102,8 @@ argument_specs:
         default: '{{ platform_leaf_certificate }}'
         description:
           - Certificate with its chain that clients are shown, as PEM text.
-          - By default what the role C(tls) made, which is the public certificate where ACME brought one. Renewed without a restart.
-          - The CA of another one has to be among those that the hosts trust (C(update-ca-certificates)), as gates ask like a client.
+          - By default what the role C(tls) made, which is the public certificate if ACME brought one. Renewed without a restart.
+          - The CA of another one has to be among those that the hosts trust (C(update-ca-certificates)), because gates verify it as a client would.
       edge_certificate_key:
         type: str
         default: '{{ platform_leaf_key }}'
@@ -133,14 +133,14 @@ argument_specs:
         description: Value of the header C(Permissions-Policy) of pages.
       edge_max_body_mib:
         type: int
-        description: Largest request body in MiB; a larger one is answered with 413. By default 1, or 1024 where C(platform_security_profile) is V(standard).
+        description: Largest request body in MiB; a larger one is answered with 413. By default 1, or 1024 if C(platform_security_profile) is V(standard).
       edge_request_rate:
         type: int
         default: 50
         description: Requests a second that a client address may go on making; more are answered with 429.
       edge_request_burst:
         type: int
-        description: Requests above O(edge_request_rate) that are let through at once. By default 200, or 500 where C(platform_security_profile) is V(standard).
+        description: Requests above O(edge_request_rate) that are let through at once. By default 200, or 500 if C(platform_security_profile) is V(standard).
       edge_auth_rate:
         type: int
         default: 10
@@ -154,7 +154,7 @@ argument_specs:
         type: int
         description: >-
           Connections (with HTTP/2, requests) that a client address may have open at once. Those without a request are limited by the firewall
-          (C(host_firewall_connections_per_client)). By default 100, or 300 where C(platform_security_profile) is V(standard).
+          (C(host_firewall_connections_per_client)). By default 100, or 300 if C(platform_security_profile) is V(standard).
       edge_unlimited_networks:
         type: list
         elements: str
@@ -211,7 +211,7 @@ argument_specs:
         type: bool
         description:
           - Whether the modes V(detect) and V(block) accept any method, content type and file name, and look only for clear attacks in the URL and headers,
-            as V(standard) always does. Bodies above 1 MiB are then not checked. True where C(platform_security_profile) is V(standard).
+            as V(standard) always does. Bodies above 1 MiB are then not checked. True if C(platform_security_profile) is V(standard).
       edge_waf_applications:
         type: dict
         default: {}
@@ -293,7 +293,7 @@ argument_specs:
         type: int
         description:
           - Requests of one address that are blocked, or exceed a rate, within O(edge_ban_window_seconds) before it is banned. V(0) bans nobody.
-          - By default 100 where C(platform_security_profile) is V(strict), and otherwise 0.
+          - By default 100 if C(platform_security_profile) is V(strict), and otherwise 0.
       edge_ban_window_seconds:
         type: int
         default: 60
@@ -306,7 +306,7 @@ argument_specs:
         type: list
         elements: str
         description:
-          - Groups for the TLS key exchange. Empty leaves them to OpenSSL, and is the default where C(platform_security_profile) is V(basic).
+          - Groups for the TLS key exchange. Empty leaves them to OpenSSL, and is the default if C(platform_security_profile) is V(basic).
           - Otherwise the default is X25519MLKEM768, which needs OpenSSL 3.5 in the images, X25519, prime256v1 and secp384r1.
       edge_api_members:
         type: dict
@@ -325,8 +325,8 @@ argument_specs:
         type: int
         default: 2000
         description:
-          - Milliseconds between two health checks of a server that answers, and what its TLS handshake may take (2000 at most). A server that is out is
-            asked twice as often, one whose last check was another than the ones before four times. The second failure takes it out, the second success
+          - Milliseconds between two health checks of a server that answers, and what its TLS handshake may take (2000 at most). A server that is down is
+            checked twice as often, and four times as often while its state is changing. The second failure takes it out, the second success
             brings it back.
       edge_s3_members:
         type: dict

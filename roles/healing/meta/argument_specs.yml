@@ -4,7 +4,7 @@ argument_specs:
   main:
     short_description: Restart containers that stay unhealthy
     description:
-      - Runs a healer on each host. The role C(prometheus) includes it where C(platform_self_healing) is on.
+      - Runs a healer on each host. The role C(prometheus) includes it if C(platform_self_healing) is on.
     author:
       - Nova Corrente platform team
     version_added: 0.3.0

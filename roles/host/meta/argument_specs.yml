@@ -102,7 +102,7 @@ argument_specs:
           If not empty, only these users, the operators and the user Ansible connects as may log in. Empty lets in each account that has a key.
       host_ssh_max_auth_tries:
         type: int
-        description: Attempts to authenticate that one SSH connection may make. By default 6, or 3 where C(platform_security_profile) is V(strict).
+        description: Attempts to authenticate that one SSH connection may make. By default 6, or 3 if C(platform_security_profile) is V(strict).
       host_firewall_extra_rules:
         type: list
         elements: dict
@@ -138,7 +138,7 @@ argument_specs:
           to:
             type: str
             choices: [own, vip]
-            description: Only connections to the host's own address, or to the virtual one. Both where it is not given.
+            description: Only connections to the host's own address, or to the virtual one. Both if it is not given.
       host_firewall_connections_per_client:
         type: int
         description:
@@ -149,7 +149,7 @@ argument_specs:
         type: int
         description:
           - New connections a second from one address to the public ports, four times as many in a burst. More are dropped. V(0) is no limit.
-          - By default twice C(edge_request_rate) where C(platform_security_profile) is V(strict), and otherwise 0. It is off where
+          - By default twice C(edge_request_rate) if C(platform_security_profile) is V(strict), and otherwise 0. It is off if
             O(host_firewall_connections_per_client) is.
       host_firewall_bridges:
         type: list
@@ -201,7 +201,7 @@ argument_specs:
   maintain:
     short_description: Do the work that a host waits for
     description:
-      - Upgrades packages, restarts the container engine and reboots, each only where it is due. The host must be out of service; C(playbooks/maintenance.yml)
+      - Upgrades packages, restarts the container engine and reboots, each only if it is due. The host must be out of service; C(playbooks/maintenance.yml)
         sees to that.
       - Supports check mode.
     author:
@@ -218,8 +218,8 @@ argument_specs:
         choices: ["true", if_needed, "false"]
         default: if_needed
         description: >-
-          Whether to reboot. V(if_needed) does where a newer kernel is installed than runs, where a package asks for it, and where an earlier run was asked
-          for a reboot and did not come to it. A kernel that a reboot has not brought is passed over.
+          Whether to reboot. V(if_needed) reboots if a newer kernel is installed, if a package asks for it, or if an earlier run was asked
+          for a reboot and did not get that far. A kernel is ignored if an earlier reboot did not start it.
       host_reboot_seconds:
         type: int
         default: 900

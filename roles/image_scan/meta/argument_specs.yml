@@ -12,7 +12,7 @@ argument_specs:
       image_scan_gate:
         type: bool
         default: false
-        description: Whether a rollout first checks the images that are new to the platform, and stops where one is refused.
+        description: Whether a rollout first checks the images that are new to the platform, and stops if one is refused.
       image_scan_severity:
         type: str
         choices: [low, medium, high, critical]
@@ -52,7 +52,7 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Images that must be signed. Where several entries match, one of their keys is enough.
+        description: Images that must be signed. If several entries match, one of their keys is enough.
         options:
           images:
             type: str
@@ -83,7 +83,7 @@ argument_specs:
       image_scan_database_days:
         type: int
         default: 7
-        description: An image is refused where a database for its packages was written more than this many days ago.
+        description: An image is refused if a database for its packages was written more than this many days ago.
       image_scan_update_database:
         type: bool
         default: true

@@ -30,7 +30,7 @@ argument_specs:
       lab_engine:
         type: str
         default: "{{ lookup('ansible.builtin.env', 'DOCKER_HOST') or __lab_engine_default }}"
-        description: Address of the Docker engine. E(DOCKER_HOST), or the lab's own engine where it runs, or the machine's.
+        description: Address of the Docker engine. E(DOCKER_HOST), or the lab's own engine if it runs, or the machine's.
       lab_image:
         type: str
         default: novacorrente-lab/host:latest

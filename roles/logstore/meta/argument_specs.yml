@@ -4,7 +4,7 @@ argument_specs:
   main:
     short_description: Keep the logs of all hosts and containers, and an audit trail
     description:
-      - Runs rsyslog as a store on the Prometheus hosts, and as a shipper on each host. The role C(prometheus) includes it where C(platform_central_logs) is on.
+      - Runs rsyslog as a store on the Prometheus hosts, and as a shipper on each host. The role C(prometheus) includes it if C(platform_central_logs) is on.
     author:
       - Nova Corrente platform team
     version_added: 0.3.0

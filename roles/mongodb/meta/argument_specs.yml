@@ -90,8 +90,8 @@ argument_specs:
         type: int
         default: 5
         description: >-
-          Seconds that a member which is stopped, primary or not, still answers, so that reads end and clients go elsewhere. The server always waits
-          for all of them, with or without clients, so every restart takes as long. Drivers hear of it at once and repeat a read that is cut off.
+          Seconds that a member which is stopped, primary or not, still answers, so that reads end and clients go elsewhere. The server always waits this
+          long, even without clients, so it adds to every restart. Drivers hear of it at once and repeat a read that is cut off.
       mongodb_stop_grace_seconds:
         type: int
         default: 120
@@ -197,7 +197,7 @@ argument_specs:
         type: list
         elements: dict
         description: >-
-          Users. By default C(admin), C(backup) (reads all) where there is a group C(backup), and with the example API C(api) (reads and writes the database)
+          Users. By default C(admin), C(backup) (reads all) if there is a group C(backup), and with the example API C(api) (reads and writes the database)
           and C(applier) (reads the outbox). Without that API there is C(platform-probe). One that is not named is left alone.
         options:
           name:
@@ -216,7 +216,7 @@ argument_specs:
             type: list
             elements: dict
             default: []
-            description: The user's roles, no others, each with C(role) and C(db) (C(admin) where it is left out).
+            description: The user's roles, no others, each with C(role) and C(db) (C(admin) if it is left out).
           state:
             type: str
             choices: [present, absent]
@@ -226,7 +226,7 @@ argument_specs:
         type: list
         elements: dict
         description:
-          - Indexes that must exist, by default those of the example API where the inventory has it (C(apps/api/app/schema.py)).
+          - Indexes that must exist, by default those of the example API if the inventory has it (C(apps/api/app/schema.py)).
           - One that exists with other keys or options is not replaced; the run stops and says what to do.
         options:
           database:
@@ -268,7 +268,7 @@ argument_specs:
         no_log: true
         description:
           - Key by which members know each other, 32 to 1024 characters of the base64 set, or a list of such keys while they are changed.
-          - Who has it may do everything in every member.
+          - Anyone who has it may do everything in every member.
       mongodb_admin_password:
         type: str
         required: true

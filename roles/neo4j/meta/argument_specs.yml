@@ -45,7 +45,7 @@ argument_specs:
         description: Heap in MiB.
       neo4j_page_cache_mib:
         type: int
-        description: Memory for the pages of the store in MiB. Best where the whole store fits into it.
+        description: Memory for the pages of the store in MiB. Best if the whole store fits into it.
       neo4j_cpus:
         type: float
         default: 2.0
@@ -155,7 +155,7 @@ argument_specs:
         type: bool
         description:
           - Whether an applier runs beside the member and copies the changes of the example API from the outbox in MongoDB into the graph.
-          - The default is V(true) where the inventory has both the example API and MongoDB. Two or more Community members need it.
+          - The default is V(true) if the inventory has both the example API and MongoDB. Two or more Community members need it.
           - With V(false) applications write to Neo4j directly, and the example API does not use the graph.
       neo4j_applier_image:
         type: str

@@ -25,7 +25,7 @@ argument_specs:
         description:
           - IPv4 address of this host, under which the other hosts reach it. It must be set on one of the host's interfaces.
           - A DNS name is resolved once a run, on the controller, and must have exactly one IPv4 address.
-          - Needed where C(ansible_host) is not such an address, for example behind a jump host.
+          - Needed if C(ansible_host) is not such an address, for example behind a jump host.
       platform_zone:
         type: str
         description:
@@ -69,7 +69,7 @@ argument_specs:
         type: str
         description:
           - Virtual IP address that the edge hosts share; clients connect to it. In the network of the edge hosts, and no host's own.
-          - Required where there is a group C(edge). With C(edge_load_balancer_networks) it is the address of the load balancer.
+          - Required if there is a group C(edge). With C(edge_load_balancer_networks) it is the address of the load balancer.
       platform_s3_address:
         type: str
         default: ''
@@ -149,7 +149,7 @@ argument_specs:
         no_log: true
         description:
           - Password at the image registry, at least 16 characters.
-          - Required where O(platform_registry) is not empty.
+          - Required if O(platform_registry) is not empty.
       platform_images:
         type: dict
         default: {}
@@ -308,7 +308,7 @@ argument_specs:
       platform_prometheus_url:
         type: str
         default: The first host in the group prometheus, port 9090
-        description: Prometheus that the gate of a canary asks, as C(https://host:port). Empty where nothing is measured.
+        description: Prometheus that the gate of a canary asks, as C(https://host:port). Empty if nothing is measured.
       platform_alertmanager_urls:
         type: list
         elements: str
@@ -326,7 +326,7 @@ argument_specs:
       platform_restart:
         type: str
         default: ""
-        description: A tier or application whose members are restarted, one after the other, even where nothing about them changed. For the command line.
+        description: A tier or application whose members are restarted, one after the other, even if nothing about them changed. For the command line.
       platform_postgresql:
         type: bool
         description: Whether the platform runs PostgreSQL on the hosts of the group C(postgresql). Without it that group is left alone.
@@ -381,10 +381,10 @@ argument_specs:
         type: int
         default: 300
         description: >-
-          Seconds more that a rollout waits for a canary of which too little is known, such as without requests. Then it stops for a person, and rolls
+          Extra seconds that a rollout waits for a canary with too little data, such as one without requests. Then it stops for you to decide, and rolls
           nothing back. By the default metrics, one that is known to do worse than the others for three minutes is rolled back.
       platform_canary_metrics:
         type: dict
         description: >-
-          By tier, what a canary is compared by with the members that are still to come: the option C(metrics) of the module C(prometheus_gate),
+          By tier, the metrics that compare a canary with the members that are not updated yet: the option C(metrics) of the module C(prometheus_gate),
           by the label C(instance). Only the API and the workers have a canary. A tier that is not named has the gate of its containers alone.

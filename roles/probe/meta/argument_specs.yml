@@ -12,7 +12,7 @@ argument_specs:
       probe_host:
         type: str
         default: localhost
-        description: Host that asks, outside of the platform. V(localhost) is the controller.
+        description: Host that sends the requests, outside of the platform. V(localhost) is the controller.
       probe_python:
         type: path
         default: "{{ ansible_playbook_python if probe_host == 'localhost' else '/usr/bin/python3' }}"
@@ -25,8 +25,8 @@ argument_specs:
         type: dict
         default: {}
         description:
-          - Requests a second by kind, V(5) where it is not said, V(0) for none. With more than four applications, these share 20 by default.
-          - Each application with routes is a kind of its name. The tiers bring C(s3), C(mongodb) and C(redis), and the example application C(api_read),
+          - Requests a second by kind, V(5) by default, V(0) for none. With more than four applications, these share 20 by default.
+          - Each application with routes is a kind with its name. The tiers add C(s3), C(mongodb) and C(redis), and the example application C(api_read),
             C(api_write), C(websocket) and C(neo4j). An application named C(s3) or C(websocket) is the kind C(s3_http) or C(websocket_http).
           - The edge lets an address send C(edge_request_rate) requests a second. For more, the probe's address belongs in C(edge_unlimited_networks).
       probe_budget:
@@ -45,16 +45,16 @@ argument_specs:
         type: int
         default: 15
         description:
-          - Seconds that the start waits at most until each kind of request has succeeded. One that has not is measured from its first success on.
+          - Most seconds to wait at the start for each kind of request to succeed. One that has not is measured from its first success on.
           - An application that fails already is watched for all of this time.
       probe_baseline_seconds:
         type: int
         default: 0
-        description: Seconds that the probe watches before the first change; at least 7 where members stop. A p99 to compare with takes some hundred answers.
+        description: Seconds that the probe watches before the first change; at least 7 if members stop. A p99 to compare with takes some hundred answers.
       probe_max_seconds:
         type: int
         default: 86400
-        description: Seconds after which the probe ends by itself. It also does a minute after the playbook that started it on the controller is gone.
+        description: Seconds after which the probe ends by itself. It also ends a minute after the playbook that started it on the controller.
       probe_reports:
         type: path
         default: "{{ lookup('novacorrente.platform.state', 'reports') }}/{{ rollout.run }}"
@@ -62,10 +62,10 @@ argument_specs:
       probe_journals:
         type: dict
         default: {}
-        description: By host what its journal says, an event as JSON a line. Those since the rollout began are written to C(journals.json) beside the reports.
+        description: Each host's journal, with one JSON event per line. Events since the rollout began are written to C(journals.json) beside the reports.
       probe_events:
         type: raw
         default: []
         description:
-          - Steps of the rollout with C(time), C(event), C(tier), C(member) and C(step), as a list or as the path of a file on the controller with one a line,
-            such as the callback C(progress) writes. Of a file those count whose C(run) is this rollout.
+          - Steps of the rollout with C(time), C(event), C(tier), C(member) and C(step), as a list or as the path of a file on the controller with one per line,
+            such as the callback C(progress) writes. From a file, only the steps whose C(run) is this rollout are used.

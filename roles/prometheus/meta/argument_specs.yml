@@ -81,7 +81,7 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Periods in which somebody else is on call. Where they overlap, the later entry counts.
+        description: Periods in which somebody else is on call. If they overlap, the later entry counts.
         options:
           person: {type: str, required: true, description: A name in O(prometheus_oncall_people).}
           from: {type: str, required: true, description: "Beginning, such as V(2026-12-24 18:00)."}

@@ -29,7 +29,7 @@ argument_specs:
       redis_cache_maxmemory:
         type: str
         default: 256mb
-        description: Memory for the cache's data, with a unit that Redis knows. What was used longest ago goes first. The default is less on a small host.
+        description: Memory for the cache's data, with a unit that Redis knows. Least recently used keys go first. The default is less on a small host.
       redis_cache_memory_limit:
         type: str
         default: 384m
@@ -83,7 +83,7 @@ argument_specs:
         type: int
         default: 10000
         description:
-          - Milliseconds after which a failover that did not come to its end is given up. It is tried again after twice that time.
+          - Milliseconds after which a failover that has not finished is aborted. It is tried again after twice that time.
           - Two Sentinels that are left may vote for themselves at the same moment, so this also bounds how long the platform is then without a master.
       redis_start_patience:
         type: int

@@ -16,7 +16,7 @@ argument_specs:
         description: Tiers that may restart although they have only one member. The plan announces the outage instead of refusing it.
       rollout_policy:
         description:
-          - What a gate does with findings. V(strict) lets nothing pass that has one, V(no_worse) tolerates those that were there before the rollout, V(forced)
+          - What a gate does with findings. V(strict) tolerates none, V(no_worse) tolerates those that were there before the rollout, V(forced)
             tolerates what a person may overrule and needs O(rollout_forced_because). Empty is V(strict).
         type: str
         choices: ["", strict, no_worse, forced]
@@ -39,12 +39,12 @@ argument_specs:
         default: 300.0
       rollout_start_deadline:
         description: >-
-          Seconds within which a new release must have started. A database that recovers from its log opens no port until it is done; what is not up by then
-          is stopped, and the release before comes back.
+          Seconds within which a new release must have started. A database that recovers from its log opens no port until it is done; a release that is not up
+          by then is rolled back.
         type: int
         default: 900
       rollout_probe:
-        description: Whether a client outside of the platform counts during a rollout what users would notice. What it counts beyond its budget is an error.
+        description: Whether a client outside of the platform measures during a rollout what users would notice. The run fails if that exceeds the budget.
         type: bool
         default: true
       rollout_parallel:

@@ -22,7 +22,7 @@ argument_specs:
       tls_ca_warn_days:
         type: int
         default: 365
-        description: Each run warns where the CA has fewer days left.
+        description: Each run warns if the CA has fewer days left.
       tls_leaf_days:
         type: float
         default: 90
@@ -51,9 +51,9 @@ argument_specs:
           - Tiers or groups whose hosts get a leaf certificate. By default what the tier descriptors ask for, which also holds for a tier that is left out.
           - Each may have C(names) and C(addresses) beside those that every leaf has
             (host name, C(<tier>.<platform_domain>), C(localhost), the host's address, 127.0.0.1), and C(usages), V(serverAuth) and V(clientAuth).
-          - C(ports) are where the host shows it. They are looked at before an old CA is forgotten.
+          - C(ports) are where the host shows it. They are checked before an old CA is retired.
           - The edge's certificate always has the host names of all routes.
-          - C(exporter) is for all hosts, where there is a group C(prometheus).
+          - C(exporter) is for all hosts, if there is a group C(prometheus).
       tls_extra_tiers:
         type: dict
         default: {}
@@ -153,7 +153,7 @@ argument_specs:
   rotate:
     short_description: Take the replacement of the private CA a phase on
     description:
-      - Begins the next phase where the rotation is in phase O(tls_completed_phase), and leaves it alone otherwise. Called by C(playbooks/ca_rotation.yml),
+      - Begins the next phase if the rotation is in phase O(tls_completed_phase), and leaves it alone otherwise. Called by C(playbooks/ca_rotation.yml),
         which sees to it that a phase is complete.
     author:
       - Nova Corrente platform team
@@ -163,4 +163,4 @@ argument_specs:
         type: str
         choices: [none, trust, leaves, forget]
         default: none
-        description: The phase that is complete on all hosts. To complete V(none) begins with another CA.
+        description: The phase that is complete on all hosts. With V(none), a rotation to a new CA begins.
