@@ -25,7 +25,8 @@ def examples(page):
 @pytest.mark.parametrize("page", ["README.md", "docs/guides/deploy-an-application.md", "docs/guides/kubernetes.md"])
 def test_the_applications_are_valid(page):
     sources = catalog_sources.own_sources()
-    providers = services.providers_of(catalog.build(sources, {source.name: ["host"] for source in sources}))
+    groups = {source.name: ["host"] for source in sources}
+    providers = services.providers_of(catalog.build(sources, groups, lambda _host, variable: True if variable == "platform_postgresql" else None))
     entries = [entry for example in examples(page) for entry in example.get("platform_apps", {}).items()]
     assert entries
     for name, given in entries:
