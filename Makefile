@@ -135,7 +135,7 @@ test-all: programs ## test, servers, every role's own Molecule scenario, the lon
 	@tools/once sanity tools/check-sanity
 	@tools/once molecule tools/check-molecule
 
-bench: setup ## Measure a converge that has nothing to do, how soon gates return, ten rollouts under load, and a backup
+bench: programs ## Measure a converge that has nothing to do, how soon gates return, ten rollouts under load, and backups
 	@$(call heading,Bench)
 	@$(env); python tools/bench.py
 	@$(env); python tools/bench_validation.py
@@ -143,6 +143,8 @@ bench: setup ## Measure a converge that has nothing to do, how soon gates return
 	@$(env); python tools/bench_roll.py
 	@$(env); python tools/bench_backup.py
 	@$(env); python tools/bench_pipeline.py
+	@$(env); tools/images.py postgresql && tools/images.py
+	@$(env); POSTGRESQL_TEST_IMAGE=novacorrente-lab/postgresql:latest python tools/bench_postgresql.py
 
 bench-kubernetes: host-image images ## Measure a release on Kubernetes beside kubectl
 	@$(call heading,Bench: Kubernetes)

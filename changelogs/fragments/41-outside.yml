@@ -10,3 +10,4 @@ minor_changes:
 bugfixes:
   - container_gate - also checks the free space of containerd's directory, where Docker 29 stores images.
   - backup - the escrow lacked the CA, without an error, if the controller's ``tar`` was not GNU's or failed. Run ``site.yml`` to write a new one.
+  - backup - a changed escrow reaches the other repositories with the next backup, and no longer only at night.

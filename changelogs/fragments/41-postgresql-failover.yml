@@ -10,5 +10,8 @@ bugfixes:
   - postgresql - a primary that was lost during a bulk load was not replaced, because both replicas were more than 1 MiB behind.
   - postgresql - Patroni's timeout for etcd was shorter than an election there.
   - postgresql - with transaction pooling, prepared statements failed with ``cached plan must not change result type`` after a migration by ``before_deploy``.
+  - >-
+    postgresql, app, edge - a TCP connection that was being opened when its server was marked down never ended. After a power cut of PostgreSQL's primary,
+    writes therefore waited 50 s. The first run restarts the applications' proxies and PostgreSQL.
 known_issues:
   - postgresql - a commit that is cancelled while it waits for a replica is reported as successful with a warning, and a failover can lose it.
