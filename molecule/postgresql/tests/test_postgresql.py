@@ -28,8 +28,10 @@ def test_containers_are_confined_and_show_no_secret(host: Host, value: Value, co
 
 
 def test_listens_only_on_the_hosts_own_address(host: Host, value: Value) -> None:
-    ports = set(value("__postgresql_ports").values())
-    assert {(address, port) for address, port in checks.listeners(host) if port in ports} == {(value("platform_address"), port) for port in ports}
+    ports = value("__postgresql_ports")
+    # One of them is open only during a restore.
+    expected = {(value("platform_address"), port) for name, port in ports.items() if name != "restore"}
+    assert {(address, port) for address, port in checks.listeners(host) if port in ports.values()} == expected
 
 
 def test_refuses_plain_text_and_clients_without_a_password(host: Host, value: Value, containers: Containers) -> None:

@@ -185,7 +185,7 @@ def test_a_drill_passes_and_notices_a_missing_segment():
     back_up()
     support.succeed("postgresql-drill", playbook="playbooks/restore_drill.yml")
     report = json.loads(support.ssh(stores.keeper(), "ls /srv/platform/backup/reports/*.json | tail -n 1 | xargs cat"))
-    assert (set(report["systems"]), report["wrong"]) == ({"postgresql"}, [])
+    assert (set(report["systems"]), report["wrong"]) == ({"postgresql", "volumes"}, [])
 
 
 def test_the_data_come_back_after_the_loss_of_all_members():

@@ -46,7 +46,7 @@ def verdict(report: Json) -> str:
     found = f"Wrong: {'; '.join(report['wrong'])}." if report["wrong"] else "All is as it was written down."
     if report.get("shared"):
         found += f" All restored stores have the ledger's entry of {iso(report['shared'])}."
-    return f"{found} All systems can be restored to a moment up to {iso(report['common'])}, MongoDB to the second." if report.get("common") else found
+    return f"{found} All systems can be restored to a moment up to {iso(report['common'])}." if report.get("common") else found
 
 
 def markdown(report: Json) -> str:
