@@ -116,4 +116,4 @@ def test_a_drill_restores_the_graph_too():
     stores.back_up()
     support.succeed("own-drill", playbook="playbooks/restore_drill.yml")
     report = json.loads(support.ssh(stores.keeper(), "ls /srv/platform/backup/reports/*.json | tail -n 1 | xargs cat"))
-    assert (set(report["systems"]), report["wrong"]) == ({"mongodb", "minio", "neo4j", "redis"}, [])
+    assert (set(report["systems"]), report["wrong"]) == ({"mongodb", "minio", "neo4j", "redis", "volumes"}, [])
