@@ -182,7 +182,7 @@ def test_a_restore_has_exactly_the_rows_from_before_its_moment():
 
 def test_a_drill_passes_and_notices_a_missing_segment():
     """Each drill removes a WAL file from a copy of the backup, and fails unless that is noticed."""
-    back_up()
+    support.succeed("postgresql-backup", playbook="playbooks/backup.yml")
     support.succeed("postgresql-drill", playbook="playbooks/restore_drill.yml")
     report = json.loads(support.ssh(stores.keeper(), "ls /srv/platform/backup/reports/*.json | tail -n 1 | xargs cat"))
     assert (set(report["systems"]), report["wrong"]) == ({"postgresql", "volumes"}, [])
