@@ -189,13 +189,13 @@ def test_the_health_check_is_answered(server: Server, authority: t.Any) -> None:
     command = yaml.safe_load(
         words[1]
         .replace("{{ platform_address }}:7473", f"127.0.0.1:{server.https}")
-        .replace("/etc/platform", f"{server.base}/etc/platform")
+        .replace("/live", f"{server.base}/live")
         .replace("--timeout=9", "--timeout=120")
     )
     if shutil.which("wget") is None:
         pytest.skip("wget is not installed here; the image has it")
     assert subprocess.run(command[1:], check=False).returncode == 0
-    stranger = [word.replace(f"{server.base}/etc/platform/tls/trusted/ca.crt", "/dev/null") for word in command[1:]]
+    stranger = [word.replace(f"{server.base}/live/tls/trusted/ca.crt", "/dev/null") for word in command[1:]]
     assert subprocess.run(stranger, check=False).returncode != 0
 
 
