@@ -15,6 +15,7 @@
   gather_facts: false
   become: true
   ignore_unreachable: true
+  roles: [novacorrente.platform.platform]
   tasks:
     - name: Look at the members of the host
       novacorrente.platform.status:
