@@ -13,3 +13,29 @@ action_groups:
     - postgresql_gate
     - prometheus_gate
     - redis_gate
+plugin_routing:
+  # These run from the module cache on the host (docs/design/rollouts.md).
+  modules:
+    app_command: {action_plugin: novacorrente.platform.cached}
+    app_gate: {action_plugin: novacorrente.platform.cached}
+    container_gate: {action_plugin: novacorrente.platform.cached}
+    converged: {action_plugin: novacorrente.platform.cached}
+    diagnostics: {action_plugin: novacorrente.platform.cached}
+    edge_handover: {action_plugin: novacorrente.platform.cached}
+    haproxy_server: {action_plugin: novacorrente.platform.cached}
+    http_gate: {action_plugin: novacorrente.platform.cached}
+    journal: {action_plugin: novacorrente.platform.cached}
+    minio_gate: {action_plugin: novacorrente.platform.cached}
+    minio_settings: {action_plugin: novacorrente.platform.cached}
+    mongodb_gate: {action_plugin: novacorrente.platform.cached}
+    mongodb_settings: {action_plugin: novacorrente.platform.cached}
+    mongodb_step_down: {action_plugin: novacorrente.platform.cached}
+    neo4j_gate: {action_plugin: novacorrente.platform.cached}
+    neo4j_settings: {action_plugin: novacorrente.platform.cached}
+    postgresql_drain: {action_plugin: novacorrente.platform.cached}
+    postgresql_gate: {action_plugin: novacorrente.platform.cached}
+    postgresql_settings: {action_plugin: novacorrente.platform.cached}
+    redis_failover: {action_plugin: novacorrente.platform.cached}
+    redis_gate: {action_plugin: novacorrente.platform.cached}
+    registry_images: {action_plugin: novacorrente.platform.cached}
+    status: {action_plugin: novacorrente.platform.cached}

@@ -8,9 +8,9 @@ import time
 import typing as t
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import check_clock
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import check_preflight_result
@@ -21,7 +21,7 @@ OVERLOADED = "waiting for privilege escalation"
 WAIT_TIMEOUT = 60
 
 
-class ActionModule(ActionBase):
+class ActionModule(CachedModuleAction):
     """Runs the module of the same name, compares the clocks, and turns a host that does not answer into a finding."""
 
     TRANSFERS_FILES = False

@@ -11,10 +11,10 @@ import typing as t
 
 import yaml
 from ansible.errors import AnsibleActionFail
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import MOUNTED
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render import pack, read_extra, read_variable, render_tree, role_path
 
 COMPOSE = "release/compose.yml"
@@ -47,7 +47,7 @@ def compose_services(files: t.Iterable[TreeFile]) -> list[str]:
     raise AnsibleActionFail("The role has no templates/release/compose.yml.j2; a release needs one.")
 
 
-class ActionModule(ActionBase):
+class ActionModule(CachedModuleAction):
     """Renders templates/release and templates/live of the role and hands both to the module in one execution."""
 
     TRANSFERS_FILES = False

@@ -16,9 +16,9 @@ import time
 import typing as t
 
 from ansible.errors import AnsibleError
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import lock_path
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 
 PROC = pathlib.Path("/proc")
 MACHINE_ID = pathlib.Path("/etc/machine-id")
@@ -62,7 +62,7 @@ def is_gone(holder: dict[str, t.Any]) -> bool:
     return bool(computer() and holder.get("computer") == computer() and holder["machine"].split()[:1] != machine().split()[:1])
 
 
-class ActionModule(ActionBase):
+class ActionModule(CachedModuleAction):
     """Tells the module who asks, and checks a holder on this controller."""
 
     TRANSFERS_FILES = False

@@ -4,20 +4,22 @@
 
 from __future__ import annotations
 
+import base64
 import os
+import pathlib
 import time
 import typing as t
 
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies, run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import Local
 
 ARGUMENTS = {
-    "step": {"type": "str", "choices": ["begin", "fetch", "load", "seal", "store", "confirm"], "required": True},
+    "step": {"type": "str", "choices": ["begin", "fetch", "load", "seal", "store", "confirm", "report"], "required": True},
     "hosts": {"type": "raw", "default": []},
     "host": {"type": "str"},
     "source": {"type": "str", "default": ""},
@@ -27,12 +29,14 @@ ARGUMENTS = {
     "inventory": {"type": "path"},
     "pki": {"type": "path"},
     "verified_backup": {"type": "path"},
+    "reports": {"type": "path"},
+    "run": {"type": "str"},
 }
 Result = dict[str, t.Any]
 
 
-class ActionModule(ActionBase):
-    """Only fetch and store reach a host. A host that does not answer fails neither of them: the step that follows counts the answers."""
+class ActionModule(CachedModuleAction):
+    """Only fetch, store and report reach a host. A host that does not answer fails neither of the first two: the step that follows counts the answers."""
 
     TRANSFERS_FILES = False
     _requires_connection = False
@@ -122,3 +126,12 @@ class ActionModule(ActionBase):
         if sealed["state"]:
             self._local().record(copies.State(**sealed["state"]), sealed["text"], self._args["passphrase"])
         return {}
+
+    def _report(self) -> Result:
+        folder, files = pathlib.Path(self._args["reports"]), {}
+        for path in (*folder.glob("report.*"), *folder.glob("*.tar.gz")):
+            files[f"{self._args['run']}/{path.name}"] = base64.b64encode(path.read_bytes()).decode()
+        if not files:
+            return {}
+        arguments = {"root": self._args["root"], "reports": files}
+        return dict(self._execute_module(module_name="novacorrente.platform.state_copy", module_args=arguments, task_vars=self._variables))

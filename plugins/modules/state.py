@@ -34,8 +34,9 @@ options:
     description:
       - V(begin) checks O(hosts) and O(source). V(fetch) reads one host's copy. V(load) takes the newest copy of a majority.
       - V(seal) encrypts the controller's files. V(store) writes them to one host. V(confirm) fails unless a majority has them.
+      - V(report) copies a rollout's report and diagnostics to the host.
     type: str
-    choices: [begin, fetch, load, seal, store, confirm]
+    choices: [begin, fetch, load, seal, store, confirm, report]
     required: true
   hosts:
     description: The list of hosts that keep a copy.
@@ -69,6 +70,12 @@ options:
   verified_backup:
     description: The record of verified backups on the controller.
     type: path
+  reports:
+    description: The directory of a rollout's reports on the controller.
+    type: path
+  run:
+    description: The name of that rollout.
+    type: str
 """
 
 EXAMPLES = r"""

@@ -41,6 +41,10 @@ options:
     description: The SHA-256 of the copy that O(content) replaces. Empty where there was none.
     type: str
     default: ""
+  reports:
+    description: Files to write below C(.state/reports) instead, in base64 by their paths.
+    type: dict
+    version_added: 0.3.0
 """
 
 EXAMPLES = r"""
@@ -55,6 +59,7 @@ content:
   type: str
 """
 
+import base64
 import fcntl
 import hashlib
 import os
@@ -81,15 +86,32 @@ def replace(path: str, content: str, replaces: str) -> bool:
         return True
 
 
+def store_reports(folder: str, files: dict[str, str]) -> None:
+    os.makedirs(folder, 0o700, exist_ok=True)
+    for name, content in files.items():
+        path = os.path.join(folder, "reports", name)
+        os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
+        write_file(path, TreeFile(name, base64.b64decode(content), "0600"), None)
+
+
 def main() -> t.NoReturn:
     module = AnsibleModule(
-        argument_spec={"root": {"type": "path", "default": "/srv/platform"}, "content": {"type": "str"}, "replaces": {"type": "str", "default": ""}},
+        argument_spec={
+            "root": {"type": "path", "default": "/srv/platform"},
+            "content": {"type": "str"},
+            "replaces": {"type": "str", "default": ""},
+            "reports": {"type": "dict"},
+        },
         supports_check_mode=True,
         # The host's log is no place for the copy.
         no_log=True,
     )
     path = os.path.join(module.params["root"], ".state", "copy")
     try:
+        if module.params["reports"] is not None:
+            if not module.check_mode:
+                store_reports(os.path.dirname(path), module.params["reports"])
+            module.exit_json(changed=bool(module.params["reports"]), content="")
         changed = bool(module.params["content"]) and not module.check_mode and replace(path, module.params["content"], module.params["replaces"])
         module.exit_json(changed=changed, content=read(path))
     except OSError as error:

@@ -17,6 +17,7 @@ import os
 
 from ansible.plugins import loader
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import module_cache
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import role_options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import COLLECTION, ROLES
 
@@ -37,6 +38,7 @@ def preload() -> None:
         loader.lookup_loader.get(name, class_only=True)
     for plugins, name in ((loader.connection_loader, "ssh"), (loader.connection_loader, "local"), (loader.become_loader, "sudo"), (loader.shell_loader, "sh")):
         plugins.get(name, class_only=True)
+    module_cache.version()
     for role in os.listdir(ROLES):
         role_options(os.path.realpath(os.path.join(ROLES, role)))
     # The collector of a worker then leaves these objects alone, and their memory is not copied.

@@ -30,12 +30,12 @@
         rollout_problems: "{{ rollout_problems + ['What users noticed is not known: ' ~ __rollout_cause] }}"
 
 - name: Keep the reports on the platform
-  ansible.builtin.copy:
-    src: "{{ item }}"
-    dest: "{{ hostvars[platform_state_hosts | first].platform_root | default('/srv/platform') }}/.state/reports/{{ rollout.run }}/"
-    mode: "0600"
-  loop: "{{ query('ansible.builtin.fileglob', rollout_reports ~ '/report.*', rollout_reports ~ '/*.tar.gz')
-    if platform_state_hosts and rollout_reports is directory else [] }}"
+  novacorrente.platform.state:
+    step: report
+    reports: "{{ rollout_reports }}"
+    run: "{{ rollout.run }}"
+    root: "{{ hostvars[platform_state_hosts | first].platform_root | default('/srv/platform') }}"
+  when: platform_state_hosts | length > 0
   delegate_to: "{{ platform_state_hosts | first | default(inventory_hostname) }}"
   failed_when: false
   ignore_unreachable: true
@@ -49,7 +49,7 @@
 
 - name: Notify people of the result
   ansible.builtin.include_tasks: notify.yml
-  when: rollout_ending.notifies
+  when: rollout_ending.notifies and platform_alert_webhook_url ~ platform_alert_url ~ platform_alert_smtp_host != ''
   vars: {notify_event: "{{ rollout_ending.event }}", notify_text: "{{ rollout_ending.text }}"}
 
 - name: End with an error where something went wrong
