@@ -19,13 +19,13 @@ def end(home: str) -> None:
         mine = open(os.path.join(home, "pid"), encoding="utf-8")  # noqa: SIM115 - closed by the end of this process
     except OSError:
         return
-    for attempt in range(400):
+    for attempt in range(2000):
         try:
             fcntl.flock(mine, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except OSError:
             if attempt == 0:
                 os.kill(int(mine.read()), signal.SIGTERM)
-            time.sleep(0.1)
+            time.sleep(0.02)
         else:
             return
     sys.exit("The probe did not end within 40 s.")

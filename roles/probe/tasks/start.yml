@@ -19,7 +19,7 @@
 
     # Passwords go by standard input, to no file.
     - name: Start the client
-      ansible.builtin.command:
+      novacorrente.platform.probe_program:
         argv: ["{{ probe_python }}", "{{ __probe_programs }}/client.py", start]
         stdin: "{{ __probe_config | to_json }}"
       environment: "{{ __platform_tunnel_environment if probe_host == 'localhost' else {} }}"

@@ -9,7 +9,7 @@
     ansible_become: false
   block:
     - name: End the client
-      ansible.builtin.command:
+      novacorrente.platform.probe_program:
         argv: ["{{ probe_python }}", "{{ __probe_programs }}/stop.py", "{{ __probe_directory }}"]
       delegate_to: "{{ probe_host }}"
       register: __probe_ended
@@ -33,7 +33,7 @@
         ansible_python_interpreter: "{{ probe_python }}"
 
     - name: Write the report
-      ansible.builtin.command:
+      novacorrente.platform.probe_program:
         argv: ["{{ ansible_playbook_python }}", "{{ role_path }}/files/report.py"]
         stdin: "{{ __probe_question | to_json }}"
       register: __probe_written
