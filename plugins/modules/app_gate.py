@@ -69,6 +69,13 @@ options:
       - The key C(evidence) of RV(observed) says how many requests were compared.
     type: float
     version_added: 0.3.0
+  enough_requests:
+    description:
+      - Above V(0), V(after) passes once the member has been healthy for 10 seconds and has answered 20 requests without a server error.
+      - A canary also needs this many requests of visitors, on pages that had 99 % of the old release's visits, unless that release had none.
+    type: int
+    default: 0
+    version_added: 0.3.0
   hints:
     description: Regular expressions and sentences. A finding has the sentences whose expression is found in the container's log.
     type: dict
@@ -138,6 +145,7 @@ history:
     - {elapsed: 4.2, reasons: []}
 """
 
+import dataclasses
 import os
 import typing as t
 
@@ -153,6 +161,10 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_
 
 TIMEOUT = 3.0
 LOG_LINES = 12
+
+
+def is_canary(params: dict[str, t.Any]) -> bool:
+    return params["canary"] or params["beside_seconds"] is not None
 
 
 def fetcher_of(params: dict[str, t.Any], engine: container.Fetcher) -> app.Fetcher | app.BesideFetcher:
@@ -177,7 +189,7 @@ def fetcher_of(params: dict[str, t.Any], engine: container.Fetcher) -> app.Fetch
     others = {f"{name}-{slot}": client(name, address, port) for name, address in peers.items() for slot, port in params["slots"].items()}
     fetcher = app.Fetcher(engine, on_this_host(here), others, clean)
     old = releases.switch.rollback_target()
-    if params["beside_seconds"] is None or old is None or old.slot == here.slot:
+    if not is_canary(params) or old is None or old.slot == here.slot:
         return fetcher
     return app.BesideFetcher(fetcher, on_this_host(old), (project_of(params["tier"], here.slot), project_of(params["tier"], old.slot)))
 
@@ -193,6 +205,7 @@ def main() -> t.NoReturn:
             "slots": {"type": "dict", "default": {}},
             "canary": {"type": "bool", "default": False},
             "beside_seconds": {"type": "float"},
+            "enough_requests": {"type": "int", "default": 0},
             "hints": {"type": "dict", "default": {}},
         },
         supports_check_mode=True,
@@ -206,6 +219,8 @@ def main() -> t.NoReturn:
 
     def evaluate(snapshot: app.Snapshot, question: contract.Question, earlier: contract.Earlier[app.Snapshot]) -> contract.Evaluation:
         seen = app.evaluate(snapshot, question, earlier, params["canary"], params["hints"])
+        if question.phase == contract.AFTER and is_canary(params) == (snapshot.beside is not None):
+            seen = dataclasses.replace(seen, enough=app.has_evidence(snapshot, earlier.first, params["enough_requests"]))
         if params["beside_seconds"] is None:
             return seen
         return app.beside_old(seen, snapshot, earlier.first, question.target, params["beside_seconds"])

@@ -19,7 +19,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base import
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import EngineError
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import advice
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate import container, pages
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import container, evidence, pages
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import (
     AFTER,
     BEFORE,
@@ -129,6 +129,21 @@ def beside_old(seen: Evaluation, snapshot: Snapshot, first: Snapshot | None, tar
     reasons = (Reason("APP_CANARY_ERRORS", FAIL, found.failure, target),) if found.is_worse else ()
     watch = 2 * seconds if found.suspects else seconds if found.visits else 0.0
     return dataclasses.replace(seen, reasons=seen.reasons + reasons, observed={**seen.observed, "evidence": found.evidence}, watch=watch)
+
+
+def has_evidence(snapshot: Snapshot, first: Snapshot | None, wanted_visits: int) -> bool:
+    """Whether the gate may end before its time. A canary has the old release ``beside`` it, and needs the pages of both."""
+    if not (wanted_visits and first and snapshot.own):
+        return False
+    if snapshot.beside is None:
+        # Since the proxy's start, which may have been before it could first be asked.
+        return snapshot.own.requests >= evidence.FEWEST_ANSWERS and not snapshot.own.errors
+    peers = [since(peer, first.peers.get(name))[0] for name, peer in snapshot.peers.items() if not peer.error]
+    new, old = snapshot.own.by_page, snapshot.beside.by_page
+    if new is None or old is None or (snapshot.peers and sum(peers) < FEWEST_REQUESTS):
+        return False
+    new_first, old_first = ((each.by_page or {}) if each else {} for each in (first.own, first.beside))
+    return evidence.is_enough(pages.compare(new_first, new, old_first, old), old, wanted_visits)
 
 
 def counts_of(proxy: Proxy, by_page: bool) -> pages.Pages:

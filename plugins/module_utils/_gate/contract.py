@@ -41,6 +41,8 @@ HARD_DEADLINE = "GATE_HARD_DEADLINE"
 # Findings about the gate's own deadlines, beside those about the system.
 DEADLINES = (HEALTHY_DEADLINE, PROGRESS_DEADLINE, HARD_DEADLINE)
 HISTORY = 30
+# Seconds for which a member must be healthy however many requests it has answered. It is Nomad's default of min_healthy_time.
+EARLY_HEALTHY_TIME = 10.0
 
 Snapshot = t.TypeVar("Snapshot")
 
@@ -76,6 +78,7 @@ class Evaluation:
     ``observed`` holds the facts behind the verdict, without secrets. ``margin`` is the number of further members that may be lost, None where the
     system has no such number. ``progress`` grows while a recovery advances, None where nothing can be measured. ``clusters`` has by name what there is
     to say of each where a gate is about several, see :func:`joined`. ``watch`` is the time in seconds for which the gate must have run before it passes.
+    ``enough`` says that the gate has its evidence: EARLY_HEALTHY_TIME then replaces any longer time.
     """
 
     reasons: tuple[Reason, ...] = ()
@@ -85,6 +88,7 @@ class Evaluation:
     tolerated: tuple[Reason, ...] = ()
     clusters: t.Mapping[str, Evaluation] = dataclasses.field(default_factory=dict)
     watch: float = 0.0
+    enough: bool = False
 
     @property
     def verdict(self) -> str:
@@ -266,6 +270,8 @@ def wait_for(
             successes = 0
 
         unproven = max(timing.min_healthy_time - (now - healthy_since), max(timing.min_watch_time, seen.watch) - (now - begin))
+        if seen.enough:
+            unproven = min(unproven, EARLY_HEALTHY_TIME - (now - healthy_since))
         if verdict == PASS and successes >= timing.successes and unproven <= 0:
             return Outcome(PASS, seen, now - begin, polls, tuple(history))
         if failures >= timing.failures:

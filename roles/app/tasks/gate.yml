@@ -9,6 +9,7 @@
         member: "{{ {'name': inventory_hostname, 'address': __platform_ip} if __app_tier.ports else omit }}"
         peers: "{{ dict(__app_others | zip(__app_others | novacorrente.platform.addresses(hostvars))) }}"
         slots: "{{ __app_tier['update'].slots }}"
+        enough_requests: "{{ platform_canary_requests }}"
         hints: "{{ __app_hints }}"
       register: __app_gate
   always:

@@ -74,6 +74,7 @@ platform_clock_tolerance: 5
 platform_secure_logging: true
 platform_security_profile: basic
 platform_fast_path: true
+platform_module_cache: true
 platform_people: []
 platform_people_passwords: {}
 # The hosts keep the accounts of those who were removed, disabled. So a run that prepares the hosts knows whose logins must go.
@@ -139,6 +140,9 @@ platform_restart: ""
 platform_scrape_seconds: 5
 platform_health_check_factor: 1
 platform_canary_seconds: 60
+platform_canary_requests: "{{ 0 if __platform_sets_waits else 100 }}"
+# hostvars lacks the defaults of roles.
+__platform_sets_waits: "{{ 'platform_canary_seconds' in hostvars[inventory_hostname] or 'rollout_gate_healthy_time' in hostvars[inventory_hostname] }}"
 platform_canary_patience: 300
 platform_canary_metrics: "{{ __platform_canary_metrics }}"
 # Requests of machines that look whether the API is there say nothing about its users.

@@ -238,6 +238,10 @@ argument_specs:
         description: >-
           Whether C(site.yml) skips the hosts and tiers whose inputs and live state are as the last successful run left them. With V(false) it compares
           every file.
+      platform_module_cache:
+        type: bool
+        default: true
+        description: Whether each host keeps a copy of the collection's modules in C(~root/.ansible/novacorrente). With V(false) every task sends its module.
       platform_job_timeout:
         type: int
         default: 1800
@@ -377,6 +381,12 @@ argument_specs:
         type: int
         default: 60
         description: Seconds that the first new member of an application has to do well before the others follow, or on one host before the old release stops.
+      platform_canary_requests:
+        type: int
+        default: "{{ 0 if __platform_sets_waits else 100 }}"
+        description: >-
+          Requests of visitors after which an application's canary may end early. V(0) makes all gates and canaries take their full time. The default is
+          100, or V(0) if the inventory sets C(platform_canary_seconds) or C(rollout_gate_healthy_time).
       platform_canary_patience:
         type: int
         default: 300

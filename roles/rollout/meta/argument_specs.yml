@@ -30,7 +30,9 @@ argument_specs:
         type: float
         default: 2.0
       rollout_gate_healthy_time:
-        description: Seconds for which a member that came back must be healthy without a break before the next one goes.
+        description: >-
+          Seconds for which a member that came back must be healthy without a break before the next one goes. An application's gate can end earlier, see
+          C(platform_canary_requests).
         type: float
         default: 30.0
       rollout_gate_deadline:

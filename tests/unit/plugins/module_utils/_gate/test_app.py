@@ -178,3 +178,39 @@ def test_nothing_is_rolled_back_to_a_release_that_takes_no_requests():
 def test_the_table_of_the_proxy_is_read():
     table = "# table: app, type: string, size:2000, used:1\n0x55d0: key=GET:/a\\=b use=0 exp=3599 shard=0 gpc0=7 gpc1=2\n\n"
     assert (pages.parse(table), pages.parse("No such table\n")) == ({"GET:/a\\=b": (7, 2)}, None)
+
+
+def has_evidence(new, old=None, wanted=100, peers=None):
+    first = dataclasses.replace(snapshot(Proxy("refused"), {name: counting({}) for name in peers or {}}), beside=old)
+    return app.has_evidence(dataclasses.replace(snapshot(new, peers), beside=old), first, wanted)
+
+
+@pytest.mark.parametrize(
+    ("new", "old", "enough"),
+    [
+        pytest.param({"probe:/": (20, 0)}, {"probe:/": (90, 0)}, True, id="the site has no visitors"),
+        pytest.param({"probe:/": (19, 0)}, {}, False, id="too few answers"),
+        pytest.param({"probe:/": (70, 0)}, {"GET:/": (1, 0)}, False, id="it had a visitor in the last hour"),
+        pytest.param({"probe:/": (70, 0), "GET:/": (1, 0)}, {}, False, id="its first visitor has come"),
+        pytest.param({"GET:/": (100, 0)}, {"GET:/": (5000, 0)}, True, id="enough visits"),
+        pytest.param({"GET:/": (99, 0), "probe:/": (70, 0)}, {"GET:/": (5000, 0)}, False, id="the probe is no visitor"),
+        pytest.param({"GET:/": (900, 0)}, {"GET:/": (5000, 0), "POST:/pay": (60, 0)}, False, id="a page in use is untested"),
+        pytest.param({"GET:/": (900, 0)}, {"GET:/": (5000, 0), "GET:/old": (40, 0)}, True, id="a very rare one is"),
+        pytest.param({"GET:/": (900, 1)}, {"GET:/": (5000, 0)}, False, id="one error that the old release does not have"),
+        pytest.param({"GET:/": (900, 900)}, {"GET:/": (5000, 5000)}, True, id="it fails in both"),
+        pytest.param({"GET:/": (900, 0)}, None, False, id="the old release counts no pages"),
+    ],
+)
+def test_when_a_canary_has_seen_enough(new, old, enough):
+    assert has_evidence(counting(new), counting(old)) is enough
+    assert not has_evidence(counting(new), counting(old), wanted=0)
+
+
+@pytest.mark.parametrize(("theirs", "enough"), [(19, False), (20, True)])
+def test_a_canary_needs_answers_of_the_members_that_it_is_compared_with(theirs, enough):
+    assert has_evidence(counting({"probe:/": (20, 0)}), counting({}), peers={"a2-a": counting({}, theirs)}) is enough
+
+
+@pytest.mark.parametrize(("requests", "errors", "enough"), [(20, 0, True), (19, 0, False), (900, 1, False)])
+def test_when_the_gate_of_another_member_has_seen_enough(requests, errors, enough):
+    assert has_evidence(counting(None, requests, errors)) is enough

@@ -233,3 +233,14 @@ def test_the_summary_is_for_a_person():
     assert text.splitlines()[0].startswith("mongodb gate after of data1: FAIL after 60")
     assert "MDB_LAG data1: is 12 s behind" in text
     assert "can lose 1 more" in text
+
+
+@pytest.mark.parametrize(("enough_from", "healthy_time", "ends"), [(0, 30, 10), (20, 30, 20), (99, 30, 60), (0, 4, 10)])
+def test_a_gate_with_enough_evidence_ends_early(enough_from, healthy_time, ends):
+    world = World(lambda now: Evaluation(watch=60, enough=now >= enough_from))
+    outcome = world.ask(dataclasses.replace(TIMING, min_healthy_time=healthy_time))
+    assert outcome.verdict == "pass" and ends <= outcome.elapsed <= ends + 2
+
+
+def test_no_evidence_ends_the_time_in_which_a_crash_counts():
+    assert World(lambda now: finding("fail") if now >= 9 else Evaluation(enough=True)).ask(Timing()).verdict == "fail"

@@ -1,0 +1,24 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether a canary has seen enough requests to end before its time. Pure."""
+
+from __future__ import annotations
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import pages
+
+# The fewest answers of a new release, the probe's included, after which any gate may end early.
+FEWEST_ANSWERS = 20
+# The share of the old release's visits that must be for pages which the new release has answered too.
+COVERAGE = 0.99
+
+
+def is_enough(comparison: pages.Comparison, old: pages.Pages, wanted_visits: int) -> bool:
+    """``old`` has the pages that the old release was asked for. If no visitor is among them, none is waited for."""
+    if comparison.suspects or sum(page.new.answers for page in comparison.pages) < FEWEST_ANSWERS:
+        return False
+    old_visits = {name: count.answers for name, count in old.items() if not name.startswith(pages.PROBE)}
+    if not old_visits and not comparison.visits:
+        return True
+    covered = sum(old_visits.get(page.name, 0) for page in comparison.visited)
+    return comparison.visits >= wanted_visits and covered >= COVERAGE * sum(old_visits.values())
