@@ -61,6 +61,11 @@ def member_steps(entry: Values, staged: Values, way: str = FORWARD, together: bo
     if reverts:
         # What was drained before the failure serves from here on.
         steps += hook(entry, "undrain", "undrain")
+    if way in (OLDER, BACK) and replaces_slot(staged, way) and "drain" in entry["hooks"]:
+        # The bad release leaves the traffic as soon as the old one is healthy. It is stopped once that has stayed so.
+        steps += hook(entry, "gate", "first answer", **after, once=True) + hook(entry, "drain", "drain", **after)
+        steps += hook(entry, "gate", "gate after", **after)
+        return [*steps, release_step("retire", entry, "drain"), *hook(entry, "undrain", "undrain")]
     if canary == LOCAL and way == FORWARD:
         # It is the gate too, since visitors reach the new release as soon as it is ready.
         steps += hook(entry, "local_canary", "canary", **after)

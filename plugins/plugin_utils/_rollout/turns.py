@@ -137,7 +137,9 @@ def cluster_turns(run: Run, tier: str, configures: bool) -> list[Turn]:
         return [turn(CLUSTER, tier, answering[:1], steps, **about)] if steps else []
     # Members outside --limit may still run the old release.
     migrates = [] if run.is_limited(tier) else hook(entry, "migrate", migrate="migrate", vital=True)
-    final = turn(CLUSTER, tier, answering[:1], [LOCK, *steps, *hook(entry, "gate", phase=FINAL)], **about)
+    # Members that have each started beside a running one have just passed their own gates, and form no cluster.
+    once = bool(planned["starts_first"] and set(planned["roll"]) == set(answering) and not entry["remote"])
+    final = turn(CLUSTER, tier, answering[:1], [LOCK, *steps, *hook(entry, "gate", phase=FINAL, once=once)], **about)
     return [final, turn(MIGRATION, tier, answering[:1], migrates, **about)] if migrates else [final]
 
 
@@ -213,6 +215,9 @@ def dry_runs(run: Run) -> list[Turn]:
             staged = run.staged(tier, host)
             # Members that start first are all drained by the same balancers, so one dry run shows it.
             drains = staged["state"] != RELOAD and not planned["together"] and (host == planned["roll"][-1] or not planned["starts_first"])
+            # If such a drain fails, both releases still serve. So it is tried first only where a migration comes before it.
+            if planned["starts_first"] and not run.dry and (run.rollout.get("back_to") or "migrate" not in entry["hooks"]):
+                drains = False
             steps = hook(entry, "drain", dry=True, unchecked=True) if drains else []
             # A dry run has not staged the release that would have to be asked.
             if host == planned["roll"][0] and is_other_release(staged) and not run.dry:

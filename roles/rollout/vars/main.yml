@@ -20,8 +20,10 @@ __rollout_question:
   forced_because: "{{ rollout_forced_because or ('rollout_accept_outages names the tier' if __rollout_outage else '') }}"
   baseline: "{{ rollout_steps.baseline | default([]) }}"
   interval: "{{ rollout_gate_interval }}"
+  successes: "{{ 1 if rollout_do.once | default(false) else omit }}"
   healthy_deadline: "{{ rollout_gate_deadline }}"
 __rollout_timing:
+  first answer: {min_healthy_time: 0}
   # After a reload nothing has started that could fall over later.
   gate after: {min_healthy_time: "{{ 0 if rollout_do.reloads | default(false) else rollout_gate_healthy_time | float }}"}
   canary:

@@ -78,7 +78,7 @@ STOPS_FIRST = "lock, silence made, gate before, drain, switch active, gate after
         # The new one shows that it works before the old one goes.
         ("worker", FIRST, "", "lock, switch active, gate after, trial, drain, canary, retire, undrain"),
         # An older release is not compared with what people want to be rid of.
-        ("worker", FIRST, "s1", "lock, switch active, gate after, drain, retire, undrain"),
+        ("worker", FIRST, "s1", "lock, switch active, gate after, drain, gate after, retire, undrain"),
         ("minio", CHANGED, "", "lock, switch active, gate after, undrain"),
         ("redis", RELOAD, "", "lock, switch active"),
         ("api", {**RELOAD, "starts_first": True}, "", "lock, switch active"),
@@ -488,7 +488,7 @@ def test_a_rollback_names_the_images_that_come_back(current, old, told):
         pytest.param({"a": FIRST, "b": {**CURRENT, "starts_first": True}}, "", "local_canary, drain, retire, undrain", id="the last host"),
         pytest.param({"a": FIRST, "b": FIRST}, "", "gate after, drain, canary, retire, undrain", id="two hosts"),
         pytest.param({"a": {**FIRST, "release": "old"}}, "", "gate after, drain, retire, undrain", id="a restart"),
-        pytest.param({"a": FIRST}, "s1", "gate after, drain, retire, undrain", id="a rollback"),
+        pytest.param({"a": FIRST}, "s1", "gate after, drain, gate after, retire, undrain", id="a rollback"),
     ],
 )
 def test_a_member_without_peers_is_compared_with_the_old_release_before_that_is_drained(staged, back_to, steps):
@@ -571,3 +571,19 @@ def test_the_edge_is_not_staged_again_in_other_runs(tiers, outcomes):
 def test_the_evidence_of_a_canary_is_in_the_report_and_the_notification():
     run = run_of({"web": {"a": FIRST}}, {"a": {**ended(web="done"), "rollout_notes": ["No visitor."]}})
     assert run.verdict()["changes"][-1] == run.ending({})["text"].splitlines()[-1] == "No visitor."
+
+
+def test_a_rollback_drains_the_bad_release_at_the_first_answer_and_stops_it_after_the_gate():
+    run = run_of({"web": {"a": FIRST}}, back_to="s1")
+    shown = [(each["step"], each.get("once", False)) for each in member_turns(run)[0]["steps"][1:]]
+    assert shown == [("switch", False), ("first answer", True), ("drain", False), ("gate after", False), ("drain", False), ("undrain", False)]
+    assert turns.dry_runs(run) == []
+
+
+@pytest.mark.parametrize(
+    ("tier", "members", "once"),
+    [("web", [FIRST, FIRST], True), ("web", [FIRST, NEW], False), ("web", [FIRST, CURRENT], False), ("redis", [CHANGED, CHANGED], False)],
+)
+def test_the_final_gate_asks_once_only_if_each_member_has_just_passed_its_own(tier, members, once):
+    final = turns.forward(run_of({tier: dict(zip("ab", members, strict=True))}))[-1]["steps"][-1]
+    assert (final["phase"], final["once"]) == ("final", once)
