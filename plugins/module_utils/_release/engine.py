@@ -34,7 +34,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_
 
 PULL_TRIES = 3
 LOG_LINES = 30
-POLL_SECONDS, LONGEST_POLL_SECONDS = 0.4, 20
+POLL_SECONDS, LONGEST_POLL_SECONDS = 0.1, 20
 
 
 class Engine:

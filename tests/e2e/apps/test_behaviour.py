@@ -257,6 +257,17 @@ def test_a_slow_request_runs_once_on_the_only_member_and_a_browser_gets_a_page(s
     assert site.ask("/process").json()["seen"].count(mark) == 1
 
 
+def test_reads_reuse_connections_and_none_fails_on_one_that_the_application_is_closing(site):
+    def ask(number):
+        answer = site.ask("/?closing=1" if number % 2 else "/", method="GET" if number % 5 else "POST").json()
+        time.sleep(0.1)
+        return answer["request_of_connection"]
+
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        numbers = list(pool.map(ask, range(200)))
+    assert max(numbers) > 1 and set(numbers[::5]) == {1}
+
+
 def test_a_quiet_stream_and_paused_clients_are_not_cut(site):
     def upload():
         with contextlib.closing(site.connect(BIN)) as connection:

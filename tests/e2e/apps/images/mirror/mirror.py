@@ -27,17 +27,24 @@ def call(url):
 
 class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+    requests = 0
 
     def do_GET(self):
         url = urllib.parse.urlsplit(self.path)
         query, last = dict(urllib.parse.parse_qsl(url.query)), url.path.rpartition("/")[2]
         self.rfile.read(int(self.headers.get("Content-Length") or 0))
+        self.requests += 1
+        if "closing" in query and self.requests > 1:
+            # As if its keep-alive timeout had ended just now.
+            self.close_connection = True
+            return None
         if "mark" in query:
             SEEN.append(query["mark"])
         if last == "stream":
             return self.stream(float(query["pause"]))
         time.sleep(float(query.get("sleep", 0)))
         found = {"path": self.path, "headers": dict(self.headers), "container": socket.gethostname(), "release": os.environ.get("RELEASE")}
+        found["request_of_connection"] = self.requests
         if last == "process":
             found.update(env=dict(os.environ), arguments=sys.argv[1:], user=getpass.getuser(), home=str(pathlib.Path.home()), seen=SEEN)
         if last == "call":

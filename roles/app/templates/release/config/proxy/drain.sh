@@ -15,6 +15,6 @@ ask 'set table drained key 1 data.gpc0 1'
 $busybox sleep 3
 while [ "$($busybox date +%s)" -lt $((now + $1)) ]; do
   # The fifth field of a backend's row is its open requests or connections.
-  ask 'show stat' | $busybox grep -qE '^(app|tcp-[0-9]+),BACKEND,[^,]*,[^,]*,[1-9]' || exit 0
+  ask 'show stat' | $busybox grep -qE '^(app|app-reads|tcp-[0-9]+),BACKEND,[^,]*,[^,]*,[1-9]' || exit 0
   $busybox sleep 0.2
 done

@@ -60,11 +60,17 @@ core.register_service("ready", "http", function(applet)
     serves = serves or ready
     table.insert(replicas, string.format('"%s":{"ready":%s,"health":%s,"smoke":%s}', name, ready, health, test))
   end
-  local stats, requests = core.backends.app:get_stats(), 0
-  for class = 1, 5 do
-    requests = requests + stats["hrsp_" .. class .. "xx"]
+  local requests, errors, total_time = 0, 0, 0
+  for _, backend in ipairs({ core.backends.app, core.backends["app-reads"] }) do
+    local stats = backend:get_stats()
+    for class = 1, 5 do
+      local answers = stats["hrsp_" .. class .. "xx"]
+      requests, total_time = requests + answers, total_time + answers * stats.rtime
+    end
+    errors = errors + stats.hrsp_5xx
   end
-  local body = string.format('{"replicas":{%s},"requests":%d,"errors":%d,"milliseconds":%d}', table.concat(replicas, ","), requests, stats.hrsp_5xx, stats.rtime)
+  local body = string.format('{"replicas":{%s},"requests":%d,"errors":%d,"milliseconds":%d}',
+    table.concat(replicas, ","), requests, errors, total_time // math.max(1, requests))
   applet:set_status(serves and 200 or 503)
   applet:add_header("content-type", "application/json")
   applet:add_header("content-length", string.len(body))
