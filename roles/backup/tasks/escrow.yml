@@ -12,7 +12,16 @@
     quiet: true
   run_once: true
 
+- name: Check whether the newest escrow file has the same secrets
+  ansible.builtin.raw: >-
+    cd {{ backup_directory | quote }}/escrow && find "$(ls -t escrow-*.age | head -n 1)" -size +0 -name {{ __backup_escrow_local | basename }} | grep -q .
+  register: __backup_escrow_found
+  check_mode: false
+  changed_when: false
+  failed_when: false
+
 - name: Encrypt the controller's secrets
+  when: __backup_escrow_due
   ansible.builtin.command:
     # A full disk leaves a part of the file, which is not to count as all of it. No archive takes in what has such a name.
     argv: [sh, -c, 'age --recipient="$1" --output="$2" && mv "$2" "$0"', "{{ __backup_escrow_local }}", "{{ backup_escrow_recipient }}",
@@ -33,7 +42,7 @@
     dest: "{{ backup_directory }}/escrow/"
     mode: "0600"
   # A dry run has not encrypted them.
-  when: __backup_escrow_local is ansible.builtin.exists
+  when: __backup_escrow_due and __backup_escrow_local is ansible.builtin.exists
 
 # One from before a change that was taken back is there already.
 - name: Mark it as the newest escrow file
@@ -42,4 +51,4 @@
     state: touch
     mode: "0600"
   changed_when: false
-  when: not ansible_check_mode
+  when: __backup_escrow_due and not ansible_check_mode

@@ -172,4 +172,5 @@ __backup_escrow: >-
   {{ lookup('novacorrente.platform.state', 'archives') | combine({'secrets': found.secrets}) | to_json(sort_keys=true) }}
 __backup_inventory: "{{ lookup('novacorrente.platform.state', 'inventory') }}"
 __backup_vault: "{{ __backup_inventory }}/group_vars/all/vault.yml"
+__backup_escrow_due: "{{ groups['backup'] | map('extract', hostvars, ['__backup_escrow_found', 'rc']) | select('defined') | select | list | length > 0 }}"
 __backup_escrow_local: "{{ platform_pki_dir }}/escrow-{{ (__backup_escrow | hash('sha256'))[:16] }}.age"

@@ -89,6 +89,20 @@ def test_an_inventory_is_put_into_escrow_once(site: Site) -> None:
     assert sorted(files(site.opened(first[0])["inventory"])) == ["group_vars/all/main.json", "group_vars/all/vault.yml", "hosts.json"]
 
 
+def test_an_escrow_that_is_current_is_not_touched_and_one_that_is_not_the_newest_is(site: Site) -> None:
+    (kept,) = (site.home / "keeper1/escrow").glob("escrow-*.age")
+    role = {"name": "novacorrente.platform.backup", "tasks_from": "escrow.yml", "rolespec_validate": False}
+    write_files(site.home, {"again.json": [{"hosts": "backup", "gather_facts": False, "tasks": [{"ansible.builtin.include_role": role}]}]})
+    os.utime(kept, (1, 1))
+    site.play(site.home / "again.json", site.home / "inventory")
+    assert kept.stat().st_mtime == 1
+    newer = kept.with_name("escrow-other.age")
+    newer.write_text("of a change that was reverted")
+    site.play(site.home / "again.json", site.home / "inventory")
+    assert kept.stat().st_mtime > newer.stat().st_mtime
+    newer.unlink()
+
+
 def test_what_a_full_disk_left_does_not_count_as_escrow(tmp_path: pathlib.Path) -> None:
     tasks = yaml.safe_load((REPOSITORY / "roles/backup/tasks/escrow.yml").read_text(encoding="utf-8"))
     (encrypt,) = (task["ansible.builtin.command"] for task in tasks if "ansible.builtin.command" in task)
