@@ -138,6 +138,7 @@ test-all: programs ## test, servers, every role's own Molecule scenario, the lon
 bench: programs ## Measure a converge that has nothing to do, how soon gates return, ten rollouts under load, and backups
 	@$(call heading,Bench)
 	@$(env); python tools/bench.py
+	@$(env); PYTHONPATH=tests/standins python tests/e2e/release_bench.py
 	@$(env); python tools/bench_validation.py
 	@$(env); python tools/bench_gates.py
 	@$(env); python tools/bench_roll.py
