@@ -89,5 +89,5 @@
     - name: Notify people that a rollout begins
       ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: notify.yml}
       run_once: true
-      when: platform_alert_webhook_url | default('') ~ platform_alert_url | default('') ~ platform_alert_smtp_host | default('') != ''
+      when: "[platform_alert_webhook_url | default(''), platform_alert_url | default(''), platform_alert_smtp_host | default('')] is any"
       vars: {notify_event: started, notify_text: "{{ rollout.plan.text }}"}

@@ -383,7 +383,6 @@ argument_specs:
         description: Seconds that the first new member of an application has to do well before the others follow, or on one host before the old release stops.
       platform_canary_requests:
         type: int
-        default: "{{ 0 if __platform_sets_waits else 100 }}"
         description: >-
           Requests of visitors after which an application's canary may end early. V(0) makes all gates and canaries take their full time. The default is
           100, or V(0) if the inventory sets C(platform_canary_seconds) or C(rollout_gate_healthy_time).

@@ -49,7 +49,7 @@
 
 - name: Notify people of the result
   ansible.builtin.include_tasks: notify.yml
-  when: rollout_ending.notifies and platform_alert_webhook_url ~ platform_alert_url ~ platform_alert_smtp_host != ''
+  when: rollout_ending.notifies and [platform_alert_webhook_url, platform_alert_url, platform_alert_smtp_host] is any
   vars: {notify_event: "{{ rollout_ending.event }}", notify_text: "{{ rollout_ending.text }}"}
 
 - name: End with an error where something went wrong
