@@ -174,7 +174,7 @@ ROWS = {
     "release": Row("a release with the defaults, s", release, release_by_hand),
     "rollback": Row("a rollback, until the bad release's last answer, s", rollback, release_by_hand),
     "requests": Row("requests a second", requests, requests_by_plain_proxy, set_waf("off")),
-    "waf": Row("requests a second with the WAF", requests, requests_by_plain_proxy, set_waf("standard")),
+    "waf": Row("requests a second with the WAF", requests, requests_by_plain_proxy, set_waf("block")),
 }
 
 
