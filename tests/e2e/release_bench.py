@@ -50,7 +50,7 @@ class Site:
     def set_up(self) -> float | None:
         """Seconds of the first run. None for a host that was kept."""
         if self.project.inventory().exists():
-            self.project.play()
+            self.timed("site.yml", rollout_probe=False, **NO_WAITS)
             return None
         self.project.init([self.address], "go-httpbin:2.18.3", port=8080, app=APP)
         (self.project.inventory() / "group_vars/all/lab.yml").unlink()
