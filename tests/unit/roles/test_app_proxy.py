@@ -121,3 +121,13 @@ def test_no_request_fails_on_a_connection_that_the_application_is_closing(tmp_pa
 def test_a_server_with_one_thread_answers_everybody(tmp_path):
     with proxied(tmp_path, http.server.HTTPServer) as (port, _seen):
         assert statuses(port, 12) == {200}
+
+
+def test_steady_reads_do_not_keep_a_connection_for_ever(tmp_path):
+    with proxied(tmp_path) as (port, seen), contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=20)) as connection:
+        for _request in range(1500):
+            connection.request("GET", "/", headers={"X-Platform-Repeatable": "1"})
+            with connection.getresponse() as answer:
+                assert answer.status == 200
+    # About 30 connections are expected.
+    assert 8 < sum(number == 1 for _method, number in seen) < 150
