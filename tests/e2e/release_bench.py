@@ -43,8 +43,8 @@ listen plain
 class Site:
     """go-httpbin behind the default edge. Its page /env names the release."""
 
-    def __init__(self, project: user_project.Project, host: str) -> None:
-        self.project, self.host, self.address = project, host, project.addresses[0]
+    def __init__(self, project: user_project.Project) -> None:
+        self.project, self.address = project, project.addresses[0]
         self.release = int(time.time())
 
     def set_up(self) -> float | None:
@@ -128,14 +128,11 @@ def ping(site: Site) -> float:
     return time.monotonic() - begin
 
 
-def load(url: str) -> float:
+def requests(site: Site) -> float:
+    url = f"https://{site.address}/get"
     shown = subprocess.run([*LOAD, url], capture_output=True, text=True, check=True, timeout=60).stdout
     assert "Non-2xx" not in shown and "Socket errors" not in shown, shown
     return float(re.findall(r"Requests/sec:\s+([\d.]+)", shown)[0])
-
-
-def requests(site: Site) -> float:
-    return load(f"https://{site.address}/get")
 
 
 def requests_by_plain_proxy(site: Site) -> float:
@@ -183,7 +180,7 @@ def site_of(name: str, number: int, commit: str = "") -> t.Iterator[Site]:
     with user_project.project(name, 1, names={name: number}, resumable=True) as project:
         checkout = released.check_out(commit) if commit else support.REPO
         project.machine.collections = checkout / ".ansible/collections"
-        yield Site(project, name)
+        yield Site(project)
 
 
 def show(title: str, now: float, then: float, floor: float | None = None) -> None:
