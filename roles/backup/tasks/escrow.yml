@@ -14,7 +14,8 @@
 
 - name: Check whether the newest escrow file has the same secrets
   ansible.builtin.raw: >-
-    cd {{ backup_directory | quote }}/escrow && find "$(ls -t escrow-*.age | head -n 1)" -size +0 -name {{ __backup_escrow_local | basename }} | grep -q .
+    cd {{ backup_directory | quote }}/escrow &&
+    test "$(sha256sum "$(ls -t escrow-*.age | head -n 1)")" = "{{ __backup_escrow_checksum }}  {{ __backup_escrow_local | basename }}"
   register: __backup_escrow_found
   check_mode: false
   changed_when: false

@@ -101,6 +101,10 @@ def test_an_escrow_that_is_current_is_not_touched_and_one_that_is_not_the_newest
     site.play(site.home / "again.json", site.home / "inventory")
     assert kept.stat().st_mtime > newer.stat().st_mtime
     newer.unlink()
+    whole = kept.read_bytes()
+    kept.write_bytes(whole[:-1])
+    site.play(site.home / "again.json", site.home / "inventory")
+    assert kept.read_bytes() == whole
 
 
 def test_what_a_full_disk_left_does_not_count_as_escrow(tmp_path: pathlib.Path) -> None:
