@@ -37,10 +37,7 @@
       ignore_errors: true
 
     - name: Abort if a host cannot report its pending work
-      ansible.builtin.set_fact:
-        rollout_problems: "{{ rollout_problems | default([]) + [inventory_hostname ~ ': ' ~ host_due.msg] }}"
-        rollout_outcomes: "{{ rollout_outcomes | default({}) | combine({'the host': 'unclear'}) }}"
-        host_due: {due: {}}
+      novacorrente.platform.rollout_step: {do: record, problem: "{{ inventory_hostname }}: {{ host_due.msg }}", stops: the host}
       when: host_due is failed or host_due is unreachable
 
 # The plan is that of a rollout in which every tier of such a host restarts.

@@ -8,7 +8,7 @@
   tasks:
     - name: Record the release set that passed in the cluster
       novacorrente.platform.kubernetes_release: {state: proven, tier: "{{ item }}", set: "{{ rollout.back_to | default(rollout.run, true) }}"}
-      loop: "{{ lookup('novacorrente.platform.rollout', 'passed', remote=true) }}"
+      loop: "{{ lookup('novacorrente.platform.rollout', 'passed_in_clusters') }}"
       # The lock has to be released. The next run asks the final gate again, and records the release.
       ignore_errors: true  # noqa ignore-errors
 
@@ -25,18 +25,8 @@
   tasks:
     # Only after the last tier has passed, as a rollback leads to what is recorded here.
     - name: Record the release set that passed
-      novacorrente.platform.release: {state: proven, tier: "{{ item }}", root: "{{ close_root }}", set: "{{ rollout.back_to | default(rollout.run, true) }}"}
-      loop: "{{ lookup('novacorrente.platform.rollout', 'passed') }}"
-      ignore_unreachable: true
-
-    # By the shell, as a module costs each host a second. A large journal is rotated, also during a rollout.
-    - name: Read the journals of the hosts
-      ansible.builtin.raw: "cd {{ close_root | quote }}/journal && cat journal.jsonl.1 journal.jsonl 2>/dev/null | tail -n 1000"
+      novacorrente.platform.rollout_step: {do: finish, root: "{{ close_root }}"}
       register: rollout_journal
-      when: inventory_hostname in lookup('novacorrente.platform.rollout', 'witnesses')
-      changed_when: false
-      ignore_unreachable: true
-      failed_when: false
 
     - name: Keep the records of what was changed in escrow
       when: close_keeps_records
@@ -60,5 +50,5 @@
           ansible.builtin.debug: {msg: The records of this rollout are not in escrow. The next one brings them there.}
 
     - name: Close the rollout
-      ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: close.yml}
+      ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: close.yml, rolespec_validate: false}
       run_once: true

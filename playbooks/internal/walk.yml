@@ -8,4 +8,6 @@
   ignore_unreachable: true
   tasks:
     - name: Take the turns
-      ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: turns.yml}
+      ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: turn.yml, rolespec_validate: false}
+      loop: "{{ lookup('novacorrente.platform.rollout', 'turns', of=rollout_walks) }}"
+      loop_control: {loop_var: rollout_planned, label: "{{ rollout_planned.title }}"}

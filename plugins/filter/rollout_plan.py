@@ -124,7 +124,7 @@ def rollout_plan(
     dry: bool = False,
     apart: bool = False,
     catalog: t.Any = None,
-) -> dict[str, t.Any]:
+) -> t.Mapping[str, t.Any]:
     descriptors = catalog or {source.name: complete(source.descriptor) for source in own_sources()}
     try:
         return plan(descriptors, members, gates, zones or {}, leaders or {}, policy or "strict", dry, apart)

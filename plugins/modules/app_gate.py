@@ -212,13 +212,15 @@ def main() -> t.NoReturn:
     )
     params = module.params
     engine = container.Fetcher(params["tier"], params["root"], [], [], params["phase"] == contract.PREFLIGHT, LOG_LINES)
+    releases = Releases(params["root"], params["tier"])
+    hints = params["hints"] or releases.recorded(releases.here().release).get("hints", {})
     try:
         fetcher = fetcher_of(params, engine)
     except AddressError as exc:
         module.fail_json(msg=str(exc))
 
     def evaluate(snapshot: app.Snapshot, question: contract.Question, earlier: contract.Earlier[app.Snapshot]) -> contract.Evaluation:
-        seen = app.evaluate(snapshot, question, earlier, params["canary"], params["hints"])
+        seen = app.evaluate(snapshot, question, earlier, params["canary"], hints)
         if question.phase == contract.AFTER and is_canary(params) == (snapshot.beside is not None):
             seen = dataclasses.replace(seen, enough=app.has_evidence(snapshot, earlier.first, params["enough_requests"]))
         if params["beside_seconds"] is None:

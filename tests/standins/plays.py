@@ -33,7 +33,7 @@ def write_files(home: pathlib.Path, files: t.Mapping[str, t.Any]) -> None:
             file.chmod(0o755)
 
 
-def start_playbook(home: pathlib.Path, *words: str | pathlib.Path) -> subprocess.Popen[str]:
+def start_playbook(home: pathlib.Path, *words: str | pathlib.Path, **more: str) -> subprocess.Popen[str]:
     """`words` are those of ansible-playbook, from the repository's root. All that is shown comes by the process's `stdout`."""
     write_files(home, {"password": PASSWORD})
     environment = {
@@ -45,6 +45,7 @@ def start_playbook(home: pathlib.Path, *words: str | pathlib.Path) -> subprocess
         "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
         "PLATFORM_PROGRESS_PATH": f"{home}/progress",
         "PLATFORM_VAULT_PASSWORD_FILE": f"{home}/password",
+        **more,
     }
     command = [pathlib.Path(sys.executable).with_name("ansible-playbook"), *words]
     # A group of its own, which can be killed as a whole.

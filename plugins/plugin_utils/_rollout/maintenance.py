@@ -8,15 +8,15 @@ Private to this collection.
 
 from __future__ import annotations
 
-import typing as t
+import dataclasses
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import on_host
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import MAINTENANCE, Plan, Turn, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import HOST, Run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import backups, hook, host_steps
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import MAINTENANCE, Turn, turn
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import turn
 
 
 def reasons_of(facts: Values) -> list[str]:
@@ -35,7 +35,7 @@ def restart_facts(run: Run, host: str) -> dict[str, Values]:
     return found
 
 
-def host_plan(run: Run) -> dict[str, t.Any]:
+def host_plan(run: Run) -> Plan:
     """The hosts as the members of one tier, `hosts`. A host that leads in any tier goes last."""
     reasons = {host: reasons_of(facts) for host, facts in run.facts.items() if "host_due" in facts}
     members = {host: {"state": CHANGED if why else CURRENT, "reasons": why} for host, why in reasons.items()}
@@ -50,7 +50,8 @@ def host_turns(run: Run) -> list[Turn]:
     for host in [] if run.dry or run.stopped() else host_plan(run)["tiers"]["hosts"]["roll"]:
         entries = [entry for entry in on_host(run.catalog, host).values() if not entry["remote"]]
         undrain = [each for entry in entries for each in hook(entry, "undrain", hurried=True, unchecked=True)]
-        unavailable = [entry["name"] for entry in entries if run.plan["tiers"].get(entry["name"], {}).get("unavailable")]
+        tiers = run.plan["tiers"]
+        unavailable = [entry["name"] for entry in entries if entry["name"] in tiers and tiers[entry["name"]]["unavailable"]]
         planned = turn(MAINTENANCE, "", [host], host_steps(entries), subject=HOST, undrain=undrain, unavailable=unavailable)
-        found.append({**planned, "always": backups("resumed", entries) + planned["always"]})
+        found.append(dataclasses.replace(planned, always=[*backups("resumed", entries), *planned.always]))
     return found

@@ -15,8 +15,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contra
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import gate as mongodb
 from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j import gate as neo4j
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, DRIFTED, NEW, RELOAD, only_renewed
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 
-Values = t.Mapping[str, t.Any]
 # Results of module release by tier and host. A host that did not answer has None.
 Reported = t.Mapping[str, t.Mapping[str, Values | None]]
 

@@ -12,8 +12,9 @@ import dataclasses
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL, UNKNOWN
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import state, steps, turns
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Values, host_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model, state
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import host_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Step, Turn, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import DONE, FAILED, LOST, UNCLEAR
 
 
@@ -49,87 +50,93 @@ class Decision:
 
     outcome: str = ""
     problems: t.Sequence[str] = ()
-    diagnose: t.Sequence[Values] = ()
-    undrain: t.Sequence[Values] = ()
+    diagnose: t.Sequence[Step] = ()
+    undrain: t.Sequence[Step] = ()
     revert: bool = False
 
 
-def is_unreachable(tasks: t.Iterable[Values], facts: Values, prefix: str = "") -> bool:
-    """Whether the host was lost in one of these steps. The play ignores that, so only the registered results tell. ``prefix`` is that of their turn."""
-    names = {f"{each.get('prefix', prefix)}_{hook}" for each in tasks for hook in ("gate", "drain", "trial")}
-    results = [facts.get(name) or {} for name in (*names, "rollout_switched", "rollout_retired", "host_maintained", "host_reboot")]
-    return any(result.get("unreachable") for result in results) or bool((facts.get("host_reboot") or {}).get("failed"))
+def is_unreachable(steps: t.Iterable[Step], facts: Values) -> bool:
+    """Whether a task file of one of these steps lost the host. The play ignores that, so only registered results tell."""
+    names = ["rollout_switched", "rollout_retired", "host_maintained", "host_reboot"]
+    for step in steps:
+        if step.do != "call":
+            names += [f"{step.prefix}_{hook}" for hook in ("gate", "drain", "trial")]
+    lost = any((facts.get(name) or {}).get("unreachable") for name in names)
+    return lost or bool((facts.get("host_reboot") or {}).get("failed"))
 
 
-def goes_back(turn: Values) -> bool:
-    return turn["way"] in (steps.BACK, steps.REVERT)
-
-
-def after_success(turn: Values, host: str, facts: Values) -> Decision:
-    if turn["kind"] in (turns.CHORE, turns.DRY_RUN):
-        return Decision(problems=[turn["says"]] if "says" in turn else [])
-    if turn["kind"] in (turns.CLUSTER, turns.MIGRATION):
-        return Decision(DONE if turn["proves"] else "")
-    if turn["kind"] == turns.MAINTENANCE:
+def after_success(turn: Turn, host: str, facts: Values) -> Decision:
+    if turn.kind in (model.CHORE, model.DRY_RUN):
+        return Decision(problems=[turn.says] if turn.says else [])
+    if turn.kind in (model.CLUSTER, model.MIGRATION):
+        return Decision(DONE if turn.proves else "")
+    if turn.kind == model.MAINTENANCE:
         return Decision(DONE, [facts["host_waits"]] if facts.get("host_waits") else [])
-    if goes_back(turn):
-        return Decision(state.BACK, [f"{turn['tier']} on {host} was rolled back to release {facts['rollout_switched']['release']}."])
+    if turn.goes_back:
+        return Decision(state.BACK, [f"{turn.tier} on {host} was rolled back to release {facts['rollout_switched']['release']}."])
     return Decision(DONE)
 
 
-def suspects(turn: Values, host: str, failure: Failure) -> list[str]:
+def suspects(turn: Turn, host: str, failure: Failure) -> list[str]:
     """Hosts to check after a failure: a gate that fails because another member has died says nothing against the release."""
     # A release that did not start has a fault of its own.
-    clear = failure.unreachable or goes_back(turn) or failure.switched.get("failed") or turn["kind"] == turns.START
-    return [] if clear else [peer for peer in turn.get("peers", ()) if peer != host]
+    clear = failure.unreachable or turn.goes_back or failure.switched.get("failed") or turn.kind == model.START
+    return [] if clear else [peer for peer in turn.peers if peer != host]
 
 
-def after_failure(turn: Values, host: str, failure: Failure) -> Decision:
-    kind, tier = turn["kind"], turn["tier"]
-    if kind == turns.MEMBER:
+def after_failure(turn: Turn, host: str, failure: Failure) -> Decision:
+    kind, tier = turn.kind, turn.tier
+    if kind == model.MEMBER:
         return member_failed(turn, host, failure)
-    if kind == turns.START:
+    if kind == model.START:
         # Without the lock nothing was tried. What a killed run left may never get healthy: then the release before it comes back.
-        outcome, member = UNCLEAR if failure.lock_lost else LOST if failure.unreachable else FAILED, turn["members"][host]
-        revert = outcome == FAILED and member["current"] not in ("", member["release"])
+        outcome, member = UNCLEAR if failure.lock_lost else LOST if failure.unreachable else FAILED, turn.members[host]
+        revert = outcome == FAILED and member.current not in ("", member.release)
         return Decision(outcome, [f"{tier} on {host}: {failure.cause}"], diagnoses(turn) if outcome == FAILED else [], revert=revert)
-    if kind == turns.MAINTENANCE:
+    if kind == model.MAINTENANCE:
         # There is no older kernel or engine to return to. Without the lock, what is drained belongs to another rollout.
         outcome = LOST if failure.unreachable else FAILED
-        return Decision(outcome, [f"{host}: {failure.cause}"], diagnoses(turn) if outcome == FAILED else [], [] if failure.lock_lost else turn["undrain"])
-    if kind in (turns.CLUSTER, turns.MIGRATION):
+        return Decision(outcome, [f"{host}: {failure.cause}"], diagnoses(turn) if outcome == FAILED else [], [] if failure.lock_lost else turn.undrain)
+    if kind in (model.CLUSTER, model.MIGRATION):
         # A release that passed its final gate is not rolled back for its migration. It is not recorded as good either, so the next run migrates again.
-        kept = [f"{tier} keeps its release, which is good. The next run goes on with the data."] if kind == turns.MIGRATION else []
+        kept = [f"{tier} keeps its release, which is good. The next run goes on with the data."] if kind == model.MIGRATION else []
         outcome = LOST if failure.silent or failure.unreachable else UNCLEAR if failure.inconclusive or failure.lock_lost or kept else FAILED
-        return Decision(outcome, [f"{turn['subject']}: {failure.cause}", *missed(failure), *kept])
-    return Decision(UNCLEAR, [f"{tier} on {host}{', dry run' if kind == turns.DRY_RUN else ''}: {failure.cause}"])
+        return Decision(outcome, [f"{turn.subject}: {failure.cause}", *missed(failure), *kept])
+    return Decision(UNCLEAR, [f"{tier} on {host}{', dry run' if kind == model.DRY_RUN else ''}: {failure.cause}"])
 
 
-def member_failed(turn: Values, host: str, failure: Failure) -> Decision:
-    who, member, reverts = f"{turn['tier']} on {host}", turn["members"][host], turn["way"] == steps.REVERT
+def member_failed(turn: Turn, host: str, failure: Failure) -> Decision:
+    who, member, reverts = f"{turn.tier} on {host}", turn.members[host], turn.way == model.REVERT
     # What keeps a member from going says nothing about a release that it does not have yet, unless it is a member that has the release.
     reasons = [reason for answer in failure.answers for reason in answer.get("reasons") or () if isinstance(reason, t.Mapping)]
-    blamed = any(host_of(reason) in turn["seen"] and reason.get("code") not in turn["unrelated"] for reason in reasons)
+    blamed = any(host_of(reason) in turn.seen and reason.get("code") not in turn.unrelated for reason in reasons)
     untouched = not (failure.switched or reverts or blamed)
     # A member that is being reverted has failed before, and that stays known.
     unsure = untouched or (failure.inconclusive and not reverts)
     outcome = LOST if failure.unreachable or failure.silent else UNCLEAR if unsure else FAILED
     # A server that has started on the data has changed them. An older one may not open them.
-    stays = outcome == FAILED and member["stays"] and failure.switched.get("release") == member["release"]
+    stays = outcome == FAILED and member.stays and failure.switched.get("release") == member.release
     problems = [f"{who}: {failure.cause}", *missed(failure)]
-    if stays and not goes_back(turn):
-        problems.append(f"{who} keeps its release: {member['stays']}")
-    if untouched and outcome == UNCLEAR and not goes_back(turn):
+    if stays and not turn.goes_back:
+        problems.append(f"{who} keeps its release: {member.stays}")
+    if untouched and outcome == UNCLEAR and not turn.goes_back:
         problems.append(f"{who} was not changed, and nothing is rolled back for it. Run again once it can go.")
     # Of two releases beside each other the old one has to serve before the new one goes. Without the lock, what is drained belongs to another rollout.
-    undrains = (outcome != FAILED or turn["replaces"]) and not failure.lock_lost
-    revert = outcome == FAILED and not goes_back(turn) and not stays
-    return Decision(outcome, problems, [] if outcome == LOST else diagnoses(turn), turn["undrain"] if undrains else [], revert)
+    undrains = (outcome != FAILED or turn.replaces) and not failure.lock_lost
+    revert = outcome == FAILED and not turn.goes_back and not stays
+    return Decision(outcome, problems, [] if outcome == LOST else diagnoses(turn), turn.undrain if undrains else [], revert)
 
 
 def missed(failure: Failure) -> list[str]:
     return [f"{host} cannot be reached, so nothing is rolled back." for host in failure.silent]
 
 
-def diagnoses(turn: Values) -> list[Values]:
-    return [{"do": "diagnose", "tier": tier, "step": ""} for tier in dict.fromkeys(each.get("tier", turn["tier"]) for each in turn["steps"]) if tier]
+def diagnoses(turn: Turn) -> list[Step]:
+    return [Step("diagnose", tier) for tier in turn.tiers]
+
+
+def timed(turn: Turn, begin: float, end: float) -> list[dict[str, t.Any]]:
+    """What the probe's report needs of a turn: when it was, its tiers, and those whose outage the plan announced."""
+    if turn.kind == model.DRY_RUN:
+        return []
+    return [{"begin": begin, "end": end, "tiers": turn.tiers, "unavailable": list(turn.unavailable)}]

@@ -3,67 +3,71 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which members of different tiers are updated at the same time. Pure.
 
-Ansible runs a task on all hosts of a play before it begins the next. So turns can share their time only where they have the same steps, on different hosts.
+Ansible runs a task on all hosts of a play before it begins the next. So turns can share their time only if they have
+the same steps, on different hosts.
 
 Private to this collection.
 """
 
 from __future__ import annotations
 
+import dataclasses
 import itertools
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Step, Turn, Values
 
-Turn = dict[str, t.Any]
-
-# What differs between the steps of two tiers with one role. A step without these keys has those of its turn.
-OWN = ("tier", "prefix")
+# Turns that are taken at the same time.
+Round = list[Turn]
 
 
 def independent(entries: t.Iterable[Values]) -> list[list[str]]:
     """The tiers in their order, in groups that need no order among them."""
     groups: list[list[Values]] = []
     for entry in entries:
-        last = groups[-1] if groups else []
-        if last and all(other["order"] == entry["order"] and not uses(entry, other) and not uses(other, entry) for other in last):
-            last.append(entry)
+        if groups and not any(is_ordered(entry, other) for other in groups[-1]):
+            groups[-1].append(entry)
         else:
             groups.append([entry])
     return [[entry["name"] for entry in group] for group in groups]
 
 
-def uses(entry: Values, other: Values) -> bool:
-    return other["name"] in entry["uses"]
+def is_ordered(entry: Values, other: Values) -> bool:
+    return entry["order"] != other["order"] or other["name"] in entry["uses"] or entry["name"] in other["uses"]
 
 
-def may_share(turn: Values) -> bool:
-    """The old release keeps serving in such a turn, so it takes nothing from others. A canary is alone: a bad one must not wait for anybody's task."""
-    return bool(turn.get("replaces")) and all(step["step"] != "canary" for step in turn["steps"])
+def may_share(turn: Turn) -> bool:
+    """The old release keeps serving in such a turn. A canary is alone: a bad one must not wait for anybody's task."""
+    return turn.replaces and all(step.step != "canary" for step in turn.steps)
 
 
-def anonymous(turn: Values) -> Turn:
-    steps = [{key: value for key, value in step.items() if key not in OWN or not value} for step in turn["steps"]]
-    return {**turn, "steps": steps}
+def anonymous(steps: t.Iterable[Step]) -> list[Step]:
+    """Without what differs between two tiers with one role."""
+    return [dataclasses.replace(step, tier="", prefix="") for step in steps]
 
 
-def joined(turns: t.Sequence[Turn]) -> Turn:
-    """One turn for the play. ``parallel`` has each host's own."""
-    if len(turns) == 1:
-        return turns[0]
-    own = {host: anonymous(turn) for turn in turns for host in turn["hosts"]}
-    return {"parallel": own, "hosts": list(own), "tier": "", "way": turns[0]["way"], "title": "; ".join(turn["title"] for turn in turns)}
+def fits(turn: Turn, other: Turn) -> bool:
+    return anonymous(turn.steps) == anonymous(other.steps) and not set(turn.hosts) & set(other.hosts)
 
 
-def interleaved(tiers: t.Iterable[t.Sequence[Turn]]) -> list[Turn]:
-    """The turns of independent tiers. Each tier keeps the order of its own, and what has to be alone comes as early as it can."""
-    queues, found = [list(turns) for turns in tiers], []
+def next_round(queues: t.Sequence[list[Turn]]) -> Round:
+    """Takes its turns from the queues. What has to be alone comes as early as it can."""
+    for queue in queues:
+        if not may_share(queue[0]):
+            return [queue.pop(0)]
+    chosen: Round = []
+    for queue in queues:
+        if all(fits(queue[0], other) for other in chosen):
+            chosen.append(queue.pop(0))
+    return chosen
+
+
+def interleaved(tiers: t.Iterable[t.Sequence[Turn]]) -> list[Round]:
+    """The turns of independent tiers. Each tier keeps the order of its own."""
+    queues = [list(turns) for turns in tiers]
     if sum(any(map(may_share, queue)) for queue in queues) < 2:
-        return list(itertools.chain(*queues))
+        return [[turn] for turn in itertools.chain(*queues)]
+    found = []
     while queues := [queue for queue in queues if queue]:
-        chosen = [queue for queue in queues if not may_share(queue[0])][:1]
-        for queue in [] if chosen else queues:
-            if all(anonymous(queue[0])["steps"] == anonymous(other[0])["steps"] and not {*queue[0]["hosts"]} & {*other[0]["hosts"]} for other in chosen):
-                chosen.append(queue)
-        found.append(joined([queue.pop(0) for queue in chosen]))
+        found.append(next_round(queues))
     return found

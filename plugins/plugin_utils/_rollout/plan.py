@@ -16,7 +16,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contra
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import plan_text
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, Member, Reported, Tier, Values, tier_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, Member, Reported, Tier, tier_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, PlannedTier, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.refusals import refusals, shortage, unsupported
 
 # What a member leads that is the last of its cluster to go.
@@ -33,7 +34,7 @@ def plan(
     dry: bool = False,
     apart: bool = False,
     outages: t.Container[str] = (),
-) -> dict[str, t.Any]:
+) -> Plan:
     """The plan of a rollout, see the filter rollout_plan. A tier that `catalog` does not have gets the defaults of a descriptor."""
     if policy not in POLICIES:
         raise ValueError(f"policy is {policy!r}; accepted is {', '.join(POLICIES)}.")
@@ -51,8 +52,9 @@ def plan(
     planned = {tier.name: planned_tier(tier, zones, stagger(tier, tiers)) for tier in tiers}
     changes = sum(len(tier["new"]) + len(tier["roll"]) for tier in planned.values())
     ending = plan_text.ending(tiers, refused, left, changes)
-    shown = {"text": "\n".join([*plan_text.sentences(tiers, planned, dry), *ending]), "table": [*plan_text.table(tiers, planned, dry), *ending]}
-    return {"changes": changes, "refused": refused, "left": left, "tiers": planned, **shown}
+    text = "\n".join([*plan_text.sentences(tiers, planned, dry), *ending])
+    table = [*plan_text.table(tiers, planned, dry), *ending]
+    return Plan(changes=changes, refused=refused, left=left, tiers=planned, text=text, table=table)
 
 
 def split_by_limit(tier: Tier) -> list[str]:
@@ -90,7 +92,7 @@ def stagger(tier: Tier, tiers: t.Sequence[Tier]) -> int:
     return equals.index(tier.name) % len(tier.rolled) if tier.name in equals and len(set(map(cost, tier.rolled))) == 1 else 0
 
 
-def planned_tier(tier: Tier, zones: Values, further: int) -> dict[str, t.Any]:
+def planned_tier(tier: Tier, zones: Values, further: int) -> PlannedTier:
     ordered = order(tier.rolled, zones)
     rolled = ordered[further:] + ordered[:further]
     watched = tier.descriptor["update"]["canary"] and not tier.together

@@ -12,7 +12,8 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import WAIT
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.tables import aligned
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, Member, Tier, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, Member, Tier
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 
 Planned = t.Mapping[str, Values]
 COLUMNS = ("tier", "step", "host", "role", "change")

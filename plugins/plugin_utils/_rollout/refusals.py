@@ -13,7 +13,8 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import DEADLINES, FAIL, FORCED, NO_WORSE, STRICT, UNKNOWN, WAIT
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, NEW
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import SILENT, Tier, Values, host_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import SILENT, Tier, host_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 
 SELF = "self"
 # Rules for findings that any tier may have, as a descriptor's gate.findings has them.

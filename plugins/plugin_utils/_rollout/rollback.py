@@ -11,7 +11,8 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD, image_name, same_containers
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Reported, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Reported
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 
 
 def rollback_set(reported: Reported, tiers: t.Iterable[str] | None = None) -> dict[str, t.Any]:

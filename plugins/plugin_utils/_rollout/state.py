@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run has come to so far, from the facts of its hosts.
+"""What a run has come to so far, from its record and the facts of its hosts.
 
 Private to this collection.
 """
@@ -14,7 +14,9 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Groups, managed_hosts, rolled
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.probes import is_new
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, SILENT, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, SILENT
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
 
 # How a turn ended. BACK: on an older release again. FAILED: and not back either. LOST: a host cannot be reached. UNCLEAR: a gate cannot tell, or the
 # member could not go yet. The last two say nothing against the release, so they stop the rollout and roll nothing back.
@@ -40,32 +42,50 @@ def concerned(catalog: Catalog, groups: Groups, name: str = "") -> list[str]:
 
 @dataclasses.dataclass
 class Run:
-    """``facts`` has the variables of all hosts. With ``apart`` a failure concerns its own tier only. ``dry`` is a run that changes nothing."""
+    """``facts`` has the variables of all hosts. ``dry`` is a run that changes nothing.
+
+    With ``apart`` a failure concerns its own tier only. The clusters of ``unchanged`` tiers need no turn.
+    """
 
     catalog: Catalog
     facts: t.Mapping[str, Values]
+    record: Record
     apart: bool = False
     dry: bool = False
-
-    @functools.cached_property
-    def rollout(self) -> Values:
-        """The fact `rollout`. A host that left the run early has it without the plan."""
-        known = [facts["rollout"] for facts in self.facts.values() if "rollout" in facts]
-        return next((each for each in known if "plan" in each), known[0] if known else {})
+    unchanged: t.Collection[str] = ()
 
     @property
-    def plan(self) -> Values:
-        return t.cast(Values, self.rollout.get("plan") or {"tiers": {}})
+    def plan(self) -> Plan:
+        empty = Plan(changes=0, refused=[], left=[], tiers={}, text="", table=[])
+        return t.cast(Plan, self.record.rollout.get("plan", empty))
 
-    @functools.cached_property
+    @property
+    def back_to(self) -> str:
+        """The release set that rollback.yml leads to."""
+        return str(self.record.rollout.get("back_to", ""))
+
+    @property
     def outcomes(self) -> dict[tuple[str, str], str]:
         """By subject and host. A turn that was begun and never ended has lost its host."""
-        found = {(subject, host): outcome for host, facts in self.facts.items() for subject, outcome in (facts.get("rollout_outcomes") or {}).items()}
-        return {**found, **dict.fromkeys(self.abandoned, LOST)}
+        return {**self.record.outcomes, **dict.fromkeys(self.abandoned, LOST)}
 
     @property
     def abandoned(self) -> list[tuple[str, str]]:
-        return [(facts["rollout_open"], host) for host, facts in self.facts.items() if facts.get("rollout_open")]
+        return [(subject, host) for host, (subject, _time) in self.record.begun.items()]
+
+    def silent(self) -> set[str]:
+        """The hosts of members that did not answer while they were staged."""
+        found: set[str] = set()
+        for planned in self.plan["tiers"].values():
+            found.update(host for host, member in planned["members"].items() if member["state"] == SILENT)
+        return found
+
+    def added(self, fact: str) -> list[str]:
+        """The sentences that playbooks and hooks have added to a fact of any host."""
+        found: list[str] = []
+        for facts in self.facts.values():
+            found += facts.get(fact) or ()
+        return found
 
     def staged(self, tier: str, host: str) -> Values:
         return t.cast(Values, self.facts[host].get(f"{self.catalog[tier]['prefix']}_release") or {})
@@ -109,16 +129,16 @@ class Run:
 
     def stopped(self, tier: str = "") -> bool:
         """Whether nothing more may be begun."""
-        return bool(self.plan.get("refused") or self.ends(tier) - {DONE})
+        return bool(self.plan["refused"] or self.ends(tier) - {DONE})
 
     def rolls_back(self, tier: str = "") -> bool:
         return bool(self.ends(tier) & {BACK, FAILED})
 
     def problems(self) -> list[str]:
         """Everything that makes the run fail."""
-        told = [problem for facts in self.facts.values() for problem in facts.get("rollout_problems") or ()]
+        told = [*self.added("rollout_problems"), *self.record.problems]
         lost = [f"{subject}: {host} cannot be reached any more." for subject, host in self.abandoned]
-        return list(dict.fromkeys([*told, *lost, *self.plan.get("refused", ()), *self.plan.get("left", ()), *self.not_applied()]))
+        return list(dict.fromkeys([*told, *lost, *self.plan["refused"], *self.plan["left"], *self.not_applied()]))
 
     def not_applied(self) -> list[str]:
         """The planned changes whose turn never came, since the run had stopped."""
@@ -143,11 +163,7 @@ class Run:
 
     def notes(self) -> list[str]:
         """What steps have to say that is no problem, such as the evidence of a canary."""
-        return [note for facts in self.facts.values() for note in facts.get("rollout_notes") or ()]
-
-    def times(self) -> list[Values]:
-        """The turns that were taken, with their times."""
-        return [turn for facts in self.facts.values() for turn in facts.get("rollout_times") or ()]
+        return [*self.record.notes, *self.added("rollout_notes")]
 
     def succeeded(self) -> bool:
         return not self.stopped() and not self.problems()
@@ -159,11 +175,6 @@ class Run:
         kept = [tier for tier in self.plan["tiers"] if not self.rolls_back(tier if tier in self.restaged else "")]
         return [tier for tier in kept if tier in good and host in self.answering(tier) and tier not in younger]
 
-    @property
-    def probed(self) -> bool:
-        """Whether a host has started the probe, or tried to."""
-        return any(facts.get("rollout_watches") for facts in self.facts.values())
-
     def witnesses(self) -> list[str]:
         """Hosts whose journals belong in the report: the members that changed, and the edge, which drains them."""
         changed = [host for planned in self.plan["tiers"].values() for host in (*planned["new"], *planned["roll"])]
@@ -171,24 +182,24 @@ class Run:
 
     def verdict(self) -> dict[str, t.Any]:
         """What heads the report: the outcome, the first line of each cause, and what was to change."""
-        ends, back = self.ends(), bool(self.rollout.get("back_to"))
+        ends, back = self.ends(), bool(self.back_to)
         if self.succeeded():
             title = "Rolled back as asked" if back else "Succeeded"
         else:
             title = "Failed, and not all of it was rolled back" if FAILED in ends else "Failed and rolled back" if BACK in ends else "Stopped before its end"
-        changes = [line for line in self.plan.get("text", "").splitlines() if not line.startswith(" ")] + self.notes()
+        changes = [line for line in self.plan["text"].splitlines() if not line.startswith(" ")] + self.notes()
         return {"title": title, "good": self.succeeded(), "causes": [problem.partition("\n")[0] for problem in self.problems()], "changes": changes}
 
     def ending(self, report: Values) -> dict[str, t.Any]:
         """What people are notified of. `report` is the probe's."""
         findings = [*self.problems(), *report.get("exceeded", ())]
-        asked_back = bool(self.rollout.get("back_to")) and not findings
+        asked_back = bool(self.back_to) and not findings
         blind = [f"Not measured from the beginning: {title}" for title in report.get("blind", ())]
         # The first line of each finding: the others come from logs, and may hold what is not for everybody.
-        lines = [finding.partition("\n")[0] for finding in findings] or [self.plan.get("text", ""), *self.notes(), *blind, *report.get("noticed", ())]
+        lines = [finding.partition("\n")[0] for finding in findings] or [self.plan["text"], *self.notes(), *blind, *report.get("noticed", ())]
         return {
             "findings": findings,
             "event": "rolled_back" if BACK in self.ends() or asked_back else "failed" if findings else "succeeded",
             "text": "\n".join(lines),
-            "notifies": bool(findings or self.plan.get("changes")),
+            "notifies": bool(findings or self.plan["changes"]),
         }

@@ -1,4 +1,5 @@
 ---
+# For status.yml, gate.yml and restores. A rollout calls the module itself (plugins/plugin_utils/_rollout/calls.py).
 # The question (phase, target, ...) comes by module_defaults of group/novacorrente.platform.gates.
 - name: Ask the gate of the application
   block:
@@ -10,7 +11,6 @@
         peers: "{{ dict(__app_others | zip(__app_others | novacorrente.platform.addresses(hostvars))) }}"
         slots: "{{ __app_tier['update'].slots }}"
         enough_requests: "{{ platform_canary_requests }}"
-        hints: "{{ __app_hints }}"
       register: __app_gate
   always:
     - name: Hand the answer to the rollout

@@ -3,19 +3,7 @@ __app_settings: "{{ lookup('novacorrente.platform.app', tier) }}"
 __app_release: "{{ lookup('novacorrente.platform.app', tier, part='release') }}"
 __app_files: "{{ __app_release.files }}"
 __app_tier: "{{ __platform_catalog[tier] }}"
-__app_edges: "{{ __platform_catalog.values() | selectattr('kind', 'eq', 'edge') | map(attribute='hosts') | flatten if __app_tier.backend else [] }}"
-# A slot's server in the edge's HAProxy is this and the slot's name.
-__app_server: "{{ __app_tier.backend.name }}/{{ inventory_hostname }}-"
-# With `rollout_old_slot` the member's other slot takes over. Otherwise both are emptied, and the other hosts take over.
-__app_drained: "{{ [rollout_old_slot] if rollout_old_slot is defined and platform_release.starts_first else ['a', 'b'] }}"
-# A canary that has failed stays drained until it is removed (`old_only`).
-__app_undrained: "{{ [rollout_old_slot] if rollout_do.old_only | default(false) else ['a', 'b'] }}"
-# Other applications and TCP connections are drained in the member's own proxy.
-__app_drains_itself: "{{ __app_settings.called or __app_settings.tcp_ports | length > 0 }}"
-__app_proxies: {a: "{{ tier }}-proxy-1", b: "{{ tier }}-b-proxy-1"}
-# A host that did not answer is left as it is, where the policy allows that.
-__app_others: "{{ __app_tier.hosts | reject('in', __app_silent + [inventory_hostname]) | list }}"
-__app_silent: "{{ rollout.plan.tiers[tier].members | default({}) | dict2items | selectattr('value.state', 'eq', 'silent') | map(attribute='key') | list }}"
+__app_others: "{{ __app_tier.hosts | reject('eq', inventory_hostname) | list }}"
 
 # What an error adds where the log has the pattern.
 __app_hints:

@@ -11,7 +11,7 @@
   ignore_unreachable: true
 
 - name: Stop the probe and evaluate what it saw
-  when: lookup('novacorrente.platform.rollout', 'probed')
+  when: lookup('novacorrente.platform.rollout', 'prober') | length > 0
   block:
     - name: Stop the probe and write its report
       ansible.builtin.include_role: {name: novacorrente.platform.probe, tasks_from: stop.yml, rolespec_validate: false}
@@ -21,13 +21,9 @@
         __probe_outcome: "{{ lookup('novacorrente.platform.rollout', 'verdict') }}"
         __probe_turns: "{{ lookup('novacorrente.platform.rollout', 'times') }}"
         probe_journals: "{{ dict(groups['all'] | zip(groups['all'] | map('extract', hostvars, ['rollout_journal', 'stdout']) | map('default', ''))) }}"
-
-    - name: Show what users noticed
-      ansible.builtin.debug: {msg: "{{ lookup('ansible.builtin.file', probe_report.directory ~ '/report.md').splitlines() }}"}
   rescue:
     - name: Record that there is no report
-      ansible.builtin.set_fact:
-        rollout_problems: "{{ rollout_problems + ['What users noticed is not known: ' ~ __rollout_cause] }}"
+      novacorrente.platform.rollout_step: {do: record, problem: "What users noticed is not known: {{ __rollout_cause }}"}
 
 - name: Keep the reports on the platform
   novacorrente.platform.state:
@@ -41,7 +37,8 @@
   ignore_unreachable: true
 
 - name: Sum up the rollout
-  ansible.builtin.set_fact: {rollout_ending: "{{ lookup('novacorrente.platform.rollout', 'ending', report=probe_report | default({})) }}"}
+  novacorrente.platform.rollout_step: {do: close, report: "{{ probe_report | default({}) if lookup('novacorrente.platform.rollout', 'prober') else {} }}"}
+  register: rollout_ending
 
 - name: Add the rollout to the overview page
   ansible.builtin.include_role: {name: novacorrente.platform.prometheus, tasks_from: rollout.yml, rolespec_validate: false}

@@ -4,11 +4,11 @@
   check_mode: "{{ ansible_check_mode or rollout_do.dry | default(false) }}"
   ignore_unreachable: "{{ not rollout_do.vital | default(false) }}"
   module_defaults:
-    group/novacorrente.platform.gates: "{{ __rollout_question | combine(__rollout_timing[rollout_do.step] | default({})) if 'phase' in rollout_do else {} }}"
+    group/novacorrente.platform.gates: "{{ lookup('novacorrente.platform.rollout', 'question') if 'phase' in rollout_do else {} }}"
     # A server that is lost does not come up, and must not keep the rollout from its end.
     novacorrente.platform.haproxy_server: "{{ {'wait_up': false} if rollout_do.hurried | default(false) else {} }}"
   block:
-    - name: "Run the hook {{ rollout_do.hook ~ ' of ' ~ rollout_do.tier | default('each tier') }}"
+    - name: "{{ rollout_do.title }}"
       ansible.builtin.include_role: {name: "{{ rollout_do.role }}", tasks_from: "{{ rollout_do.hook }}.yml", rolespec_validate: false}
 
 - name: Stop if the host was lost

@@ -3,9 +3,10 @@
 - name: Leave nothing drained
   block:
     - name: Undrain the member
-      ansible.builtin.import_tasks: hook.yml
+      ansible.builtin.include_tasks: "{{ rollout_do.file }}"
   rescue:
     - name: Record what is still drained
-      ansible.builtin.set_fact:
-        rollout_problems: "{{ rollout_problems + [rollout_tier ~ ' on ' ~ inventory_hostname ~ ' may still be drained: ' ~ __rollout_cause] }}"
-        rollout_next: "{{ rollout_next | combine({'revert': false}) }}"
+      novacorrente.platform.rollout_step: {do: record, problem: "{{ rollout_tier }} on {{ inventory_hostname }} may still be drained: {{ __rollout_cause }}"}
+
+    - name: Keep the new release
+      ansible.builtin.set_fact: {rollout_next: "{{ rollout_next | combine({'revert': false}) }}"}

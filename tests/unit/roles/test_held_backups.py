@@ -58,14 +58,14 @@ def rollouts(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Rollout]:
         keeper = {"ansible.builtin.set_fact": {"backup_directory": str(folders[name]), **case.keeper}}
         begin = {"ansible.builtin.raw": f"touch {folders[name]}/began", "delegate_to": "data1"}
         plays.append({"name": f"Prepare {name}", "hosts": "keeper", "gather_facts": False, "tasks": [begin, keeper]})
-        role = {"ansible.builtin.include_role": {"name": "novacorrente.platform.rollout", "tasks_from": "backups.yml"}}
-        hold, resume = ({**role, "vars": {"rollout_do": {"state": state, "of": ["mongodb"]}}} for state in ("held", "resumed"))
+        role = {"ansible.builtin.include_role": {"name": "novacorrente.platform.rollout", "tasks_from": "call.yml"}}
+        hold, resume = ({**role, "vars": {"rollout_do": {"do": "call", "title": "backups", "hook": "backups", "tier": "", "state": state, "of": ["mongodb"]}}} for state in ("held", "resumed"))
         turn = {"ansible.builtin.raw": f"echo $(date +%s.%N) $(cd {sets}; ls *.rollout) >> {folders[name]}/seen"}
         look = {"ansible.builtin.raw": f"ls {sets} > {folders[name]}/left"}
         plays.append({"name": name, "hosts": "data1", "gather_facts": False, "tasks": [hold, turn, resume, look]})
     groups = {"mongodb": {"hosts": {"data1": {}}}, "backup": {"hosts": {"keeper": {}}}}
     write_files(home, {"hosts.json": {"all": {"vars": HERE, "children": groups}}, "play.json": plays})
-    code, shown = run_playbook(home, home / "play.json", "-e", "__rollout_backup_patience=1")
+    code, shown = run_playbook(home, home / "play.json", "-e", "__rollout_backup_seconds=1")
     assert code == 0, shown
     for lock in locks:
         lock.close()
@@ -99,4 +99,4 @@ def test_a_tier_without_a_backup_for_long_gets_one(rollouts: dict[str, Rollout])
 
 def test_a_backup_host_that_is_lost_is_asked_once_and_stops_nothing(rollouts: dict[str, Rollout]) -> None:
     assert len(rollouts["lost"].marks) == 1
-    assert rollouts["lost"].shown.count("UNREACHABLE") == 1
+    assert rollouts["lost"].shown.count("keeper cannot be reached") == 1

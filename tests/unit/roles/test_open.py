@@ -33,6 +33,6 @@ def test_where_something_cannot_be_undone_the_run_ends_and_the_lock_is_released(
 def test_a_host_that_is_lost_keeps_no_rollout_from_its_beginning(tmp_path: pathlib.Path) -> None:
     # Others may have to be taken back just then.
     _code, shown = begin(tmp_path, NOWHERE)
-    assert "fatal: [edge1]: UNREACHABLE!" in shown, shown
+    assert "edge1 cannot be reached." in shown, shown
     assert "goes on, ops1 has the lock" in shown, shown
     assert (tmp_path / "ops1/journal/lock.json").exists()

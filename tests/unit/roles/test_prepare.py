@@ -55,7 +55,7 @@ def test_where_no_member_can_be_staged_the_lock_is_released_and_the_cause_told(
 
 
 def test_a_rollout_that_has_lost_its_lock_stages_nothing(tmp_path: pathlib.Path) -> None:
-    variables = {**HERE, "platform_root": str(tmp_path), "rollout": {"run": "a"}}
+    variables = {**HERE, "platform_root": str(tmp_path), "rollout": {"run": "a", "keeper": "data1", "keeper_root": str(tmp_path)}}
     write_files(tmp_path, {"hosts.json": {"all": {"vars": variables, "children": {"redis": {"hosts": {"data1": {}, "data2": {}}}}}}})
     code, shown = run_playbook(tmp_path, "playbooks/internal/prepare.yml")
     assert code != 0 and "This rollout has lost the lock of the platform: it was released by hand." in shown, shown

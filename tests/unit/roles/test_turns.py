@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import json
 import re
+import shutil
 
 import pytest
 from plays import HERE, NOWHERE, REPOSITORY, start_playbook, write_files
@@ -19,11 +20,13 @@ MODULE = """#!/usr/bin/python3
 import json, os, sys
 with open(sys.argv[1]) as stream:
     given = json.load(stream)
+given.setdefault("host", given.get("root", "").strip("/"))
 with open(os.path.join(os.path.dirname(os.environ["ANSIBLE_INVENTORY"]), "calls"), "a") as stream:
     stream.write(json.dumps(given) + "\\n")
 release = "old" if given.get("state") == "reverted" else given.get("release")
 print(json.dumps({"verdict": "pass", "margin": 1, "msg": "slow", "failed": given.get("fails", False), "release": release, "slot": "b", "begun": 17}))
 """
+PLAIN_ACTION = "from ansible.plugins.action.normal import ActionModule\n"
 STAGED = {"state": "changed", "release": "new", "current": "old", "slot": "a", "version": "8.0.4", "proven": [{"set": "s1", "release": "old"}]}
 
 
@@ -40,26 +43,29 @@ def role(name, descriptor=None, staged=None, **hooks):
     return {f"roles/{name}/meta/tier.yml": descriptor or {}, **{f"roles/{name}/tasks/{hook}.yml": content for hook, content in tasks.items()}}
 
 
-def with_stand_ins(text):
-    text = re.sub(r"novacorrente\.platform\.(release|rollout_lock):( *\{|\n( +))", r"called:\2host: '{{ inventory_hostname }}'SEPARATOR\3", text)
-    text = re.sub(r"SEPARATOR( *)", lambda found: f"\n{found[1]}" if found[1] else ", ", text)
-    text = text.replace("name: novacorrente.platform.rollout", "name: rollout").replace("name: novacorrente.platform.host", "name: host")
-    return text.replace("group/novacorrente.platform.gates", "gate")
+def collection_with_stand_ins(folder):
+    """A copy of the collection. Returns the path to search for collections."""
+    copy = folder / "ansible_collections/novacorrente/platform"
+    for name in ("meta", "playbooks", "plugins", "roles"):
+        shutil.copytree(REPOSITORY / name, copy / name)
+    for name in ("release", "rollout_lock"):
+        write_files(copy, {f"plugins/modules/{name}.py": MODULE, f"plugins/action/{name}.py": PLAIN_ACTION})
+    hook = copy / "roles/rollout/tasks/hook.yml"
+    hook.write_text(hook.read_text().replace("group/novacorrente.platform.gates", "gate"))
+    work = copy / "roles/rollout/tasks/work.yml"
+    work.write_text(work.read_text().replace("novacorrente.platform.host", "host"))
+    write_files(copy, {"roles/rollout/tasks/diagnose.yml": [call("diagnose")]})
+    return folder
 
 
 def platform(home, tiers, roles, plays, shared_role=""):
     """`tiers` has the hosts of each tier with their variables."""
     files = {"library/called.py": MODULE, "library/gate.py": MODULE, **roles}
-    for path in (REPOSITORY / "roles/rollout").rglob("*.yml"):
-        files[str(path.relative_to(REPOSITORY))] = with_stand_ins(path.read_text(encoding="utf-8"))
-    for path in (REPOSITORY / "playbooks/internal").iterdir():
-        files[path.name] = (
-            with_stand_ins(path.read_text(encoding="utf-8")).replace("../../roles", "roles").replace("../vars", str(REPOSITORY / "playbooks/vars"))
-        )
-    files["roles/rollout/tasks/diagnose.yml"] = [call("diagnose")]
     variables = {
         **HERE,
         "platform_extra_tiers": {name: str(home / "roles" / (shared_role or name)) for name in tiers},
+        "platform_root": "/{{ inventory_hostname }}",
+        "platform_module_cache": False,
         "rollout": {"run": "r", "started": 1, "keeper": "localhost", "keeper_root": "/nowhere"},
         "rollout_probe": False,
         "rollout_problems": [],
@@ -69,7 +75,7 @@ def platform(home, tiers, roles, plays, shared_role=""):
 
 
 def imports(*names, **variables):
-    return [{"import_playbook": f"{name}.yml", "vars": variables} for name in names]
+    return [{"import_playbook": f"../collections/ansible_collections/novacorrente/platform/playbooks/internal/{name}.yml", "vars": variables} for name in names]
 
 
 def bad_canary(home):
@@ -145,10 +151,11 @@ class Run:
 def runs(tmp_path_factory):
     """All scenarios, run at the same time."""
     started, found = {}, {}
+    collections = collection_with_stand_ins(tmp_path_factory.mktemp("collections", numbered=False))
     for scenario in (bad_canary, lost_hosts, broken_engine, parallel_apps):
         home = tmp_path_factory.mktemp(scenario.__name__)
         scenario(home)
-        started[scenario.__name__] = home, start_playbook(home, home / "play.json")
+        started[scenario.__name__] = home, start_playbook(home, home / "play.json", ANSIBLE_COLLECTIONS_PATH=str(collections), ANSIBLE_LIBRARY=str(home / "library"), ANSIBLE_ROLES_PATH=str(home / "roles"))
     for name, (home, process) in started.items():
         shown, _nothing = process.communicate(timeout=600)
         assert "Release the platform's lock" in shown and process.returncode != 0, shown

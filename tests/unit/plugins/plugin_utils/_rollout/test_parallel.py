@@ -9,6 +9,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.cat
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import members, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, concerned
 
 
@@ -23,9 +24,9 @@ def rounds(apps, in_parallel=True):
         for host in hosts:
             facts.setdefault(host, {})[f"{name}_release"] = {"state": "changed", "release": "new", "current": "old", "starts_first": first}
     planned = plan(catalog, members.collected(catalog, facts), {name: {"verdict": "pass", "margin": 1} for name in apps}, {}, {})
-    run = Run(catalog, {host: {**told, "rollout": {"plan": planned}} for host, told in facts.items()})
-    groups = [list(each.get("parallel", {"": each}).values()) for each in turns.forward(run, in_parallel=in_parallel)]
-    return " ".join("+".join(f"{each['tier']}@{each['hosts'][0]}" for each in group) for group in groups if group[0]["kind"] == turns.MEMBER)
+    run = Run(catalog, facts, Record({"plan": planned}))
+    groups = turns.forward(run, in_parallel=in_parallel)
+    return " ".join("+".join(f"{each.tier}@{each.hosts[0]}" for each in group) for group in groups if group[0].kind == "member")
 
 
 @pytest.mark.parametrize(

@@ -9,9 +9,11 @@ import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import maintenance, members, outcome, rollback, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import maintenance, members, model, outcome, rollback, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Step, Turn
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.outcome import Failure
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import PROBE, Run, selected
 
 # An application: its group is not its name, and it shares its role.
@@ -33,7 +35,7 @@ SWITCHED = {"release": "new"}
 
 
 def run_of(tiers, facts=None, back_to="", **options):
-    """`tiers` has what was staged by tier and host, `facts` more facts by host."""
+    """`tiers` has what was staged by tier and host, `facts` more facts, and events of the record, by host."""
     catalog = build([*own_sources(), SHOP, WEB], {SHOP.descriptor["group"] if tier == SHOP.name else tier: list(hosts) for tier, hosts in tiers.items()})
     catalog = {tier: entry for tier, entry in catalog.items() if tier in tiers}
     known = {host: dict((facts or {}).get(host, {})) for hosts in tiers.values() for host in hosts}
@@ -42,27 +44,34 @@ def run_of(tiers, facts=None, back_to="", **options):
             known[host][f"{catalog[tier]['prefix']}_release"] = staged
     gates = {tier: {"verdict": "pass", "margin": 1, "observed": {"members": {"a": {"fcv": "8.0"}}}} for tier in tiers}
     planned = plan(catalog, members.collected(catalog, known), gates, {}, {}, "no_worse")
-    return Run(catalog, {host: {**told, "rollout": {"plan": planned, "back_to": back_to}} for host, told in known.items()}, **options)
+    record = Record({"plan": planned, "back_to": back_to})
+    for host, events in known.items():
+        record.apply(host, events)
+    return Run(catalog, known, record, **options)
+
+
+def forward(run, **options):
+    return [turn for together in turns.forward(run, **options) for turn in together]
 
 
 def words(steps):
-    return ", ".join(" ".join(filter(None, [each.get("hook") if each["do"] == "hook" else each["do"], detail(each)])) for each in steps)
+    return ", ".join(" ".join(filter(None, [each.hook if each.do in ("hook", "call") else each.do, detail(each)])) for each in steps)
 
 
 def detail(step):
-    return step.get("phase") if step.get("hook") == "gate" and step["do"] == "hook" else step.get("migrate") or step.get("state")
+    return step.phase if step.hook == "gate" and step.do == "hook" else step.migrate or step.state
 
 
 def told(planned):
-    return [f"{each['tier']} {' '.join(each['hosts'])}: {words(each['steps'])}" for each in planned]
+    return [f"{each.tier} {' '.join(each.hosts)}: {words(each.steps)}" for each in planned]
 
 
 def member_turns(run):
-    return [each for each in turns.forward(run) if each["kind"] in (turns.MEMBER, turns.START)]
+    return [each for each in forward(run) if each.kind in (model.MEMBER, model.START)]
 
 
 def ended(**subjects):
-    return {"rollout_outcomes": {name.replace("_whole", " as a whole"): value for name, value in subjects.items()}}
+    return {"outcomes": {name.replace("_whole", " as a whole"): value for name, value in subjects.items()}}
 
 
 STOPS_FIRST = "lock, silence made, gate before, drain, switch active, gate after"
@@ -88,7 +97,7 @@ STOPS_FIRST = "lock, silence made, gate before, drain, switch active, gate after
     ],
 )
 def test_the_steps_of_a_member(tier, staged, back_to, steps):
-    assert words(member_turns(run_of({tier: {"a": staged, "b": staged}}, back_to=back_to))[0]["steps"]) == steps
+    assert words(member_turns(run_of({tier: {"a": staged, "b": staged}}, back_to=back_to))[0].steps) == steps
 
 
 @pytest.mark.parametrize(
@@ -101,12 +110,12 @@ def test_the_steps_of_a_member(tier, staged, back_to, steps):
     ],
 )
 def test_the_steps_of_a_revert(tier, staged, steps):
-    assert words(member_turns(run_of({tier: {"a": staged, "b": staged}}))[0]["revert"]["steps"]) == steps
+    assert words(member_turns(run_of({tier: {"a": staged, "b": staged}}))[0].revert.steps) == steps
 
 
 def test_an_application_migrates_before_its_first_member_and_watches_its_canary_itself():
     run = run_of({"my-shop": {"a": FIRST, "b": FIRST, "c": NEW}})
-    assert told(turns.forward(run)) == [
+    assert told(forward(run)) == [
         "my-shop c: migrate expand",
         "my-shop c: lock, switch active",
         "my-shop a: lock, switch active, gate after, canary, retire",
@@ -114,44 +123,44 @@ def test_an_application_migrates_before_its_first_member_and_watches_its_canary_
         "my-shop a: lock, gate final",
         "my-shop a: migrate migrate",
     ]
-    canary = turns.forward(run)[2]["steps"][3]
-    assert (canary["do"], canary["role"], canary["prefix"]) == ("hook", "any.role", "app_my_shop")
-    assert [each["seen"] for each in member_turns(run)[1:]] == [["c"], ["c", "a"]]
+    canary = forward(run)[2].steps[3]
+    assert (canary.do, canary.role, canary.prefix) == ("hook", "any.role", "app_my_shop")
+    assert [each.seen for each in member_turns(run)[1:]] == [["c"], ["c", "a"]]
     assert told(turns.dry_runs(run)) == ["my-shop a: migrate plan"]
 
 
 def test_members_that_go_together_share_a_turn_only_with_equal_steps():
-    assert [each["hosts"] for each in member_turns(run_of({"minio": {"a": CHANGED, "b": RELOAD, "c": CHANGED}}))] == [["b"], ["a", "c"]]
+    assert [each.hosts for each in member_turns(run_of({"minio": {"a": CHANGED, "b": RELOAD, "c": CHANGED}}))] == [["b"], ["a", "c"]]
 
 
 def test_an_empty_plan_only_configures_the_clusters():
     run = run_of({tier: {"a": CURRENT, "b": CURRENT} for tier in ("redis", "mongodb", "api")})
-    assert told(turns.forward(run)) == ["mongodb a: settle"]
-    assert turns.forward(run, configures=False) == turns.backward(run) == turns.dry_runs(run) == []
-    assert outcome.after_success(turns.forward(run)[0], "a", {}).outcome == ""
+    assert told(forward(run)) == ["mongodb a: settle"]
+    assert forward(run, configures=False) == turns.backward(run) == turns.dry_runs(run) == []
+    assert outcome.after_success(forward(run)[0], "a", {}).outcome == ""
     assert turns.hosts_of(turns.forward(run), run.facts) == ["a", "b"] and turns.hosts_of([], run.facts) == []
 
 
 def test_what_a_killed_run_has_left_gets_its_final_gate():
     run = run_of({"redis": {"a": {}, "b": {**CURRENT, "current": "new"}}})
-    assert told(turns.forward(run)) == ["redis b: lock, gate final"]
+    assert told(forward(run)) == ["redis b: lock, gate final"]
 
 
 def test_a_dry_run_changes_no_member():
     run = run_of({"mongodb": {"a": CHANGED}, "minio": {"a": NEW}, "api": {"a": FIRST}}, dry=True)
-    assert told(turns.forward(run)) == ["mongodb a: settle"]
+    assert told(forward(run)) == ["mongodb a: settle"]
     assert told(turns.dry_runs(run)) == ["mongodb a: drain", "api a: drain"]
 
 
 def test_backups_wait_from_the_first_member_to_the_last():
     run = run_of({"mongodb": {"a": CHANGED, "b": CHANGED}, "api": {"a": FIRST}})
-    planned = told(turns.forward(run))
+    planned = told(forward(run))
     assert (planned[0], planned[3]) == ("mongodb a: backups held", "mongodb b: backups resumed")
     assert not [each for each in planned if each.startswith("api") and "backups" in each]
 
 
 def test_new_members_of_neo4j_are_configured_before_another_one_goes():
-    started, configured, rolled = told(turns.forward(run_of({"neo4j": {"a": {**CHANGED, "release": "old"}, "b": {**NEW, "current": "new"}}})))[:3]
+    started, configured, rolled = told(forward(run_of({"neo4j": {"a": {**CHANGED, "release": "old"}, "b": {**NEW, "current": "new"}}})))[:3]
     assert started.startswith("neo4j b: lock, switch") and configured.endswith("settle_new") and rolled.startswith("neo4j a: lock, silence")
 
 
@@ -207,7 +216,7 @@ def test_a_member_whose_data_the_older_server_cannot_open_keeps_its_release():
 
 
 def test_the_end_of_a_revert():
-    revert = member_turns(run_of({"redis": {"a": CHANGED, "b": CHANGED}}))[0]["revert"]
+    revert = member_turns(run_of({"redis": {"a": CHANGED, "b": CHANGED}}))[0].revert
     decision = outcome.after_success(revert, "a", {"rollout_switched": {"release": "old"}})
     assert (decision.outcome, decision.problems) == ("back", ["redis on a was rolled back to release old."])
     # The bad release stays known where nobody can tell whether the member is back.
@@ -250,11 +259,11 @@ def test_a_member_that_does_not_start(current, failure, expected):
     ids=["expand", "final gate", "inconclusive", "another host died", "lock lost", "migration"],
 )
 def test_what_a_failure_of_the_cluster_means(position, failure, expected):
-    assert summary(outcome.after_failure(turns.forward(run_of({"api": {"a": FIRST}}))[position], "a", failure)) == expected
+    assert summary(outcome.after_failure(forward(run_of({"api": {"a": FIRST}}))[position], "a", failure)) == expected
 
 
 def test_a_good_release_stays_where_its_data_cannot_be_migrated():
-    decision = outcome.after_failure(turns.forward(run_of({"api": {"a": FIRST}}))[-1], "a", Failure({"msg": "no graph"}))
+    decision = outcome.after_failure(forward(run_of({"api": {"a": FIRST}}))[-1], "a", Failure({"msg": "no graph"}))
     assert decision.problems == ["api as a whole: no graph", "api keeps its release, which is good. The next run goes on with the data."]
     run = run_of({"api": {"a": FIRST}}, {"a": ended(api="done", api_whole=decision.outcome)})
     assert rolled_back(run) == run.passed("a") == []
@@ -271,35 +280,35 @@ def test_a_loop_fails_by_its_items():
     + [({"api_gate": {"failed": True}}, False), ({"redis_gate": {"unreachable": True}}, False)],
 )
 def test_registered_results_tell_of_a_lost_host(facts, lost):
-    assert outcome.is_unreachable([{"prefix": "api"}, {"do": "lock"}], facts) is lost
+    assert outcome.is_unreachable([Step("hook", prefix="api"), Step("lock")], facts) is lost
 
 
 @pytest.mark.parametrize(
     ("apart", "facts", "stops"),
     [
-        (True, {"rollout_outcomes": {PROBE: "unclear"}}, True),
+        (True, {"outcomes": {PROBE: "unclear"}}, True),
         (True, ended(mongodb_whole="failed"), True),
         (True, ended(edge="failed", mongodb="done", mongodb2="failed"), False),
         (False, ended(edge="failed"), True),
-        (False, {"rollout_open": "edge"}, True),
+        (False, {"begins": ["edge", 0]}, True),
         # A service that could not be provided is reported at the end.
         (False, {"rollout_problems": ["exporter on a: no package"]}, False),
     ],
 )
 def test_what_stops_a_tier(apart, facts, stops):
     run = run_of({"mongodb": {"a": CHANGED}}, {"a": facts}, apart=apart)
-    assert turns.is_due(run, {"way": "forward", "tier": "mongodb"}) is not stops
-    assert turns.is_due(run, {"way": "back", "tier": "mongodb"}) and not run.succeeded()
+    assert turns.is_due(run, Turn("member", "mongodb", ["a"], [])) is not stops
+    assert turns.is_due(run, Turn("member", "mongodb", ["a"], [], way="back")) and not run.succeeded()
 
 
 def test_a_refused_plan_has_no_turns():
     run = run_of({"mongodb": {"a": CHANGED}})
     run.plan["refused"].append("a member is missing")
-    assert turns.forward(run) == turns.dry_runs(run) == [] and run.problems() == ["a member is missing"]
+    assert forward(run) == turns.dry_runs(run) == [] and run.problems() == ["a member is missing"]
 
 
 def rolled_back(run):
-    return [(each["tier"], *each["hosts"]) for each in turns.backward(run) if each["kind"] == turns.MEMBER]
+    return [(each.tier, *each.hosts) for each in turns.backward(run) if each.kind == model.MEMBER]
 
 
 @pytest.mark.parametrize(("end", "rolls_back"), [("back", True), ("failed", True), ("lost", False), ("unclear", False)])
@@ -308,7 +317,7 @@ def test_all_that_was_changed_is_rolled_back_newest_first(end, rolls_back):
     done = {"minio": "done", "redis": "done"}
     run = run_of(tiers, {"a": ended(**done, api="done", redis_whole="done"), "b": ended(**done, api=end)})
     assert rolled_back(run) == ([("api", "a"), ("redis", "b"), ("redis", "a"), ("minio", "b", "a")] if rolls_back else [])
-    assert {member["release"] for each in turns.backward(run) for member in each.get("members", {}).values()} <= {"old"}
+    assert {member.release for each in turns.backward(run) for member in each.members.values()} <= {"old"}
     assert run.passed("b") == ([] if rolls_back else ["redis"])
 
 
@@ -322,7 +331,7 @@ def test_a_failed_final_gate_collects_diagnostics_and_names_who_cannot_be_rolled
     planned = turns.backward(run)
     assert told(planned) == ["mongodb a b: diagnose", "mongodb a: ", "mongodb b: backups held", f"mongodb b: {STOPS_FIRST}", "mongodb b: backups resumed"]
     assert outcome.after_success(planned[1], "a", {}).problems[0].startswith("mongodb on a keeps its release")
-    assert planned[2]["steps"][0]["hurried"]
+    assert planned[2].steps[0].hurried
 
 
 def test_backups_resume_after_a_rollout_that_stopped():
@@ -336,7 +345,7 @@ def test_backups_resume_after_a_rollout_that_stopped():
         ({}, "s1", {"noticed": ["API: slower"]}, "rolled_back", "API: slower"),
         ({}, "s1", {"exceeded": ["3 failed"]}, "failed", "3 failed"),
         ({**ended(redis="back"), "rollout_problems": ["slow\nfrom a log"]}, "", {}, "rolled_back", "slow"),
-        ({"rollout_open": "redis as a whole"}, "", {}, "failed", "redis as a whole: a cannot be reached any more."),
+        ({"begins": ["redis as a whole", 0]}, "", {}, "failed", "redis as a whole: a cannot be reached any more."),
     ],
 )
 def test_what_people_are_notified_of(facts, back_to, report, event, text):
@@ -355,12 +364,13 @@ def test_a_host_waits_for_the_job_of_its_worker_before_anything_else_is_asked():
     run = run_of({tier: {"a": CURRENT, "b": CURRENT} for tier in ("edge", "worker")}, {"a": due, "b": {"host_due": {"due": {}}}})
     (turn,) = maintenance.host_turns(run)
     steps = "lock, drain, silence made, gate before, gate before, drain, work, undrain, undrain, gate after, gate after"
-    assert (turn["hosts"], words(turn["steps"]), turn["steps"][1]["tier"]) == (["a"], steps, "worker")
-    assert {each["tier"]: each["since"] for each in turn["steps"][-2:]} == {"edge": "", "worker": "reboot"}
+    assert (turn.hosts, words(turn.steps), turn.steps[1].tier) == (["a"], steps, "worker")
+    assert {each.tier: each.since for each in turn.steps[-2:]} == {"edge": "", "worker": "reboot"}
     assert summary(outcome.after_failure(turn, "a", Failure({}))) == "failed diagnose undrain"
     assert summary(outcome.after_failure(turn, "a", Failure({}, unreachable=True, lock_lost=True))) == "lost"
     assert [maintenance.restart_facts(run, host)["worker_release"]["state"] for host in "ab"] == ["changed", "current"]
-    assert maintenance.host_turns(Run(run.catalog, {**run.facts, "b": ended(host="unclear")})) == []
+    run.record.apply("b", ended(host="unclear"))
+    assert maintenance.host_turns(run) == []
 
 
 @pytest.mark.parametrize(("tier", "version"), [("mongodb", "8.0.3"), ("neo4j", "")])
@@ -396,21 +406,21 @@ def limited(tier, hosts, left_out):
     known = {host: {} if host in left_out else {f"{catalog[tier]['prefix']}_release": staged} for host, staged in hosts.items()}
     reported = members.within_limit(members.collected(catalog, known), left_out)
     planned = plan(catalog, reported, {tier: {"verdict": "pass", "margin": 1}}, {}, {})
-    return Run(catalog, {host: {**facts, "rollout": {"plan": planned}} for host, facts in known.items()}), reported[tier]
+    return Run(catalog, known, Record({"plan": planned})), reported[tier]
 
 
 @pytest.mark.parametrize("tier", ["mongodb", "redis", "edge", SHOP.name])
 def test_a_limit_rolls_the_named_hosts_and_asks_the_gate_from_one_of_them(tier):
     run, reported = limited(tier, dict.fromkeys("abc", CHANGED), {"a", "c"})
     assert (run.plan["refused"], members.observer_of(reported)) == ([], "b")
-    assert {host for each in turns.forward(run) for host in each["hosts"]} == {"b"}
-    assert "gate final" in told(turns.forward(run))[-1] and "left as they are: 2 members" in run.plan["text"]
-    assert "migrate migrate" not in " ".join(told(turns.forward(run))), "the others still run the old release"
+    assert {host for each in forward(run) for host in each.hosts} == {"b"}
+    assert "gate final" in told(forward(run))[-1] and "left as they are: 2 members" in run.plan["text"]
+    assert "migrate migrate" not in " ".join(told(forward(run))), "the others still run the old release"
 
 
 def test_a_limit_leaves_a_tier_without_a_named_host_alone():
     run, _reported = limited("minio", dict.fromkeys("abcd", CHANGED), set("abcd"))
-    assert (run.plan["refused"], turns.forward(run), run.succeeded()) == ([], [], True)
+    assert (run.plan["refused"], forward(run), run.succeeded()) == ([], [], True)
 
 
 def test_a_limit_cannot_split_members_that_restart_together():
@@ -420,7 +430,7 @@ def test_a_limit_cannot_split_members_that_restart_together():
 
 def test_the_plan_refuses_a_version_that_is_not_supported_before_any_turn():
     run = run_of({"redis": dict.fromkeys("abc", {**CHANGED, "version": "6.2.1"})})
-    assert "6.2.1" in run.plan["refused"][0] and turns.forward(run) == []
+    assert "6.2.1" in run.plan["refused"][0] and forward(run) == []
 
 
 @pytest.mark.parametrize(
@@ -492,14 +502,14 @@ def test_a_rollback_names_the_images_that_come_back(current, old, told):
     ],
 )
 def test_a_member_without_peers_is_compared_with_the_old_release_before_that_is_drained(staged, back_to, steps):
-    assert words(member_turns(run_of({"web": staged}, back_to=back_to))[0]["steps"]) == f"lock, switch active, {steps}"
+    assert words(member_turns(run_of({"web": staged}, back_to=back_to))[0].steps) == f"lock, switch active, {steps}"
 
 
 def test_a_failed_canary_gets_no_requests_again_before_it_is_removed():
     (turn,) = member_turns(run_of({"web": {"a": FIRST}}))
     decision = outcome.after_failure(turn, "a", Failure(gate_failed(), SWITCHED))
-    assert decision.revert and [step["old_only"] for step in decision.undrain] == [True]
-    assert not any(step.get("old_only") for step in (*turn["revert"]["steps"], *turn["revert"]["undrain"]))
+    assert decision.revert and [step.old_only for step in decision.undrain] == [True]
+    assert not any(step.old_only for step in (*turn.revert.steps, *turn.revert.undrain))
 
 
 @pytest.mark.parametrize(
@@ -518,13 +528,13 @@ def test_a_failed_canary_gets_no_requests_again_before_it_is_removed():
 def test_a_turn_is_an_outage_only_if_the_plan_says_so(tier, staged, announced):
     run = run_of({tier: staged})
     assert bool(run.plan["tiers"][tier]["outage"]) is announced
-    assert turns.timed(member_turns(run)[0], 1, 2) == [{"begin": 1, "end": 2, "tiers": [tier], "unavailable": [tier] if announced else []}]
-    assert not any(turns.timed(each, 1, 2) for each in turns.dry_runs(run))
+    assert outcome.timed(member_turns(run)[0], 1, 2) == [{"begin": 1, "end": 2, "tiers": [tier], "unavailable": [tier] if announced else []}]
+    assert not any(outcome.timed(each, 1, 2) for each in turns.dry_runs(run))
 
 
 def test_the_maintenance_of_the_only_host_is_an_announced_outage():
     run = run_of({"web": {"a": CHANGED}, "edge": {"a": CHANGED}}, {"a": {"host_due": {"due": {"reboot": ["a new kernel"]}}}})
-    assert turns.timed(maintenance.host_turns(run)[0], 1, 2)[0]["unavailable"] == ["web", "edge"]
+    assert outcome.timed(maintenance.host_turns(run)[0], 1, 2)[0]["unavailable"] == ["web", "edge"]
 
 
 @pytest.mark.parametrize(("staged", "end", "why"), [(NEW, "failed", "Without the routes of web it could"), (FIRST, "back", "stopped before its turn")])
@@ -552,7 +562,7 @@ def test_a_new_application_that_fails_does_not_hold_up_the_other_changes_of_the_
     done = after({"edge": "done", "edge_whole": "done"}, {"edge": "done"})
     assert turns.backward(done) == [] and done.passed("b") == ["edge"] and not done.succeeded()
     assert [problem.partition(". ")[0] for problem in done.problems()] == ["Not applied: the routes of web"]
-    assert [each["hosts"] for each in turns.backward(after({"edge": "done"}, {"edge": "back"}))] == [["a"]]
+    assert [each.hosts for each in turns.backward(after({"edge": "done"}, {"edge": "back"}))] == [["a"]]
 
 
 @pytest.mark.parametrize(
@@ -575,7 +585,7 @@ def test_the_evidence_of_a_canary_is_in_the_report_and_the_notification():
 
 def test_a_rollback_drains_the_bad_release_at_the_first_answer_and_stops_it_after_the_gate():
     run = run_of({"web": {"a": FIRST}}, back_to="s1")
-    shown = [(each["step"], each.get("once", False)) for each in member_turns(run)[0]["steps"][1:]]
+    shown = [(each.step, each.once) for each in member_turns(run)[0].steps[1:]]
     assert shown == [("switch", False), ("first answer", True), ("drain", False), ("gate after", False), ("drain", False), ("undrain", False)]
     assert turns.dry_runs(run) == []
 
@@ -585,5 +595,5 @@ def test_a_rollback_drains_the_bad_release_at_the_first_answer_and_stops_it_afte
     [("web", [FIRST, FIRST], True), ("web", [FIRST, NEW], False), ("web", [FIRST, CURRENT], False), ("redis", [CHANGED, CHANGED], False)],
 )
 def test_the_final_gate_asks_once_only_if_each_member_has_just_passed_its_own(tier, members, once):
-    final = turns.forward(run_of({tier: dict(zip("ab", members, strict=True))}))[-1]["steps"][-1]
-    assert (final["phase"], final["once"]) == ("final", once)
+    final = forward(run_of({tier: dict(zip("ab", members, strict=True))}))[-1].steps[-1]
+    assert (final.phase, final.once) == ("final", once)

@@ -1,0 +1,78 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What has happened in the running rollout. It is one file in the run's directory, to which the tasks add lines.
+
+A killed run needs none of it: the next one plans from what the hosts run.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
+
+
+@dataclasses.dataclass
+class Record:
+    # The variable `rollout`, with the plan once there is one.
+    rollout: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    # By host: the subject of the turn that it has begun and not ended, and when it began.
+    begun: dict[str, tuple[str, float]] = dataclasses.field(default_factory=dict)
+    # By subject and host.
+    outcomes: dict[tuple[str, str], str] = dataclasses.field(default_factory=dict)
+    # The last answer of each gate that was called without a task file, by tier and host.
+    gates: dict[tuple[str, str], dict[str, t.Any]] = dataclasses.field(default_factory=dict)
+    problems: list[str] = dataclasses.field(default_factory=list)
+    notes: list[str] = dataclasses.field(default_factory=list)
+    times: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)
+    # Hosts that an optional call did not reach. Each further try would cost the connection's timeout.
+    silent: list[str] = dataclasses.field(default_factory=list)
+    # The host in whose name the probe runs.
+    prober: str = ""
+
+    def apply(self, host: str, event: t.Mapping[str, t.Any]) -> None:
+        self.rollout = event.get("rollout", self.rollout)
+        self.prober = event.get("prober", self.prober)
+        if "begins" in event:
+            self.begun[host] = tuple(event["begins"])
+        if event.get("ends"):
+            self.begun.pop(host, None)
+        for subject, outcome in event.get("outcomes", {}).items():
+            self.outcomes[subject, host] = outcome
+        for tier, answer in event.get("gates", {}).items():
+            self.gates[tier, host] = answer
+        for name in ("problems", "notes", "times", "silent"):
+            getattr(self, name).extend(event.get(name, ()))
+
+
+def path() -> str:
+    return os.path.join(run_directory(), "rollout.jsonl")
+
+
+def read() -> Record:
+    found = Record()
+    # What follows the last line break is still being written.
+    for line in (read_file(path()) or b"").split(b"\n")[:-1]:
+        found.apply(*json.loads(line))
+    return found
+
+
+def add(host: str, **event: t.Any) -> None:
+    """One write, so that the lines of hosts that work at the same time do not mix."""
+    with open(path(), "ab", buffering=0) as stream:
+        line = json.dumps([host, event]).encode() + b"\n"
+        if stream.write(line) != len(line):
+            raise OSError(f"{path()} could not be written in full.")
+
+
+def clear() -> None:
+    """A playbook may have several rollouts."""
+    with open(path(), "wb"):
+        pass
