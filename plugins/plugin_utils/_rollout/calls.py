@@ -58,7 +58,7 @@ def question(step: Step, host: str, members: int, variables: Values) -> dict[str
         "phase": step.phase,
         "policy": variables["rollout_policy"],
         "forced_because": variables["rollout_forced_because"],
-        "baseline": variables["rollout_steps"].get("baseline", []),
+        "baseline": variables.get("rollout_steps", {}).get("baseline", []),
         "interval": variables["rollout_gate_interval"],
         "healthy_deadline": variables["rollout_gate_deadline"],
     }

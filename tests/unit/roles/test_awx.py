@@ -32,8 +32,8 @@ NOT_FOR_JOBS = {"awx", "images", "init", "lab", "rotate_secrets", "secrets"}
 # Variables that a role or a plugin reads: the file that does, and the text by which a playbook gets there.
 READ_ELSEWHERE = {
     "platform_restart": ("roles/rollout/tasks/stage.yml", "tasks_from: stage.yml"),
-    "rollout_policy": ("roles/rollout/vars/main.yml", "tasks_from: turn.yml"),
-    "rollout_forced_because": ("roles/rollout/vars/main.yml", "tasks_from: turn.yml"),
+    "rollout_policy": ("plugins/plugin_utils/_rollout/calls.py", "tasks_from: turn.yml"),
+    "rollout_forced_because": ("plugins/plugin_utils/_rollout/calls.py", "tasks_from: turn.yml"),
     "rollback_failed_only": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
     "neo4j_rebuild_from": ("roles/neo4j/vars/main.yml", "tasks_from: rebuild.yml"),
     "neo4j_rebuild_outage": ("roles/neo4j/tasks/rebuild.yml", "tasks_from: rebuild.yml"),

@@ -72,12 +72,13 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Site:
     close = yaml.safe_load((REPOSITORY / "playbooks/internal/close.yml").read_text(encoding="utf-8"))[-1]
     (records,) = (task for task in close["tasks"] if task.get("when") == "close_keeps_records")
 
-    def closed(outcomes: dict[str, str]) -> dict[str, t.Any]:
-        return {**close, "become": False, "tasks": [{"ansible.builtin.set_fact": {"rollout_outcomes": outcomes}}, records]}
+    def closed(*before: dict[str, t.Any]) -> dict[str, t.Any]:
+        return {**close, "become": False, "tasks": [*before, records]}
 
+    outcome = {"novacorrente.platform.rollout_step": {"do": "record", "problem": "It is slow.", "stops": "api"}}
     escrow = {"ansible.builtin.include_role": role}
     look = {"ansible.builtin.raw": f"ls {site.home}/keeper1/escrow > {site.home}/before"}
-    plays = [play("backup", escrow), play("keeper1", escrow), closed({}), play("keeper1", look), closed({"api": "done"})]
+    plays = [play("backup", escrow), play("keeper1", escrow), closed(), play("keeper1", look), closed(outcome)]
     write_files(site.home, {"play.json": plays})
     site.play(site.home / "play.json", site.home / "inventory")
     return site

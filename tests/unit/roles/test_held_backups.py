@@ -59,7 +59,10 @@ def rollouts(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Rollout]:
         begin = {"ansible.builtin.raw": f"touch {folders[name]}/began", "delegate_to": "data1"}
         plays.append({"name": f"Prepare {name}", "hosts": "keeper", "gather_facts": False, "tasks": [begin, keeper]})
         role = {"ansible.builtin.include_role": {"name": "novacorrente.platform.rollout", "tasks_from": "call.yml"}}
-        hold, resume = ({**role, "vars": {"rollout_do": {"do": "call", "title": "backups", "hook": "backups", "tier": "", "state": state, "of": ["mongodb"]}}} for state in ("held", "resumed"))
+        hold, resume = (
+            {**role, "vars": {"rollout_do": {"do": "call", "title": "backups", "hook": "backups", "tier": "", "state": state, "of": ["mongodb"]}}}
+            for state in ("held", "resumed")
+        )
         turn = {"ansible.builtin.raw": f"echo $(date +%s.%N) $(cd {sets}; ls *.rollout) >> {folders[name]}/seen"}
         look = {"ansible.builtin.raw": f"ls {sets} > {folders[name]}/left"}
         plays.append({"name": name, "hosts": "data1", "gather_facts": False, "tasks": [hold, turn, resume, look]})

@@ -45,7 +45,17 @@ def play(tmp_path: pathlib.Path) -> Play:
 def included(name: str, state: str = "", **variables: t.Any) -> dict[str, t.Any]:
     """A task file with the variables that a turn gives to a step of the API."""
     role = {"name": "novacorrente.platform.rollout", "tasks_from": f"{name}.yml", "rolespec_validate": False}
-    step = {"tier": "api", "role": "novacorrente.platform.api", "prefix": "api", "step": name, "hook": "gate", "phase": "after", "state": state}
+    step = {
+        "do": "hook",
+        "title": name,
+        "tier": "api",
+        "role": "novacorrente.platform.api",
+        "prefix": "api",
+        "step": name,
+        "hook": "gate",
+        "phase": "after",
+        "state": state,
+    }
     return {"ansible.builtin.include_role": role, "vars": {"rollout_do": step, "rollout_tier": "api", **variables}}
 
 

@@ -155,7 +155,16 @@ def runs(tmp_path_factory):
     for scenario in (bad_canary, lost_hosts, broken_engine, parallel_apps):
         home = tmp_path_factory.mktemp(scenario.__name__)
         scenario(home)
-        started[scenario.__name__] = home, start_playbook(home, home / "play.json", ANSIBLE_COLLECTIONS_PATH=str(collections), ANSIBLE_LIBRARY=str(home / "library"), ANSIBLE_ROLES_PATH=str(home / "roles"))
+        started[scenario.__name__] = (
+            home,
+            start_playbook(
+                home,
+                home / "play.json",
+                ANSIBLE_COLLECTIONS_PATH=str(collections),
+                ANSIBLE_LIBRARY=str(home / "library"),
+                ANSIBLE_ROLES_PATH=str(home / "roles"),
+            ),
+        )
     for name, (home, process) in started.items():
         shown, _nothing = process.communicate(timeout=600)
         assert "Release the platform's lock" in shown and process.returncode != 0, shown

@@ -108,5 +108,5 @@ def test_an_application_that_moves_keeps_its_rules_in_the_old_place():
 
 def test_its_steps_are_hooks_of_its_role():
     entry, staged = survey(WEB)[0]["shop"], {"state": "changed", "starts_first": True}
-    assert [step.get("hook", step["do"]) for step in steps.member_steps(entry, staged)] == ["lock", "switch", "gate", "retire"]
-    assert [step.get("state") for step in steps.member_steps(entry, staged, steps.REVERT)] == [None, "reverted", None]
+    assert [step.hook or step.do for step in steps.member_steps(entry, staged, steps.FORWARD)] == ["lock", "switch", "gate", "retire"]
+    assert [step.state for step in steps.member_steps(entry, staged, steps.REVERT)] == ["", "reverted", ""]
