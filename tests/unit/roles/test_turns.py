@@ -20,12 +20,14 @@ MODULE = """#!/usr/bin/python3
 import json, os, sys
 with open(sys.argv[1]) as stream:
     given = json.load(stream)
-given.setdefault("host", given.get("root", "").strip("/"))
+given.setdefault("host", os.path.basename(given.get("root", "")))
 with open(os.path.join(os.path.dirname(os.environ["ANSIBLE_INVENTORY"]), "calls"), "a") as stream:
     stream.write(json.dumps(given) + "\\n")
 release = "old" if given.get("state") == "reverted" else given.get("release")
 print(json.dumps({"verdict": "pass", "margin": 1, "msg": "slow", "failed": given.get("fails", False), "release": release, "slot": "b", "begun": 17}))
 """
+STUCK = {"ansible.builtin.fail": {"msg": "no engine"}, "when": "inventory_hostname == 'two'"}
+MAINTAIN = [STUCK, {"ansible.builtin.set_fact": {"host_maintained": {"time": 23}, "host_reboot": {"rebooted": True}}}]
 PLAIN_ACTION = "from ansible.plugins.action.normal import ActionModule\n"
 STAGED = {"state": "changed", "release": "new", "current": "old", "slot": "a", "version": "8.0.4", "proven": [{"set": "s1", "release": "old"}]}
 
@@ -52,9 +54,7 @@ def collection_with_stand_ins(folder):
         write_files(copy, {f"plugins/modules/{name}.py": MODULE, f"plugins/action/{name}.py": PLAIN_ACTION})
     hook = copy / "roles/rollout/tasks/hook.yml"
     hook.write_text(hook.read_text().replace("group/novacorrente.platform.gates", "gate"))
-    work = copy / "roles/rollout/tasks/work.yml"
-    work.write_text(work.read_text().replace("novacorrente.platform.host", "host"))
-    write_files(copy, {"roles/rollout/tasks/diagnose.yml": [call("diagnose")]})
+    write_files(copy, {"roles/rollout/tasks/diagnose.yml": [call("diagnose")], "roles/host/tasks/maintain.yml": MAINTAIN})
     return folder
 
 
@@ -64,7 +64,7 @@ def platform(home, tiers, roles, plays, shared_role=""):
     variables = {
         **HERE,
         "platform_extra_tiers": {name: str(home / "roles" / (shared_role or name)) for name in tiers},
-        "platform_root": "/{{ inventory_hostname }}",
+        "platform_root": f"{home}/{{{{ inventory_hostname }}}}",
         "platform_module_cache": False,
         "rollout": {"run": "r", "started": 1, "keeper": "localhost", "keeper_root": "/nowhere"},
         "rollout_probe": False,
@@ -108,10 +108,8 @@ def lost_hosts(home):
 
 def broken_engine(home):
     """The first host is rebooted, and the second one fails."""
-    stuck = {"ansible.builtin.fail": {"msg": "no engine"}, "when": "inventory_hostname == 'two'"}
-    roles = role("web", drain=[call("drain", slot="{{ rollout_old_slot is defined }}")], undrain=[stuck])
+    roles = role("web", drain=[call("drain", slot="{{ rollout_old_slot is defined }}")], undrain=[STUCK])
     roles |= role("jobs", {"order": 90, "update": {"drain_first": True}, "gate": {"start_time": True}}, drain=[call("drain")], undrain=[call("undrain")])
-    roles["roles/host/tasks/maintain.yml"] = [stuck, {"ansible.builtin.set_fact": {"host_maintained": {"time": 23}, "host_reboot": {"rebooted": True}}}]
     hosts = {name: {"host_due": {"due": {"engine": ["a restart is due"]}}} for name in ("one", "two")}
     platform(home, {"web": hosts, "jobs": hosts}, roles, imports("prepare", "walk", "close", rollout_walks="hosts"))
 
