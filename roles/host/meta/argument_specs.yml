@@ -59,7 +59,7 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Accounts of the people who work on the hosts.
+        description: The older form of C(platform_people), for SSH access only. See docs/guides/people.md.
         options:
           name:
             type: str
