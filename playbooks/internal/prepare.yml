@@ -1,7 +1,8 @@
 ---
 # Stages the releases of the tier `rollout_only`, or of all tiers, and plans the rollout. Nothing that runs is touched.
 - name: Check that this run still holds the lock
-  hosts: "{{ 'nobody' if prepare_locked | default(ansible_check_mode or plan_only | default(false) | bool) else lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ 'nobody' if prepare_locked | default(ansible_check_mode or plan_only | default(false) | bool)
+    else lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   tasks:
     # Staging forgets what a member would roll back to, and another rollout may need that by now.
