@@ -15,6 +15,7 @@ import sys
 
 import pytest
 import yaml
+from ansible.plugins.loader import filter_loader
 
 HERE = pathlib.Path(__file__).resolve().parent
 # Other playbooks import these. They were never offered to users.
@@ -28,6 +29,8 @@ def load(text):
 
 def documents(path):
     """The documentation blocks of a plugin or a fragment, by the name of their constant."""
+    if path.suffix == ".yml":
+        return load(path.read_text())
     tree = ast.parse(path.read_text())
     nodes = [*tree.body, *(node for owner in tree.body if isinstance(owner, ast.ClassDef) for node in owner.body)]
     texts = {getattr(node.targets[0], "id", ""): node.value for node in nodes if isinstance(node, ast.Assign)}
@@ -46,6 +49,9 @@ def keys(table, prefix=""):
 
 def plugin_names(root, kind, path):
     found = documents(path)
+    # A file with several filters has their documentation beside it.
+    if not found:
+        return
     fragments = found["DOCUMENTATION"].get("extends_documentation_fragment", ())
     own = [root / "plugins" / "doc_fragments" / f"{name.split('.')[2]}.py" for name in fragments if name.startswith("novacorrente.platform.")]
     yield f"{kind} {path.stem}"
@@ -61,7 +67,7 @@ def interface(root):
         # An inventory sets a variable, whichever role documents it.
         names.update(f"variable {name}" for entry in load(path.read_text())["argument_specs"].values() for name in keys(entry.get("options")))
     for kind, folder in {"module": "modules", "filter": "filter", "lookup": "lookup", "callback": "callback"}.items():
-        names.update(name for path in root.glob(f"plugins/{folder}/[a-z]*.py") for name in plugin_names(root, kind, path))
+        names.update(name for path in root.glob(f"plugins/{folder}/[a-z]*.*") for name in plugin_names(root, kind, path))
     codes = subprocess.check_output([sys.executable, "-c", CODES], cwd=root / ".ansible" / "collections", text=True)
     return names | {f"finding {code}" for code in codes.split()}
 
@@ -74,6 +80,11 @@ def test_every_released_name_still_exists(release):
     # A variable that lists no choices any more takes each of the old ones.
     unlimited = present - {name.partition("=")[0] for name in present if "=" in name}
     assert sorted(name for name in released - present if name.partition("=")[0] not in unlimited) == []
+
+
+def test_every_documented_filter_can_be_loaded():
+    names = [path.stem for path in HERE.parents[2].glob("plugins/filter/*.yml")]
+    assert names and [name for name in names if filter_loader.get(f"novacorrente.platform.{name}") is None] == []
 
 
 if __name__ == "__main__":

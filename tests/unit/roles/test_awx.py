@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives.asymmetric import ed25519
 from plays import HERE, REPOSITORY, run_playbook, write_files
 
 from ansible_collections.novacorrente.platform.plugins.doc_fragments.gate import ModuleDocFragment
-from ansible_collections.novacorrente.platform.plugins.filter.awx_objects import awx_objects
+from ansible_collections.novacorrente.platform.plugins.filter.core import awx_objects
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.objects import HIDDEN, notification_differs, survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import playbook_options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import read_yaml

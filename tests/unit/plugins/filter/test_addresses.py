@@ -7,8 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.novacorrente.platform.plugins.filter.addresses import FilterModule
-from ansible_collections.novacorrente.platform.plugins.filter.members import members
+from ansible_collections.novacorrente.platform.plugins.filter.core import FilterModule, members
 
 addresses = FilterModule().filters()["addresses"]
 HOSTVARS = {"a": {"platform_address": "192.0.2.1", "ansible_host": "bastion"}, "b": {"ansible_host": "192.0.2.2"}, "c": {}}

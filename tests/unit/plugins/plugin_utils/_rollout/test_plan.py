@@ -8,9 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.novacorrente.platform.plugins.filter.rollback_set import rollback_set
-from ansible_collections.novacorrente.platform.plugins.filter.rollout_members import rollout_members
-from ansible_collections.novacorrente.platform.plugins.filter.rollout_plan import rollout_plan
+from ansible_collections.novacorrente.platform.plugins.filter.rollout import rollback_set, rollout_members, rollout_plan
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Container, Seen, Wanted, compare, serving
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
 
