@@ -14,20 +14,15 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - Sends one message. Unlike C(community.general.mail) it verifies the server's certificate and name before it logs in.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: none
     description: The task is skipped.
-  diff_mode:
-    support: none
-    description: There is nothing to show.
   idempotent:
     support: none
     description: Each run sends a message.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   host:
     description: The mail server.

@@ -17,6 +17,8 @@ description:
   - A success is recorded with the release on this host, so the command is not run again for it.
   - Where an interrupted run left the command running, this waits for its end before it starts again. A migration is not cut off halfway.
   - The output in the result has no secret of this host's releases.
+extends_documentation_fragment:
+  - novacorrente.platform.root
 attributes:
   check_mode:
     support: full
@@ -31,10 +33,6 @@ options:
     description: Name of the application.
     type: str
     required: true
-  root:
-    description: Directory under which all tiers are stored.
-    type: path
-    default: /srv/platform
   release:
     description: Name of the release.
     type: str

@@ -14,6 +14,8 @@ description:
   - Signs the successors of the host's leaf certificates on the controller, and stores them on the host. The key of the CA stays on the controller.
   - Stores the settings for public certificates, and runs one pass of the renewal, as the timer C(platform-certificates) does.
   - A renewal that fails is a warning. Role P(novacorrente.platform.tls#role) calls this module.
+extends_documentation_fragment:
+  - novacorrente.platform.root
 attributes:
   check_mode:
     description: Can run in check mode.
@@ -22,10 +24,6 @@ attributes:
     description: Returns details on what has changed.
     support: none
 options:
-  root:
-    description: Directory under which the tiers are stored.
-    type: path
-    default: /srv/platform
   certificates:
     description: The host's leaves, as P(novacorrente.platform.host_certificates#filter) lists them. Those with C(reserve) get successors.
     type: list

@@ -22,6 +22,7 @@ description:
   - It runs C(docker) on the host, as the module M(novacorrente.platform.release) does, so that nothing need be installed for it.
 extends_documentation_fragment:
   - novacorrente.platform.gate
+  - novacorrente.platform.root
 notes:
   - O(expect_version) is the release that the containers' label C(novacorrente.release) must name. O(target) is the name of the host; it is only shown.
   - O(not_before) is compared with the clock of the host.
@@ -46,10 +47,6 @@ options:
   tier:
     description: The tier whose containers are meant. Where it has two slots, those in the current one.
     type: str
-  root:
-    description: Directory under which all tiers are stored.
-    type: path
-    default: /srv/platform
   containers:
     description: Names of containers, instead of O(tier).
     type: list

@@ -18,20 +18,16 @@ description:
   - Containers that were replaced are gone with their logs, so it is to be used before a member is rolled back.
   - Values of environment variables are left out. Whatever is in a file of the platform that only its owner may read is replaced by C(<secret>) everywhere,
     and so is what looks like a credential.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
+  - novacorrente.platform.root
 attributes:
   check_mode:
     support: full
     description: Nothing is written, and RV(path) is empty.
-  diff_mode:
-    support: none
-    description: There is nothing to show.
   idempotent:
     support: none
     description: Each execution writes an archive. The newest five are kept.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 requirements:
   - Docker Engine on the host
 options:
@@ -39,10 +35,6 @@ options:
     description: Tier whose member failed.
     type: str
     required: true
-  root:
-    description: Directory under which all tiers are stored.
-    type: path
-    default: /srv/platform
   told:
     description: What the controller knows, such as the answer of the gate that failed; in the archive as C(told.json).
     type: dict

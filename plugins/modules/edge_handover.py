@@ -20,20 +20,16 @@ description:
     The containers are started again by the next release, or by M(novacorrente.platform.journal) with O(novacorrente.platform.journal#module:state=repaired).
   - Behind an external load balancer, V(drained) waits until another host has been healthy for long enough, stops the container that answers the
     health URL, and then goes on like V(left).
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
+  - novacorrente.platform.root
 attributes:
   check_mode:
     support: full
     description: Looks only.
-  diff_mode:
-    support: none
-    description: The result tells it all.
   idempotent:
     support: full
     description: A host that does not hold the address has nothing to leave.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 requirements:
   - nftables, with C(fwd) in the family C(netdev) (Linux 4.2 or later)
 options:
@@ -89,10 +85,6 @@ options:
       - For V(expected) the seconds for which packets are handed on. The rule is without effect afterwards, whatever becomes of the rollout.
     type: int
     default: 10
-  root:
-    description: Directory under which all tiers are stored.
-    type: path
-    default: /srv/platform
 seealso:
   - module: novacorrente.platform.journal
 """

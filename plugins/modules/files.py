@@ -19,6 +19,8 @@ description:
   - Each file is written beside its place, checked, synced and renamed. What must follow a change (a reload) belongs to O(reactions); it
     is remembered on disk before the first write, so that a run that was killed in between does it the next time.
   - The content of files that others may not read never appears in a diff or a result.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
@@ -29,10 +31,6 @@ attributes:
   idempotent:
     support: full
     description: Nothing is written and no reaction runs where the files are as wanted.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   tree:
     description: Directory under the role's C(templates/) that is rendered.

@@ -15,20 +15,15 @@ author:
 description:
   - Returns what it sees. The filter P(novacorrente.platform.audit_report#filter) evaluates that.
   - ssh-audit and OpenSSL ask this host alone. Lynis also refreshes the package lists, and writes C(/var/log/lynis.log).
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: It only reads.
-  diff_mode:
-    support: none
-    description: The result tells it all.
   idempotent:
     support: full
     description: It only reads.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   targets:
     description: With these, nothing but one TCP connection to each is tried. Each is C(address:port).

@@ -16,20 +16,15 @@ description:
   - The accounts are the members of the group C(platform-people). An account that exists outside of it is never changed.
   - A member that O(people) does not name expires, and its processes are killed. It stays, with its home directory, so that its number is not reused.
   - Numbers are taken from 40000 to 49999. Processes in containers often have the usual ones, and would belong to the person.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: It tells what it would do.
-  diff_mode:
-    support: none
-    description: The result tells it all.
   idempotent:
     support: full
     description: Accounts that are as wanted are left alone.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   people:
     description: Login names.

@@ -18,6 +18,8 @@ description:
   - Containers may stop while it works. C(playbooks/maintenance.yml) takes a host out of service first.
   - What is due follows from the host's state. A run that was killed, in the middle of an upgrade too, is finished by the next.
   - The engine's packages are held at their version (role C(docker)). Here, and only for this module's own upgrade, they are not.
+extends_documentation_fragment:
+  - novacorrente.platform.root
 attributes:
   check_mode:
     support: full
@@ -63,10 +65,6 @@ options:
         that would end the run in the middle; a warning says what it waits for.
     type: str
     default: ''
-  root:
-    description: Directory under which all tiers are stored, and the journal.
-    type: path
-    default: /srv/platform
 """
 
 EXAMPLES = r"""

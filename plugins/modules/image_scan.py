@@ -15,20 +15,15 @@ author:
 description:
   - Runs skopeo, Syft, OSV-Scanner and cosign on the controller, whatever host the task is for. Registries are reached with the platform's logins.
   - An image that is refused does not fail the task. It is in RV(problems), as is one that could not be checked.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: It scans and writes its reports all the same.
-  diff_mode:
-    support: none
-    description: The result tells it all.
   idempotent:
     support: full
     description: No host is changed.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   images:
     description: References of the images. By default those that the inventory's tiers and applications name.

@@ -14,20 +14,16 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - Each host keeps a journal of what rollouts did on it, and for each temporary change, such as a drained server, how it is undone.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
+  - novacorrente.platform.root
 attributes:
   check_mode:
     support: full
     description: Says what would be undone.
-  diff_mode:
-    support: none
-    description: The result tells it all.
   idempotent:
     support: full
     description: What was undone is not undone again.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   state:
     description:
@@ -45,10 +41,6 @@ options:
     description: Time of the first event that is returned, in seconds since 1970.
     type: float
     default: 0
-  root:
-    description: Directory under which all tiers are stored.
-    type: path
-    default: /srv/platform
 seealso:
   - module: novacorrente.platform.rollout_lock
 """

@@ -18,6 +18,8 @@ description:
   - Buckets, policies and users that are not named are left alone, and no bucket is ever removed.
   - A user's secret key cannot be read back. It is tested by a request that is signed with it, and set where the server refuses that.
   - Runs where the V(minio) library is, usually on the controller by C(delegate_to).
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
@@ -28,10 +30,6 @@ attributes:
   idempotent:
     support: full
     description: Nothing is written where nothing differs.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 requirements:
   - minio >= 7.2 (Python)
 options:

@@ -22,6 +22,8 @@ description:
   - A user's password cannot be read back. It is tested by a login, and set where the server refuses that.
   - Logs in as the servers do among themselves (C(__system), with the key file), directly at each member, so that it works on an empty member, before there
     is a user, and after an administrator's password was lost. Runs on a member, where the key file is.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
@@ -32,10 +34,6 @@ attributes:
   idempotent:
     support: full
     description: Nothing is written where nothing differs.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 requirements:
   - pymongo >= 3.11 (Python; C(python3-pymongo) of the distribution)
 options:

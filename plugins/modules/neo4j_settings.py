@@ -19,6 +19,8 @@ description:
   - Users, constraints and indexes that are not named are left alone.
   - A password cannot be read back. It is tested by a login, and set where the server refuses that.
   - Runs where the V(neo4j) library is, usually on the controller by C(delegate_to).
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
@@ -29,10 +31,6 @@ attributes:
   idempotent:
     support: full
     description: Nothing is written where nothing differs.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 requirements:
   - neo4j >= 5.14 (Python)
 options:

@@ -19,20 +19,14 @@ description:
   - The only member of a cluster is left as it is.
 extends_documentation_fragment:
   - novacorrente.platform.postgresql
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: Names a replica that could become the primary.
-  diff_mode:
-    support: none
-    description: There is nothing to show.
   idempotent:
     support: partial
     description: V(drained) always reports a change, as it renews the drain.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   member:
     description: Name of the member.

@@ -18,6 +18,7 @@ description:
   - No database and no extension is ever dropped. Users that O(users) does not list are left alone.
 extends_documentation_fragment:
   - novacorrente.platform.postgresql
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
@@ -28,10 +29,6 @@ attributes:
   idempotent:
     support: full
     description: Passwords are compared with their stored verifiers.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   config:
     description: Patroni's configuration in etcd. It replaces what is there, except a pause.

@@ -18,6 +18,8 @@ description:
   - If the module is killed during the switch, the members complete it or roll it back by themselves.
 extends_documentation_fragment:
   - novacorrente.platform.postgresql
+  - novacorrente.platform.attributes
+  - novacorrente.platform.root
 attributes:
   check_mode:
     support: partial
@@ -28,10 +30,6 @@ attributes:
   idempotent:
     support: full
     description: A step that is done changes nothing.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   step:
     description:
@@ -54,10 +52,6 @@ options:
     description: The image that the member must be running.
     type: str
     required: true
-  root:
-    description: The directory of all tiers.
-    type: path
-    default: /srv/platform
   pause_timeout:
     description: Seconds for which new queries are held while running transactions end. It tries three times.
     type: float

@@ -18,6 +18,8 @@ description:
   - Credentials reach C(skopeo) in a temporary file of mode 0600, never in its arguments.
 requirements:
   - skopeo (where an image is missing)
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
@@ -28,10 +30,6 @@ attributes:
   idempotent:
     support: full
     description: An image whose manifest the registry holds is not copied.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   registry:
     description: Host and port of the registry.

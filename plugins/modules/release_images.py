@@ -14,25 +14,16 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - Reads the records of the releases. The engine is not asked, so a job that does not run at the moment is included.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
+  - novacorrente.platform.root
 attributes:
   check_mode:
     support: full
     description: It only reads.
-  diff_mode:
-    support: none
-    description: The result tells it all.
   idempotent:
     support: full
     description: It only reads.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
-options:
-  root:
-    description: Directory of all tiers.
-    type: path
-    default: /srv/platform
 """
 
 EXAMPLES = r"""

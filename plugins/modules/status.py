@@ -16,20 +16,16 @@ description:
   - Reads for each tier on a host which release is current, how its containers are, and how many days its certificate has left. One
     module execution for all tiers.
   - It tells what the host itself can see. Whether a cluster is healthy is for the gates to say, such as M(novacorrente.platform.redis_gate).
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
+  - novacorrente.platform.root
 attributes:
   check_mode:
     support: full
     description: Nothing is changed, in check mode too.
-  diff_mode:
-    support: none
-    description: There is nothing to show.
   idempotent:
     support: full
     description: Nothing is changed.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 requirements:
   - Docker Engine on the host
   - openssl on the host, for the days that certificates have left
@@ -39,10 +35,6 @@ options:
     type: list
     elements: str
     required: true
-  root:
-    description: Directory under which all tiers are stored.
-    type: path
-    default: /srv/platform
   backups:
     description: Directory in which a backup host writes down its backups. It need not exist.
     type: path

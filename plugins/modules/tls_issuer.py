@@ -15,20 +15,15 @@ author:
 description:
   - Begins a TLS connection to each port, as a client that trusts O(ca_certificate) alone, and fails where a server's certificate verifies.
   - Asked before a CA is no longer trusted (C(playbooks/ca_rotation.yml)). Files say what a server should show, this says what it does.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: Nothing is changed, in check mode too.
-  diff_mode:
-    support: none
-    description: There is nothing to show.
   idempotent:
     support: full
     description: Nothing is changed.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   address:
     description: Address of the servers.
