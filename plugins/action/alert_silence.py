@@ -47,7 +47,6 @@ def silence(args: dict[str, t.Any], now: float) -> dict[str, t.Any]:
 class ActionModule(ActionBase):
     """Asks Alertmanager in the process of the controller; no module is executed."""
 
-    TRANSFERS_FILES = False
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:

@@ -29,7 +29,6 @@ ARGUMENTS = {
 class ActionModule(ActionBase):
     """Takes a rotation a phase on, in the process of the controller; no module is executed."""
 
-    TRANSFERS_FILES = False
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:

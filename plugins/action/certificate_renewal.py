@@ -99,8 +99,6 @@ def earlier_certificate(path: str, passphrase: str) -> Values | None:
 class ActionModule(CachedModuleAction):
     """Asks the host which series lack successors, and signs only those."""
 
-    TRANSFERS_FILES = False
-
     def run(self, tmp: str | None = None, task_vars: Values | None = None) -> Values:
         result = super().run(tmp, task_vars)
         _unused, args = self.validate_argument_spec(argument_spec=ARGUMENTS)

@@ -12,7 +12,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.exclus
 
 
 class ActionModule(ActionBase):
-    TRANSFERS_FILES = False
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:

@@ -30,7 +30,6 @@ ARGUMENTS = {
 class ActionModule(ActionBase):
     """Writes the lock file of an inventory on the controller."""
 
-    TRANSFERS_FILES = False
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:

@@ -59,7 +59,6 @@ def check_signatures(signatures: t.Sequence[t.Mapping[str, t.Any]]) -> None:
 class ActionModule(ActionBase):
     """Scans on the controller; no module is executed."""
 
-    TRANSFERS_FILES = False
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:

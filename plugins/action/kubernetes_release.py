@@ -35,7 +35,6 @@ ARGUMENTS = {
 class ActionModule(ActionBase):
     """Works in the controller's process, so no secret becomes an argument of a module."""
 
-    TRANSFERS_FILES = False
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:

@@ -73,7 +73,6 @@ class Due(t.NamedTuple):
 class ActionModule(ActionBase):
     """Checks and issues certificates in the process of the controller; no module is executed."""
 
-    TRANSFERS_FILES = False
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:

@@ -63,7 +63,6 @@ def unknown_answers(variables: t.Iterable[str]) -> list[str]:
 class ActionModule(ActionBase):
     """Writes a project on the controller, and prepares the login on its hosts."""
 
-    TRANSFERS_FILES = False
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:

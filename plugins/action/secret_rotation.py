@@ -36,7 +36,6 @@ RECORD = "_secret_rotation"
 class ActionModule(ActionBase):
     """Takes a rotation one step on, in the process of the controller."""
 
-    TRANSFERS_FILES = False
     _requires_connection = False
     _supports_check_mode = False
 

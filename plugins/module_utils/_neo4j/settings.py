@@ -28,7 +28,6 @@ SET_PASSWORD = "ALTER USER $name SET PASSWORD $password CHANGE NOT REQUIRED"
 # Every user has it, and nobody can lose it (Operations manual, "Manage roles").
 PUBLIC = "PUBLIC"
 UNIQUE = "UNIQUENESS"
-INDEX_TYPES = ("RANGE", "TEXT")
 # What may stand between backticks in a statement. Cypher has no parameters for labels, properties and names of the schema.
 NAME = re.compile(r"[A-Za-z][A-Za-z0-9_]{0,62}")
 
