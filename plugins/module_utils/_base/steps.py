@@ -12,6 +12,10 @@ import dataclasses
 import typing as t
 
 
+class SettingsError(Exception):
+    """Something that keeps the module from doing its work; the text is for the user."""
+
+
 @dataclasses.dataclass(frozen=True)
 class Step:
     """One change: what is done to which thing, as it was, and as it becomes. Never holds a secret."""

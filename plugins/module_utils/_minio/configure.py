@@ -17,7 +17,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.steps import Step, diff
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.steps import SettingsError, Step, diff
 from ansible_collections.novacorrente.platform.plugins.module_utils._minio.settings import (
     CREATE_BUCKET,
     REMOVE_POLICY,
@@ -69,10 +69,6 @@ class Targets(enum.Enum):
     SET = "set-remote-target"
     LIST = "list-remote-targets"
     REMOVE = "remove-remote-target"
-
-
-class SettingsError(Exception):
-    """Something that keeps the module from doing its work; the text is for the user."""
 
 
 class MinioSettings:

@@ -14,7 +14,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.steps import diff
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.steps import SettingsError, diff
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import replica_set
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import settings as core
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.server import (
@@ -52,10 +52,6 @@ NOT_NOW = (10107, 13435, 11602, 189, 91, 109, 308)
 CATCH_UP = 30
 STEPPED_DOWN = 120
 MAJORITY = {"w": "majority", "wtimeout": int(COMMAND_TIMEOUT * 1000)}
-
-
-class SettingsError(Exception):
-    """Something that keeps the module from doing its work; the text is for the user."""
 
 
 class LateError(SettingsError):

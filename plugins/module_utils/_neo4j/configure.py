@@ -13,7 +13,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.absent import absent
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.steps import diff
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.steps import SettingsError, diff
 from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j.settings import (
     SET_PASSWORD,
     SET_USER,
@@ -48,10 +48,6 @@ EXPIRED = "Neo.ClientError.Security.CredentialsExpired"
 COMPONENTS = "CALL dbms.components() YIELD name, edition WHERE name = 'Neo4j Kernel' RETURN edition"
 CONSTRAINTS = "SHOW CONSTRAINTS YIELD name, type, entityType, labelsOrTypes, properties"
 INDEXES = "SHOW INDEXES YIELD name, type, entityType, labelsOrTypes, properties, owningConstraint"
-
-
-class SettingsError(Exception):
-    """Something that keeps the module from doing its work; the text is for the user."""
 
 
 class Neo4jSettings:

@@ -8,8 +8,8 @@ Private to this collection.
 
 from __future__ import annotations
 
-import concurrent.futures
 import dataclasses
+import functools
 import json
 import os
 import re
@@ -19,6 +19,7 @@ import urllib.parse
 import urllib.request
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.https import basic, tls_context
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import Image, parse_image, registry_logins, source_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Presence, check_images, check_presence, digests_of_index
@@ -145,11 +146,7 @@ def _authorization(challenges: t.Iterable[str], login: tuple[str, str] | None, a
 
 def registry_presences(images: t.Iterable[Image], access: RegistryAccess) -> dict[Image, Presence]:
     """Ask for many images at once."""
-    images = list(dict.fromkeys(images))
-    if not images:
-        return {}
-    with concurrent.futures.ThreadPoolExecutor(max_workers=min(8, len(images))) as pool:
-        return dict(zip(images, pool.map(lambda image: registry_presence(image, access), images), strict=True))
+    return together({image: functools.partial(registry_presence, image, access) for image in images}, limit=8)
 
 
 def check_image_sources(findings: Findings, hosts: dict[str, t.Any], tiers: Tiers, online: bool, locked: bool) -> None:
