@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Makes a backup now, in addition to the scheduled ones. No service stops. The run fails if a backup is deferred, for example during a rollout.
 #   ansible-playbook playbooks/backup.yml -i inventories/prod
-#   ansible-playbook playbooks/backup.yml -i inventories/prod -e backup_tier=mongodb
+#   ansible-playbook playbooks/backup.yml -i inventories/prod -e tier=mongodb
 # Options:
-# - `backup_tier`: the tiers to back up, separated by commas. `volumes` stands for those of all applications. Default: all.
+# - `tier`: the tiers to back up, separated by commas. `volumes` stands for those of all applications. Default: all.
+#   `backup_tier` is an alias.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 
@@ -22,7 +23,7 @@
 
     - name: Make the backups
       ansible.builtin.command:
-        argv: "{{ ['platform-backup', 'run'] + (backup_tier | default('') | split(',') | select | list) }}"
+        argv: "{{ ['platform-backup', 'run'] + (backup_tier | default(tier | default(''), true) | split(',') | select | list) }}"
       register: backup_made
       changed_when: true
       async: 86400

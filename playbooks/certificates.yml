@@ -10,35 +10,21 @@
   import_playbook: internal/open.yml
   vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one"}
 
-- name: Issue certificates of the private CA
-  import_playbook: tls.yml
-
-- name: Let the hosts renew their certificates
-  import_playbook: internal/certificate_renewal.yml
-
-- name: Hand its certificate to the registry
-  import_playbook: registry.yml
-  vars: {service_told_later: true}
-
-- name: Hand their certificates to the exporters and Prometheus
-  import_playbook: prometheus.yml
-  vars: {service_told_later: true}
-
-- name: Hand their certificates to the backup hosts
-  import_playbook: backup_host.yml
-  vars: {service_told_later: true}
+- name: Issue certificates, and hand them to the registry and to monitoring
+  import_playbook: internal/hosts.yml
+  vars: &renewal {rollout_renews: true}
 
 # A tier that has to wait, as a single member does until somebody announces its restart, does not keep the others from their certificates.
 - name: Stage the certificates with all members
   import_playbook: internal/prepare.yml
-  vars: &renewal {rollout_renews: true}
+  vars: *renewal
 
 - name: Hand their certificates to the members
   import_playbook: internal/roll.yml
   vars: *renewal
 
-- name: Order the public certificates
-  import_playbook: internal/public_certificates.yml
+- name: Order the public certificates, and hand theirs to the backup hosts
+  import_playbook: internal/finish.yml
   vars: {certificates_required: true}
 
 # They would expire while nobody looks.

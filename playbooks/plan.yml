@@ -27,3 +27,11 @@
 - name: Plan a rollout
   import_playbook: internal/prepare.yml
   vars: {plan_only: true, rollout_only: "{{ tier | default('') }}"}
+
+- name: Report what speaks against the plan
+  hosts: "{{ 'nobody' if lookup('novacorrente.platform.rollout', 'succeeded') else lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  tasks:
+    - name: End with an error
+      ansible.builtin.fail: {msg: "{{ lookup('novacorrente.platform.rollout', 'problems') }}"}
+      run_once: true

@@ -1,21 +1,22 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Rolls back to the last known good release set that differs from what runs. It uses the same gates as a rollout.
-#   ansible-playbook playbooks/rollback.yml -i inventories/prod -e rollback_tier=api
+#   ansible-playbook playbooks/rollback.yml -i inventories/prod -e tier=api
 # The inventory still describes the newer release. Change it before the next `site.yml`.
 #
 # Options:
-# - `rollback_tier`: a tier or an application. Default: the whole platform.
+# - `tier`: a tier or an application. Default: the whole platform.
+#   `rollback_tier` is an alias.
 # - `rollback_failed_only`: with `true`, roll back only if a failed rollout has left a member on a release that has not passed its final gate.
 #
 # The `rollout_*` variables of the role rollout apply, such as `rollout_policy` and `rollout_probe`.
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml
-  vars: {options_no_tier: "the tier to roll back is named by rollback_tier, or none for the whole platform"}
+  vars: {rollout_only: &only "{{ rollback_tier | default(tier | default(''), true) }}"}
 
 - name: Plan the rollback
   import_playbook: internal/recall.yml
-  vars: {rollout_wants: rollback, rollout_only: "{{ rollback_tier | default('') }}"}
+  vars: {rollout_wants: rollback, rollout_only: *only}
 
 - name: Roll the tiers back
   import_playbook: internal/roll.yml

@@ -13,51 +13,31 @@
   import_playbook: internal/open.yml
   vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one"}
 
-- name: Issue certificates
-  import_playbook: tls.yml
-
-- name: Let the hosts renew their certificates
-  import_playbook: internal/certificate_renewal.yml
-
-- name: Find what is unchanged
-  import_playbook: internal/fast_path.yml
-
-- name: Prepare the hosts
-  import_playbook: host.yml
-
-- name: Prepare the container engine
-  import_playbook: docker.yml
-
-- name: Provide the image registry
-  import_playbook: registry.yml
-  vars: {service_told_later: true}
-
-- name: Provide the measurements
-  import_playbook: prometheus.yml
-  vars: {service_told_later: true}
+- name: Provide certificates, the operating system, Docker, the registry and monitoring
+  import_playbook: internal/hosts.yml
 
 - name: Announce the applications that will be removed
   import_playbook: internal/leftovers.yml
 
 - name: Prepare all members and plan the rollout
   import_playbook: internal/prepare.yml
-  vars: {prepare_skips: "{{ fast_path }}"}
 
 - name: Roll the tiers
   import_playbook: internal/roll.yml
 
-- name: Order the public certificates
-  import_playbook: internal/public_certificates.yml
-
 - name: Remove the applications that the inventory no longer has
   import_playbook: internal/remove_apps.yml
 
-- name: Provide the backups
-  import_playbook: backup_host.yml
-  vars: {service_told_later: true}
+- name: Provide the public certificates and the backups
+  import_playbook: internal/finish.yml
 
 - name: Report and release the lock
   import_playbook: internal/close.yml
 
 - name: Record what the run has converged
-  import_playbook: internal/record.yml
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'unrecorded') }}"
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Record the inputs and the state of the host
+      novacorrente.platform.rollout_run: {do: converged}

@@ -1,11 +1,12 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Stops all members of some tiers at once. This is an outage, which lasts until `site.yml` starts them again.
-#   ansible-playbook playbooks/stop.yml -i inventories/prod -e stop_tier=neo4j -e stop_confirm=<platform_name>
+#   ansible-playbook playbooks/stop.yml -i inventories/prod -e tier=neo4j -e stop_confirm=<platform_name>
 # Use it where members cannot be changed one by one: after their certificates have expired, or for a new root password of MinIO. No gate is asked.
 #
 # Options:
-# - `stop_tier` (required): tiers or applications, separated by commas, or `all`.
+# - `tier` (required): tiers or applications, separated by commas, or `all`.
+#   `stop_tier` is an alias.
 # - `stop_confirm` (required): the value of `platform_name`.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
@@ -15,7 +16,7 @@
   gather_facts: false
   any_errors_fatal: true
   vars:
-    stop_problems: "{{ lookup('novacorrente.platform.teardown', 'stop', tiers=stop_tier | default('')).problems }}"
+    stop_problems: "{{ lookup('novacorrente.platform.teardown', 'stop', tiers=stop_tier | default(tier | default(''), true)).problems }}"
     stop_name: "{{ platform_name | default('novacorrente') }}"
   tasks:
     - name: Refuse unknown tiers and a missing confirmation
@@ -26,6 +27,7 @@
 
 - name: Take the lock of the platform
   import_playbook: internal/open.yml
+  vars: {options_several_tiers: true}
 
 - name: Stop the tiers
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
@@ -38,7 +40,7 @@
         - name: Stop the members
           ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: stop.yml}
           vars:
-            stop_members: "{{ lookup('novacorrente.platform.teardown', 'stop', tiers=stop_tier).tiers }}"
+            stop_members: "{{ lookup('novacorrente.platform.teardown', 'stop', tiers=stop_tier | default(tier | default(''), true)).tiers }}"
       rescue:
         - name: Note the failure
           ansible.builtin.set_fact:

@@ -11,7 +11,7 @@
 
 - name: Prepare the members and plan the rollout
   import_playbook: internal/prepare.yml
-  vars: {prepare_locked: true, rollout_only: "{{ tier | default('') }}"}
+  vars: {rollout_only: "{{ tier | default('') }}"}
 
 - name: Roll the tier
   import_playbook: internal/roll.yml

@@ -12,8 +12,6 @@
   gather_facts: false
   any_errors_fatal: true
   tags: [always]
-  vars:
-    __validate_me: "{{ validate_checked.hosts[inventory_hostname] | default({}) }}"
   tasks:
     - name: Check the inventory
       novacorrente.platform.validate:
@@ -24,22 +22,7 @@
 
     - name: Ask the hosts
       novacorrente.platform.preflight:
-        # A host without a tier is asked for one thing only: whether it still runs one.
-        address: "{{ __validate_me.address | default(omit) }}"
-        ports: "{{ __validate_me.ports | default([]) }}"
-        tiers: "{{ __validate_me.tiers | default(group_names) }}"
-        stoppable: "{{ validate_checked.stoppable }}"
-        root: "{{ __validate_me.root | default(omit) }}"
-        directories: "{{ [__validate_me.root, docker_daemon_options['data-root'] | default('/var/lib/docker')] if __validate_me else [] }}"
-        min_disk_gib: "{{ __validate_me.disk_gib | default(omit) }}"
-        min_inodes: "{{ __validate_me.inodes | default(omit) }}"
-        min_memory_mib: "{{ __validate_me.memory_mib | default(omit) }}"
-        memory_limits: "{{ __validate_me.memory | default(omit) }}"
-        recorded_cpus: "{{ platform_host_cpus | default(0) | int }}"
-        recorded_memory_mib: "{{ platform_host_memory_mib | default(0) | int }}"
-        clock_tolerance: "{{ __validate_me.clock_tolerance | default(omit) }}"
-        engine: "{{ docker_engine | default(omit) }}"
-        connection: "{{ __validate_me.connection | default(omit) }}"
+        from_inventory: true
         drift: "{{ rollout_only is not defined }}"
       become: true
       register: validate_asked

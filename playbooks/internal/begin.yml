@@ -20,6 +20,5 @@
       when: lookup('novacorrente.platform.state', 'fact cache')
 
     - name: Load the CA from the hosts
-      ansible.builtin.include_role: {name: novacorrente.platform.tls, tasks_from: state_load.yml, rolespec_validate: false}
-      run_once: true
+      ansible.builtin.import_tasks: ../../roles/tls/tasks/state_load.yml
       when: platform_state_hosts | default([]) | length > 0 and not begin_offline | default(false)

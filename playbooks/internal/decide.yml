@@ -17,10 +17,9 @@
 - name: Plan the rollout
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
-  any_errors_fatal: true
   tasks:
     - name: Show who changes, in which order, and why
-      novacorrente.platform.rollout_step: {do: plan, file: "{{ plan_file | default('') }}"}
+      novacorrente.platform.rollout_run: {do: plan, file: "{{ plan_file | default('') }}"}
       register: rollout
       run_once: true
 
@@ -30,7 +29,6 @@
   become: true
   ignore_unreachable: true
   strategy: ansible.builtin.free
-  vars_files: [../../roles/rollout/vars/main.yml]
   tasks:
     - name: Make a dry run of the member's turn
       ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: turn.yml, rolespec_validate: false}
@@ -44,29 +42,16 @@
           when: inventory_hostname == lookup('novacorrente.platform.rollout', 'prober')
       rescue:
         - name: Abort the rollout if the probe did not start
-          novacorrente.platform.rollout_step:
-            do: record
+          novacorrente.platform.rollout_run:
+            do: rescue
             stops: the probe
-            problem: "The probe did not start, so nothing was rolled: {{ __rollout_cause }}\nFix that, or do without the probe by -e rollout_probe=false."
+            what: The probe did not start, so nothing was rolled
+            advice: Fix that, or do without the probe by -e rollout_probe=false.
 
 - name: Begin the rollout
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') if lookup('novacorrente.platform.rollout', 'announces') else 'nobody' }}"
   gather_facts: false
-  vars:
-    # A real run goes on to close.yml, which releases the lock.
-    begin_fails: "{{ plan_only | default(false) | bool and not lookup('novacorrente.platform.rollout', 'succeeded') }}"
-    begin_notifies: "{{ [platform_alert_webhook_url | default(''), platform_alert_url | default(''), platform_alert_smtp_host | default('')] is any }}"
   tasks:
-    - name: End the play if there is nothing to say
-      ansible.builtin.meta: end_play
-      when: not begin_fails and not (begin_notifies and lookup('novacorrente.platform.rollout', 'begins'))
-
-    - name: End with an error where something speaks against the plan
-      ansible.builtin.fail: {msg: "{{ lookup('novacorrente.platform.rollout', 'problems') }}"}
-      when: begin_fails
-      run_once: true
-
     - name: Notify people that a rollout begins
-      ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: notify.yml}
+      novacorrente.platform.rollout_run: {do: announce}
       run_once: true
-      vars: {notify_event: started, notify_text: "{{ rollout.plan.text }}"}

@@ -1,8 +1,9 @@
 ---
-# The beginning of every rollout: one at a time a platform, and nothing left over from a dead one. playbooks/internal/close.yml is its end.
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The beginning of every rollout: one at a time a platform, and nothing left over from a dead one. close.yml is its end.
 # Gives all hosts `rollout`: run, its name; started, in seconds since 1970; keeper, the host that keeps the lock below its directory keeper_root.
-- name: Check the options
-  import_playbook: options.yml
+- name: Begin the run
+  import_playbook: begin.yml
 
 - name: Open the rollout
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
@@ -11,8 +12,12 @@
   tags: [always]
   vars_files: [../vars/keeper.yml]
   tasks:
+    - name: Refuse options that cannot work
+      novacorrente.platform.rollout_run: {do: options}
+      run_once: true
+
     - name: Take the lock of the platform
-      novacorrente.platform.rollout_step: {do: open, root: "{{ lock_root }}", heartbeat: "{{ lock_heartbeat | default(30) }}"}
+      novacorrente.platform.rollout_run: {do: open}
       delegate_to: "{{ lock_keeper }}"
       run_once: true
       register: rollout
@@ -23,30 +28,22 @@
       run_once: true
 
     - name: Add the run to the audit trail
-      ansible.builtin.include_role: {name: novacorrente.platform.logstore, tasks_from: audit.yml, rolespec_validate: false}
-      run_once: true
+      ansible.builtin.import_tasks: ../../roles/logstore/tasks/audit.yml
       when: "'logstore' in lookup('novacorrente.platform.catalog') and not ansible_check_mode"
+
+    - name: Load the CA again, as another run may have changed it
+      ansible.builtin.import_tasks: ../../roles/tls/tasks/state_load.yml
+      when: platform_state_hosts | default([]) | length > 0
 
     - name: Go on if validation has found nothing left open
       ansible.builtin.meta: end_play
       when: lookup('novacorrente.platform.rollout', 'clean')
 
     - name: Undo what a dead rollout left open
-      novacorrente.platform.rollout_step: {do: repair, root: "{{ platform_root | default('/srv/platform') }}"}
+      novacorrente.platform.rollout_run: {do: repair}
 
-    - name: Go on if all was undone
-      ansible.builtin.meta: end_play
-      when: lookup('novacorrente.platform.rollout', 'succeeded')
-
-    # Whoever fixes it runs again, maybe from elsewhere.
-    - name: Release the lock, as something is still open
-      novacorrente.platform.rollout_lock: {state: released, root: "{{ lock_root }}", run: "{{ rollout.run }}"}
+    - name: Release the lock and fail if something is still open
+      novacorrente.platform.rollout_run: {do: abort}
       delegate_to: "{{ lock_keeper }}"
       run_once: true
-
-    - name: End with an error
-      ansible.builtin.fail: {msg: "{{ lookup('novacorrente.platform.rollout', 'problems') }}"}
-      run_once: true
-
-- name: Load the CA from the hosts
-  import_playbook: state_load.yml
+      when: not lookup('novacorrente.platform.rollout', 'succeeded')

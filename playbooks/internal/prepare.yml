@@ -1,13 +1,12 @@
 ---
 # Stages the releases of the tier `rollout_only`, or of all tiers, and plans the rollout. Nothing that runs is touched.
 - name: Check that this run still holds the lock
-  hosts: "{{ 'nobody' if prepare_locked | default(ansible_check_mode or plan_only | default(false) | bool)
-    else lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') if lookup('novacorrente.platform.rollout', 'renews_lock') else 'nobody' }}"
   gather_facts: false
   tasks:
     # Staging forgets what a member would roll back to, and another rollout may need that by now.
     - name: Renew the platform's lock
-      novacorrente.platform.rollout_step: {do: renew}
+      novacorrente.platform.rollout_run: {do: renew}
       delegate_to: "{{ rollout.keeper }}"
       become: true
       run_once: true
@@ -19,15 +18,9 @@
   strategy: ansible.builtin.free
   check_mode: "{{ ansible_check_mode or plan_only | default(false) | bool }}"
   tasks:
-    - name: Take over what the inspection has found of the unchanged tiers
-      ansible.builtin.set_fact:
-        "{{ item.key }}": "{{ item.value }}"  # noqa var-naming[no-jinja]
-      loop: "{{ prepare_skips.staged[inventory_hostname] | default({}) | dict2items }}"
-      loop_control: {label: "{{ item.key }}"}
-
     - name: Stage the releases
       ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: stage.yml, rolespec_validate: false}
-      loop: "{{ lookup('novacorrente.platform.rollout', 'mine') | rejectattr('tier', 'in', prepare_skips.tiers | default([])) }}"
+      loop: "{{ lookup('novacorrente.platform.rollout', 'to_stage') }}"
       loop_control: {loop_var: rollout_do, label: "{{ rollout_do.tier }}"}
 
 - name: Plan the rollout

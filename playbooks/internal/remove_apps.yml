@@ -4,7 +4,6 @@
 - name: Remove applications from clusters
   hosts: "{{ lookup('novacorrente.platform.hosts', 'clusters') if lookup('novacorrente.platform.rollout', 'succeeded') else 'nobody' }}"
   gather_facts: false
-  vars_files: [../../roles/rollout/vars/main.yml]
   tasks:
     - name: Remove the applications that a cluster no longer runs
       when: app_kubernetes_left | default([]) | length > 0
@@ -20,15 +19,13 @@
             app_kubernetes_left: []
       rescue:
         - name: Note what went wrong
-          ansible.builtin.set_fact:
-            rollout_problems: "{{ rollout_problems | default([]) + ['The removal of applications from a cluster: ' ~ __rollout_cause] }}"
+          novacorrente.platform.rollout_run: {do: rescue, what: The removal of applications from a cluster}
 
 - name: Remove applications
   # All managed hosts, as each firewall may have a rule for them, and those that had nothing but these applications.
   hosts: "{{ (remove_managed + remove_hosts) | join(',') if remove_left and lookup('novacorrente.platform.rollout', 'succeeded') else 'nobody' }}"
   gather_facts: false
   become: true
-  vars_files: [../../roles/rollout/vars/main.yml]
   vars:
     # There are no hosts yet while a playbook is read.
     remove_left: "{{ groups['all'] | map('extract', hostvars | default({}), 'app_left') | select('defined') | list }}"
@@ -62,5 +59,4 @@
           ansible.builtin.include_role: {name: novacorrente.platform.host, rolespec_validate: false}
       rescue:
         - name: Note what went wrong
-          ansible.builtin.set_fact:
-            rollout_problems: "{{ rollout_problems | default([]) + ['The removal of applications on ' ~ inventory_hostname ~ ': ' ~ __rollout_cause] }}"
+          novacorrente.platform.rollout_run: {do: rescue, what: "The removal of applications on {{ inventory_hostname }}"}

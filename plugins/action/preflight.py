@@ -10,10 +10,11 @@ import typing as t
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import check_clock
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import check_preflight_result
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import check_preflight_result, wanted_of
 
 # What the connection says of a host that lets its user in, and then takes too long to make him root.
 OVERLOADED = "waiting for privilege escalation"
@@ -31,6 +32,8 @@ class ActionModule(CachedModuleAction):
         task_vars = task_vars or {}
         result = super().run(tmp, task_vars)
         args = dict(self._task.args)
+        if args.pop("from_inventory", False):
+            args = wanted_of(task_vars, Inventory(task_vars, self._templar).value) | args
         host = str(task_vars.get("inventory_hostname", ""))
         connection = dict(args.get("connection") or {})
         tolerance = number(args.get("clock_tolerance"), 5)

@@ -4,26 +4,63 @@
 
 from __future__ import annotations
 
+import json
+import os
 import shlex
-import typing as t
+import subprocess
+import sys
+import time
 
-from ansible.plugins.action import ActionBase
+from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 
-ARGUMENTS = {"argv": {"type": "list", "elements": "str", "required": True}, "stdin": {"type": "str", "default": ""}}
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
+
+PROGRAMS = os.path.join(ROLES, "probe", "files")
 
 
-class ActionModule(ActionBase):
-    """Runs a program through the connection, without the start of a module before it."""
+class ActionModule(RolloutAction):
+    """Runs the programs of the role probe on `probe_host`, without the start of a module before each."""
 
-    TRANSFERS_FILES = False
+    def shell(self, words: list[str], given: Result | None = None) -> str:
+        """Passwords go by standard input, to no file."""
+        command = f"{self._compute_environment_string()} {shlex.join(words)}"
+        try:
+            answer = self._low_level_execute_command(command, in_data=json.dumps(given).encode() if given else None)
+        except AnsibleConnectionFailure:
+            raise AnsibleActionFail(f"{self._task.delegate_to} cannot be reached.") from None
+        if answer["rc"] != 0:
+            raise AnsibleActionFail(answer["stderr"].strip() or f"The program has ended with {answer['rc']}.")
+        return str(answer["stdout"])
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
-        result = super().run(tmp, task_vars)
-        args = self.validate_argument_spec(argument_spec=ARGUMENTS)[1]
+    def program(self, name: str, directory: str) -> list[str]:
+        folder = PROGRAMS if self._task.delegate_to == "localhost" else directory
+        return [self.variables["probe_python"], f"{folder}/{name}"]
+
+    def do_start(self, directory: str, baseline: int) -> Result:
         if self._task.check_mode:
-            return {**result, "skipped": True, "msg": "The program is not run in check mode."}
-        command = f"{self._compute_environment_string()} {shlex.join(args['argv'])}"
-        result.update(self._low_level_execute_command(command, in_data=f"{args['stdin']}\n".encode()), changed=True)
-        if result["rc"] != 0:
-            result.update(failed=True, msg=result["stderr"].strip() or f"The program has ended with {result['rc']}.")
-        return result
+            return {"skipped": True}
+        if self._task.delegate_to != "localhost":
+            self.shell(["mkdir", "-p", directory])
+            for name in ("client.py", "assets.py", "stop.py"):
+                self._transfer_file(f"{PROGRAMS}/{name}", f"{directory}/{name}")
+        config = {**self.variables["__probe_plan"], **self.variables["__probe_systems"], "directory": directory}
+        answer = self.shell([*self.program("client.py", directory), "start"], config | self.variables["__probe_client"])
+        if waiting := [f"{kind} ({cause})" for kind, cause in json.loads(answer)["waiting"].items()]:
+            self._display.display(f"Measured from its first success on: {', '.join(waiting)}.")
+        time.sleep(baseline)
+        return {"changed": True}
+
+    def do_stop(self, directory: str, question: Result) -> Result:
+        """Returns the report."""
+        if self._task.check_mode:
+            return {"skipped": True}
+        self.shell([*self.program("stop.py", directory), directory])
+        if self._task.delegate_to != "localhost":
+            os.makedirs(question["directory"], exist_ok=True)
+            self._connection.fetch_file(f"{directory}/samples.jsonl", f"{question['directory']}/samples.jsonl")
+        words, text = [sys.executable, f"{PROGRAMS}/report.py"], json.dumps(self.variables["__probe_plan"] | question)
+        done = subprocess.run(words, input=text, capture_output=True, text=True, check=False)
+        if done.returncode != 0:
+            raise AnsibleActionFail(done.stderr.strip())
+        return {**json.loads(done.stdout), "changed": True}

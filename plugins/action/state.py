@@ -7,6 +7,8 @@ from __future__ import annotations
 import base64
 import os
 import pathlib
+import re
+import shlex
 import time
 import typing as t
 
@@ -72,7 +74,7 @@ class ActionModule(CachedModuleAction):
         """Notes and returns the host's copy. None stands for no answer."""
         host, arguments = self._args["host"], {"root": self._args["root"], **arguments}
         try:
-            answer = self._execute_module(module_name="novacorrente.platform.state_copy", module_args=arguments, task_vars=self._variables)
+            answer = self._state_copy(arguments) if "content" in arguments else self._read()
         except AnsibleError as error:
             answer = {"msg": str(error)}
         text = answer.get("content")
@@ -80,6 +82,15 @@ class ActionModule(CachedModuleAction):
         run.note("errors", {**errors, host: f"{host}: {str(answer.get('msg')).strip()}"} if text is None else errors)
         run.note("answers", {**(run.recall("answers") or {}), host: text})
         return None if text is None else str(text)
+
+    def _read(self) -> Result:
+        """Every run reads each copy twice, so it starts no module. A login may print other lines."""
+        file = shlex.quote(os.path.join(self._args["root"], ".state", "copy"))
+        command = f'text=; test ! -e {file} || text=$(base64 --wrap=0 {file}) && echo "copy:$text:"'
+        answer = self._low_level_execute_command(command, executable="/bin/sh")
+        if found := re.search(r"copy:([\w+/=]*):", answer["stdout"]):
+            return {"content": base64.b64decode(found[1]).decode("ascii", "replace")}
+        return {"msg": answer["stderr"] + answer["stdout"]}
 
     def _local(self) -> Local:
         if not self._args["passphrase"]:
@@ -133,5 +144,7 @@ class ActionModule(CachedModuleAction):
             files[f"{self._args['run']}/{path.name}"] = base64.b64encode(path.read_bytes()).decode()
         if not files:
             return {}
-        arguments = {"root": self._args["root"], "reports": files}
+        return self._state_copy({"root": self._args["root"], "reports": files})
+
+    def _state_copy(self, arguments: Result) -> Result:
         return dict(self._execute_module(module_name="novacorrente.platform.state_copy", module_args=arguments, task_vars=self._variables))

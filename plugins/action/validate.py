@@ -7,6 +7,7 @@ from __future__ import annotations
 import datetime
 import functools
 import os
+import time
 import typing as t
 
 from ansible import constants as C
@@ -14,9 +15,10 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tunnel import divert
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import pinned
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ssh
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import inventory_files, unparsed_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import inventory_files, run_directory, unparsed_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.local_files import is_time_zone
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain, texts
@@ -190,8 +192,11 @@ class ActionModule(ActionBase):
             tries = {host: values.get("host_ssh_max_auth_tries") for host, values in hosts.items()}
             check_agent_keys(findings, tries, ssh.agent_keys(), lambda host: ssh.offers_all_keys(shared[host]))
         # A run of one tier has no fast path.
-        if online and not asked and "rollout_only" not in task_vars:
-            self._inputs = fingerprints.inputs(catalog, groups, {view.name: resolver.all_values(view) for view in views})
+        if online and not asked and "rollout_only" not in task_vars and not misfits:
+            unknown_values = dict.fromkeys(resolver.overridden(task_vars), fingerprints.UNKNOWN)
+            resolved = {view.name: resolver.all_values(view) | unknown_values for view in views}
+            pin = functools.partial(pinned, folder=run_directory())
+            self._inputs = fingerprints.inputs(catalog, groups, resolved, pin, time.time())
         shown = {view.name: host_summary(view, tiers) for view in views}
         for each in views:
             own = [name for name, entry in each.tiers.items() if not entry["remote"]]

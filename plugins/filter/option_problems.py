@@ -68,8 +68,6 @@ _value:
 
 import typing as t
 
-from ansible.plugins.lookup.inventory_hostnames import LookupModule
-
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import playbook_options
 
 
@@ -82,10 +80,7 @@ def option_problems(
     needed: t.Sequence[str] = (),
     left_out: t.Sequence[str] = (),
 ) -> list[str]:
-    def matches(pattern: str) -> bool:
-        return bool(LookupModule().run([pattern], variables={"groups": groups}))
-
-    return playbook_options.problems(given, accepted, hosts, clear, needed, left_out, matches)
+    return playbook_options.problems(given, accepted, hosts, clear, needed, left_out, playbook_options.matcher(groups))
 
 
 class FilterModule:

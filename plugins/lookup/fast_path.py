@@ -33,27 +33,13 @@ _list:
 
 import typing as t
 
-from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SYSTEM
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import left_out
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import host_inputs, skipped
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
 
 
 class LookupModule(LookupBase):
     """See DOCUMENTATION."""
 
     def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[t.Any]:
-        variables = variables or {}
-        value, catalog = Inventory(variables, self._templar).value, catalog_of(variables, self._templar)
-        checked = value("validate_checked", {})
-        hosts = checked.get("hosts", {}) if boolean(value("platform_fast_path", True), strict=False) and not left_out(variables) else {}
-        wanted = {host: host_inputs(checked["inputs"], catalog, host, str(told["pki"])) for host, told in hosts.items()}
-        seen = {host: plain(variables["hostvars"][host].get("validate_asked", {}).get("unchanged", {})) for host in hosts}
-        found = skipped(catalog, wanted, seen, value("platform_restart", ""))
-        left = {host: {SYSTEM if host in found["systems"] else "", *found["tiers"]} for host in hosts}
-        staged = {host: {f"{tier}_release": seen[host][tier]["staged"] for tier in found["tiers"] if tier in wanted[host]} for host in hosts}
-        return [{**found, "staged": staged, "record": {host: parts for host, parts in wanted.items() if parts.keys() - left[host]}}]
+        return [vars(Inputs(variables or {}, self._templar).unchanged())]

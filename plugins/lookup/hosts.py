@@ -54,6 +54,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import check_size, with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.tunnel_routes import environment_of, routes_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.preload import preload
 
 TERMS = ("names", "managed", "others", "changed", "changed names", "unrecorded", "clusters", "all", "none", "tunnel", "tunnel environment")
@@ -70,7 +71,7 @@ class LookupModule(LookupBase):
             # A playbook is being read.
             return [[] if terms[0].endswith("names") else "all"]
         check_size(variables)
-        preload()
+        preload(self._loader)
         if terms[0] in ("all", "none"):
             return ["all" if terms[0] == "all" else "nobody"]
         if terms[0].startswith("tunnel"):
@@ -85,14 +86,13 @@ class LookupModule(LookupBase):
             given = managed and Inventory(with_hostvars(variables, self._loader), self._templar).value("platform_kubernetes", {})
             return [managed[0] if given and not variables.get("ansible_limit") else "nobody"]
         others = sorted(set(everybody).difference(managed))
-        first = variables["hostvars"][managed[0]] if "hostvars" in variables and managed and terms[0] in ("changed", "changed names", "unrecorded") else {}
-        fast = first.get("fast_path", {})
+        fast = record.read().unchanged
         answers = {
             "names": managed,
             "managed": ",!".join(["all", *others]),
             "others": ",".join(others) or "nobody",
-            "changed": ",!".join(["all", *others, *fast.get("systems", ())]),
-            "changed names": [host for host in managed if host not in fast.get("systems", ())],
-            "unrecorded": ",".join(fast.get("record", ())) or "nobody",
+            "changed": ",!".join(["all", *others, *fast.systems]),
+            "changed names": [host for host in managed if host not in fast.systems],
+            "unrecorded": ",".join(fast.record) or "nobody",
         }
         return [answers[terms[0]]]

@@ -38,6 +38,7 @@ _list:
 """
 
 import dataclasses
+import time
 import typing as t
 
 from ansible.errors import AnsibleLookupError
@@ -45,12 +46,16 @@ from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import PREFLIGHT
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT, NEW
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import on_host
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import notifications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, maintenance, members, outcome, rollback, steps, tasks, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Turn, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.parallel import Round
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import selected
+
+# A lock that was taken this recently needs no renewal.
+FRESH_SECONDS = 2
 
 
 class Questions(Inputs):
@@ -74,10 +79,6 @@ class Questions(Inputs):
         }
         return [[turn] for turn in walks[of](self.run)] if self.run.facts else []
 
-    def ask_all_tiers(self) -> list[str]:
-        """Also those that the run is not about."""
-        return list(selected(self.catalog))
-
     def ask_members(self) -> dict[str, list[str]]:
         return {tier: entry["hosts"] for tier, entry in self.tiers.items()}
 
@@ -90,15 +91,31 @@ class Questions(Inputs):
 
     def ask_clean(self) -> bool:
         """Whether it is known that no dead rollout has left anything open."""
-        left = {host: self.run.facts[host].get("validate_asked", {}).get("left_open") for host in self.managed}
-        unasked = [host for host in self.concerned if host in left and left[host] is None]
-        return not (self.variables["rollout"]["taken_over"] or unasked or any(left.values()))
+        return all(self.left_open(host) is False for host in self.managed)
+
+    def ask_with_standby(self, hosts: t.Sequence[str]) -> str:
+        return self.with_standby(hosts) if hosts else "nobody"
+
+    def ask_services_unchanged(self) -> bool:
+        return self.run.record.unchanged.services
+
+    def ask_renews_lock(self) -> bool:
+        is_old = time.time() - self.run.record.locked > FRESH_SECONDS
+        return is_old and not self.run.dry and self.ask_staging() != "nobody"
 
     def ask_staging(self) -> str:
-        return self.with_standby({host for entry in self.tiers.values() for host in entry["hosts"]})
+        hosts: list[str] = []
+        for tier, entry in self.tiers.items():
+            hosts += [] if tier in self.run.record.unchanged.tiers else entry["hosts"]
+        return self.ask_with_standby(hosts)
+
+    def ask_to_stage(self) -> list[Values]:
+        return [step for step in self.ask_mine() if step["tier"] not in self.run.record.unchanged.tiers]
 
     def ask_closing(self) -> str:
         """The hosts that have records to give or to keep."""
+        if not self.run.outcomes and not self.run.record.prober:
+            return "nobody"
         witnesses = self.run.witnesses() if self.run.record.prober else []
         return self.with_standby({*self.concerned, *witnesses, *self.groups.get("backup", ())})
 
@@ -158,9 +175,10 @@ class Questions(Inputs):
         releases = {self.host: self.variables["rollout_switched"], **{host: hostvars[host].get(f"{prefix}_release") or {} for host in compared}}
         return [{"name": host, "label": "-".join(filter(None, [host, told.get("slot")]))} for host, told in releases.items()]
 
-    def ask_begins(self) -> bool:
-        """Whether members are about to change."""
-        return bool(self.run.plan["changes"]) and not self.run.dry and not self.run.stopped()
+    def ask_announces(self) -> bool:
+        """Whether members are about to change, and somebody is to be notified."""
+        begins = self.run.plan["changes"] and not self.run.dry and not self.run.stopped()
+        return bool(begins and notifications.channels(self.run.facts[self.managed[0]]))
 
     def ask_succeeded(self) -> bool:
         return self.run.succeeded()
@@ -168,11 +186,10 @@ class Questions(Inputs):
     def ask_problems(self) -> list[str]:
         return self.run.problems()
 
-    def ask_worked(self) -> bool:
-        return bool(self.run.outcomes)
-
-    def ask_passed_in_clusters(self) -> list[str]:
-        return [tier for tier in self.run.passed(self.host) if self.catalog[tier]["remote"]]
+    def ask_escrows(self) -> bool:
+        """Whether the run has changed something, and the platform has an escrow."""
+        hosts = self.groups.get("backup", ()) if self.run.outcomes else ()
+        return any(self.run.facts[host].get("backup_escrow_recipient") for host in hosts)
 
     def ask_remote(self) -> dict[str, list[str]]:
         """The run's tiers that run on no host, by the host that stands for them."""
@@ -221,7 +238,8 @@ class LookupModule(LookupBase):
     """See DOCUMENTATION."""
 
     def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[t.Any]:
-        ask = getattr(Questions(variables or {}, self._templar), f"ask_{terms[0]}", None) if len(terms) == 1 else None
+        given = with_hostvars(variables, self._loader) if variables and "groups" in variables else variables or {}
+        ask = getattr(Questions(given, self._templar), f"ask_{terms[0]}", None) if len(terms) == 1 else None
         if ask is None:
             raise AnsibleLookupError(f"rollout: the question is {terms!r}; accepted is one question, such as succeeded or problems.")
         return [ask(**kwargs)]

@@ -113,6 +113,11 @@ options:
     description: How the host is reached (C(ansible_host), C(ansible_user), C(ansible_port)), for the message when it cannot be.
     type: dict
     default: {}
+  from_inventory:
+    description: Take the other options from the result of M(novacorrente.platform.validate), registered as C(validate_checked).
+    type: bool
+    default: false
+    version_added: 0.3.0
   drift:
     description: Whether the host's files, services and releases are compared with what the last run has recorded.
     type: bool
@@ -301,6 +306,7 @@ def main() -> None:
             "recorded_memory_mib": {"type": "int", "default": 0},
             "clock_tolerance": {"type": "float", "default": 5},
             "connection": {"type": "dict", "default": {}},
+            "from_inventory": {"type": "bool", "default": False},
             "drift": {"type": "bool", "default": True},
             "engine": {"type": "str", "default": "distribution"},
             "supported": {

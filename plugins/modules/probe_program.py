@@ -8,12 +8,12 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 ---
 module: probe_program
-short_description: Run one of the probe's programs
+short_description: Start or stop the probe
 version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:
-  - Private to the role C(novacorrente.platform.probe), and may change. Other playbooks use M(ansible.builtin.command), which takes longer to start.
+  - Private to the role C(novacorrente.platform.probe), and may change.
 attributes:
   check_mode:
     support: none
@@ -22,26 +22,20 @@ attributes:
     support: none
     description: There is nothing to compare.
 options:
-  argv:
-    description: The program and its arguments.
-    type: list
-    elements: str
-    required: true
-  stdin:
-    description: Its standard input.
+  do:
+    description: V(start) or V(stop). Further options depend on it.
     type: str
-    default: ""
+    required: true
 """
 
 EXAMPLES = r"""
-- name: End the client
-  novacorrente.platform.probe_program:
-    argv: [python3, stop.py, reports]
+- name: Start the probe
+  novacorrente.platform.probe_program: {do: start, directory: reports, baseline: 0}
 """
 
 RETURN = r"""
-stdout:
-  description: What the program has printed.
-  returned: when it has run
-  type: str
+ok:
+  description: Whether the requests stayed within their budget.
+  returned: for V(stop)
+  type: bool
 """

@@ -13,8 +13,8 @@ version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:
-  - The steps of C(playbooks/internal/state_load.yml) and C(state_save.yml). They keep an encrypted copy of the CA and the record of verified backups on hosts.
-  - Runs on the controller, in Ansible's own process. V(fetch) and V(store) run M(novacorrente.platform.state_copy) on the host that the task is delegated to.
+  - The steps of the role C(tls) that keep an encrypted copy of the CA and the record of verified backups on hosts.
+  - Runs on the controller, in Ansible's own process. V(fetch), V(store) and V(report) reach the host that the task is delegated to.
 attributes:
   check_mode:
     support: full

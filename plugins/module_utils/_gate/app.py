@@ -13,6 +13,7 @@ from __future__ import annotations
 import dataclasses
 import functools
 import json
+import subprocess
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import https
@@ -35,8 +36,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contra
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.http import PASSING_STATUS
 
 READY = "/.platform/ready"
-BUSYBOX = "/.platform/busybox"
-SHOW_PAGES = f"echo show table app | {BUSYBOX} nc 127.0.0.1 8406"
+ADMIN_SOCKET = ("/usr/bin/busybox", "nc", "127.0.0.1", "8406")
+SHOW_PAGES = b"show table app\n"
 # HAProxy's words for the result of a check: https://docs.haproxy.org/3.0/management.html#9.1
 STATUS, NOT_HTTP = "L7STS", "L7RSP"
 # Seconds for which a healthy application may still answer its pages with errors.
@@ -241,6 +242,7 @@ class BesideFetcher:
 
     def __init__(self, member: Fetcher, old: https.Client, projects: tuple[str, str]) -> None:
         self.member, self.old, self.projects = member, old, projects
+        self.processes: dict[str, str] = {}
 
     def fetch(self) -> Snapshot:
         seen = self.member.fetch()
@@ -249,11 +251,16 @@ class BesideFetcher:
         return dataclasses.replace(seen, own=own, beside=self.with_pages(proxy_of(self.old.get(READY)), self.projects[1]))
 
     def with_pages(self, proxy: Proxy, project: str) -> Proxy:
-        """Paths can be private, so the proxy shows them only inside its container."""
+        """Paths can be private, so the proxy shows them only on its own loopback. `docker exec` would take longer."""
         if proxy.error:
             return proxy
         try:
-            _code, out, _err = self.member.engine.call("exec", f"{project}-proxy-1", BUSYBOX, "sh", "-c", SHOW_PAGES)
-        except EngineError:
+            if project not in self.processes:
+                found = self.member.engine.call("inspect", "--format", "{{.State.Pid}}", f"{project}-proxy-1")
+                self.processes[project] = found.out.strip()
+            words = ["nsenter", "--net", "--target", self.processes[project], *ADMIN_SOCKET]
+            done = subprocess.run(words, input=SHOW_PAGES, capture_output=True, timeout=container.TIMEOUT, check=True)
+        except (EngineError, OSError, subprocess.SubprocessError):
+            self.processes.pop(project, None)
             return proxy
-        return dataclasses.replace(proxy, by_page=pages.parse(out))
+        return dataclasses.replace(proxy, by_page=pages.parse(done.stdout.decode("utf-8", "replace")))

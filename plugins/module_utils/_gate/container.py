@@ -349,7 +349,9 @@ class Fetcher:
         return list(json.loads(out))
 
     def digests_of(self, image: str) -> tuple[str, ...] | None:
-        """Digests of an image: its own, and those of the manifests that it was pulled by."""
+        """Digests of an image: its own, and those of the manifests that it was pulled by. They matter only beside ``images``."""
+        if not self.images:
+            return ()
         if image not in self.digests:
             found = self.inspect(["image", "inspect"], [image])
             if not found:

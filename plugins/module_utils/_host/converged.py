@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which parts of this host are as the last successful run left them. A part is the system, or the member of a tier.
+"""Which parts of this host are as the last successful run left them. A part is the system, the services, or the member of a tier.
 
 The record has for each part a fingerprint of its inputs, made by the controller, and one of its live state, made here.
 
@@ -15,11 +15,12 @@ import json
 import os
 import pwd
 import subprocess
+import time
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import with_first
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import series_path, with_first
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import STATE, Manifests, digest_of, path_state
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
     TreeError,
@@ -31,6 +32,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
     tree_id,
     write_file,
 )
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import recorded_problems, state_path
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_users import read_json
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.configuration import LoadedConfiguration, release_name
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.data_directories import DataDirectories
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.engine import Engine
@@ -38,8 +41,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.liv
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT, Seen, Wanted, compare
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
-# No tier can have this name.
-SYSTEM = "the system"
+# No tier can have these names.
+SYSTEM, SERVICES = "the system", "the services"
 FACT = "/etc/ansible/facts.d/platform.fact"
 Part = t.Dict[str, t.Any]
 
@@ -65,6 +68,13 @@ class Converged:
         keys = [os.path.join(user.pw_dir, ".ssh", "authorized_keys") for user in pwd.getpwall()]
         files = {path: path_state(path) for path in ["/etc/passwd", os.path.realpath("/etc/os-release"), *keys]}
         return {"state": digest_of([fact, self.trees, files]), "tiers": fact["tiers"], "apps": list(fact["apps"]), "jobs": fact["jobs"]}
+
+    def services(self) -> Part | None:
+        """Their files and units belong to the system, which leaves the renewal of certificates."""
+        if recorded_problems(time.time()) or read_json(state_path("report.json")).get("notes"):
+            return None
+        settings = read_json(state_path("settings.json"))
+        return {"state": digest_of([settings, [os.path.exists(series_path(name)) for name in settings["series"]]])}
 
     def member(self, tier: str) -> Part | None:
         """With what staging would report. None unless the member runs its last known good release, whole and healthy."""
@@ -92,6 +102,8 @@ class Converged:
 
     def part(self, name: str) -> Part | None:
         try:
+            if name == SERVICES:
+                return self.services()
             return self.system() if name == SYSTEM else self.member(name)
         except (TreeError, OSError, ValueError, KeyError):
             # The role's own tasks say what is wrong.

@@ -47,7 +47,9 @@ class Engine:
 
     def containers(self) -> list[Container]:
         """All containers of the member, in either slot."""
-        code, out, err = docker.run("ps", "--all", "--no-trunc", "--filter", f"label={LABEL_TIER}={self.tier}", "--format", "{{json .}}")
+        # For this format the engine would otherwise add up the size of each container's files.
+        options = ["--all", "--no-trunc", "--size=false", "--filter", f"label={LABEL_TIER}={self.tier}"]
+        code, out, err = docker.run("ps", *options, "--format", "{{json .}}")
         if code == 0:
             return parse_containers(out)
         if self.check_mode:

@@ -134,6 +134,14 @@ def resolved(reference: str, folder: str) -> ImageConfig | None:
         return None
 
 
+def pinned(reference: str, folder: str) -> str:
+    """The reference with its digest, if it has one or this run has found it. Otherwise empty."""
+    if "@sha256:" in reference:
+        return reference
+    found = resolved(reference, folder)
+    return found.reference if found else ""
+
+
 def resolve(reference: str, access: Access, folder: str) -> ImageConfig:
     """The same answer for all hosts, also where the tag moves meanwhile. ``folder`` lasts as long as the run, and its processes share it."""
     image = image_of(reference)

@@ -21,12 +21,14 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.calls 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, AppProblem, Unresolved
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.target import cluster_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import MAX_APPLICATIONS, name_faulty_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import MAX_APPLICATIONS, manager_of, name_faulty_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import as_written, loader_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sizes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Source, build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, extra_sources, own_sources, shared_defaults
+
+APP_ROLE = os.path.join(ROLES, "app")
 
 
 class ApplicationError(AnsibleError):
@@ -138,15 +140,25 @@ def with_sizes(catalog: Catalog, inventory: Inventory) -> Catalog:
 
 
 def survey(inventory: Inventory) -> tuple[Catalog, list[AppProblem]]:
-    """The catalog, and what is wrong with the applications as tiers. Raises Problem."""
-    sources = sources_of(inventory)
+    """The catalog, and what is wrong with the applications as tiers. Raises Problem.
+
+    It is kept with Ansible's inventory, which the workers inherit, so callers must not change it.
+    """
+    sources, groups, flag = sources_of(inventory), inventory.groups, inventory.flag
     given = {name: inventory.application(name, SHAPING) for name in inventory.applications()}
     clusters, wrong = clusters_of(inventory)
-    if not given:
-        return with_sizes(build(sources, inventory.groups, inventory.flag), inventory), wrong
-    images, domain = inventory.value("platform_images", {}), inventory.value("platform_domain", "")
-    catalog, misfits = with_applications(sources, given, os.path.join(ROLES, "app"), inventory.groups, images, domain, inventory.flag, clusters)
-    return with_sizes(catalog, inventory), [*wrong, *misfits]
+    images = list(inventory.value("platform_images", {})) if given else []
+    domain = inventory.value("platform_domain", "") if given else ""
+    kept = getattr(manager_of(inventory.variables), "__dict__", {}).setdefault("_platform_catalogs", {})
+    key = repr([[(source.name, source.role) for source in sources], groups, given, clusters, images, domain])
+    if key not in kept:
+        if given:
+            catalog, misfits = with_applications(sources, given, APP_ROLE, groups, images, domain, flag, clusters)
+        else:
+            catalog, misfits = build(sources, groups, flag), []
+        kept[key] = with_sizes(catalog, inventory), misfits
+    catalog, misfits = kept[key]
+    return catalog, [*wrong, *misfits]
 
 
 def catalog_of(variables: t.Mapping[str, t.Any], templar: t.Any) -> Catalog:

@@ -61,7 +61,7 @@ def name_faulty_file(variables: t.Mapping[str, t.Any], loader: t.Any) -> None:
 
 
 def with_hostvars(variables: t.Mapping[str, t.Any], loader: t.Any) -> t.Mapping[str, t.Any]:
-    """Ansible has no `hostvars` for --list-hosts."""
+    """Ansible has no `hostvars` for --list-hosts, and before the first play that has hosts."""
     if "hostvars" in variables:
         return variables
     inventory = InventoryManager(loader, variables.get("ansible_inventory_sources"))

@@ -12,9 +12,38 @@ import re
 import typing as t
 
 from ansible.plugins.filter.core import flatten
+from ansible.plugins.lookup.inventory_hostnames import LookupModule
 
 # What separates patterns of hosts, but for what is in brackets, as in data[0:1].
 SEPARATORS = re.compile(r"[,:!&]+(?![^[]*\])")
+NAMING_TIERS = ("tier", "rollback_tier", "platform_restart")
+CHOICES = {
+    "rollout_policy": ["strict", "no_worse", "forced"],
+    "maintenance_packages": ["none", "docker", "all"],
+    "maintenance_reboot": ["if_needed", "true", "false"],
+}
+# Ansible passes over names in a pattern that it does not know.
+PATTERNS = ("maintenance_hosts", "neo4j_rebuild_member", "gate_from", "gate_target", "remove_host")
+# An empty option was not given, as in a survey of AWX. But one of these would be taken for a no, or for no host.
+NEVER_EMPTY = ("restore_safety_copy", "rollout_probe", "rollout_keeper")
+
+
+def matcher(groups: t.Mapping[str, t.Sequence[str]]) -> t.Callable[[str], bool]:
+    return lambda pattern: bool(LookupModule().run([pattern], variables={"groups": groups}))
+
+
+def refused(given: t.Mapping[str, t.Any], tiers: list[str], left_out: t.Sequence[str]) -> list[str]:
+    """``given`` are the play's variables, with those that playbooks/internal/options.yml describes."""
+    accepted = {**dict.fromkeys(NAMING_TIERS, tiers), **CHOICES}
+    if given.get("options_several_tiers"):
+        del accepted["tier"]
+    needed, missing = given.get("options_needed", ()), left_out if given.get("options_whole") else ()
+    found = problems(given, accepted, PATTERNS, NEVER_EMPTY, needed, missing, matcher(given["groups"]))
+    if "options_no_tier" in given and "tier" in given:
+        found.append(f"tier is {given['tier']}; {given['options_no_tier']}.")
+    elif given.get("rollback_tier") and given.get("tier", given["rollback_tier"]) != given["rollback_tier"]:
+        found.append(f"tier is {given['tier']}, and its alias rollback_tier is {given['rollback_tier']}; give one.")
+    return found
 
 
 def problems(

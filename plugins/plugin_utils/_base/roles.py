@@ -29,9 +29,13 @@ class RoleLoader(Loader):
 RoleLoader.add_multi_constructor("!", lambda loader, tag, node: node.value)
 
 
-@functools.cache
 def read_yaml(path: str) -> t.Any:
     """Read once, so callers must not change the result."""
+    return _read_yaml(os.path.realpath(path))
+
+
+@functools.cache
+def _read_yaml(path: str) -> t.Any:
     with open(path, encoding="utf-8") as stream:
         return yaml.load(stream, Loader=RoleLoader)  # noqa: S506 -- a safe loader
 

@@ -47,6 +47,14 @@ def shared_defaults() -> dict[str, t.Any]:
         return dict(yaml.load(stream, Loader=LOADER))
 
 
+def role_variables(loader: t.Any, path: str, kind: str = "defaults") -> t.Mapping[str, t.Any]:
+    """A role's `defaults` or `vars` as templates. They are the loader's own, since a copy takes longer than most tasks."""
+    file = os.path.join(path, kind, "main.yml")
+    if not os.path.isfile(file):
+        return {}
+    return loader.load_from_file(os.path.realpath(file), cache="all", unsafe=True, trusted_as_template=True) or {}
+
+
 def find_role(role: str) -> tuple[str, str] | None:
     """What include_role takes for a role, and its directory. Roles outside collections go by path: the playbooks are not beside them."""
     parts = role.split(".")

@@ -1,14 +1,11 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Fingerprints of all that decides what a role puts on a host: the collection's files, the variables that the role names, and the certificates.
-
-Private to this collection.
-"""
+"""Fingerprints of all that decides what site.yml puts on a host, and what it can therefore skip."""
 
 from __future__ import annotations
 
-import functools
+import dataclasses
 import hashlib
 import hmac
 import json
@@ -16,23 +13,40 @@ import os
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SYSTEM
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SERVICES, SYSTEM
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import leftovers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE as APP_ROLE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render import list_tree
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import load_role, read_yaml
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Groups, on_host, rolled
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import COLLECTION, ROLES
 
-# The roles that every managed host has.
-SYSTEM_ROLES = ("host", "docker", "prometheus", "healing", "logstore")
-NAME = re.compile(r"[A-Za-z_]\w+")
-# What Python reads of the variables, and so no role names.
-ALWAYS = ("platform_address", "platform_zone", "platform_domain", "platform_root", "platform_registry")
-ACCOUNTS = ("platform_apps", "platform_app_secret", "platform_logins", "platform_other_logins")
-# Paths on the controller, which differ from one AWX job to the next, and what the certificates' own fingerprint covers.
-NEVER = ("platform_pki_dir", "platform_verified_backup", "platform_ca_certificate", "platform_leaf_certificate", "platform_leaf_key")
-# Stands for a value that nobody can tell before the run. A part that names such a variable is never skipped.
+# These only steer a run, name paths on the controller, or have a check of their own.
+IGNORED = re.compile(
+    r"rollout_(?!keeper).*|(probe|image_scan|platform_canary|platform_leaf)_.*|registry_(images|locked|sources)"
+    r"|platform_(restart|fast_path|module_cache|secure_logging|pki_dir|verified_backup|ca_certificate)"
+)
+# The keys of an application that only its own release reads.
+OWN_KEYS = ("image", "env", "secrets", "secret_files", "files", "command", "entrypoint", "before_deploy")
+# Certificates are checked this often in the time between their renewal and their expiry: by default once a day.
+CHECKS_PER_RENEWAL = 30
+# Stands for a value that nobody can tell before the run.
 UNKNOWN = object()
+Values = t.Mapping[str, t.Any]
+
+
+@dataclasses.dataclass
+class Unchanged:
+    """What a run skips: the ``systems`` of hosts, the staging of ``tiers``, and the ``services`` with the certificates.
+
+    By host, ``staged`` has the facts that this staging would set, and ``record`` the fingerprints to store at the end.
+    """
+
+    systems: list[str] = dataclasses.field(default_factory=list)
+    tiers: list[str] = dataclasses.field(default_factory=list)
+    services: bool = False
+    staged: dict[str, dict[str, t.Any]] = dataclasses.field(default_factory=dict)
+    record: dict[str, Values] = dataclasses.field(default_factory=dict)
 
 
 def digest_of_files(paths: t.Iterable[str]) -> str:
@@ -44,24 +58,6 @@ def digest_of_files(paths: t.Iterable[str]) -> str:
     return digest.hexdigest()
 
 
-@functools.cache
-def names_used(role: str) -> frozenset[str]:
-    """The role's options and every word of its files, with those of its dependencies and of the shared private variables that it uses."""
-    path = os.path.join(ROLES, role)
-    loaded = load_role(path)
-    names = set(loaded.options).union(*(names_used(other) for other in loaded.dependencies if other != "platform"))
-    for name in list_tree(path):
-        if name.startswith(("tasks/", "templates/", "vars/", "defaults/")):
-            with open(os.path.join(path, name), encoding="utf-8") as stream:
-                # An option's default is in its resolved value.
-                lines = [line for line in stream if not (name.startswith("defaults/") and line.partition(":")[0] in loaded.options)]
-            names.update(NAME.findall("".join(lines)))
-    shared = {name: str(value) for name, value in read_yaml(os.path.join(ROLES, "platform", "defaults", "main.yml")).items() if name.startswith("__")}
-    while more := {word for name in names & shared.keys() for word in NAME.findall(shared[name])} - names:
-        names |= more
-    return frozenset({*names, *ALWAYS, *(ACCOUNTS if "app_accounts" in names else ())}.difference(NEVER))
-
-
 def with_files(value: t.Any) -> t.Any:
     """An option may name files of the controller by the key `src`."""
     if isinstance(value, list):
@@ -69,49 +65,79 @@ def with_files(value: t.Any) -> t.Any:
     return {**value, "src": digest_of_files([str(value["src"])])} if isinstance(value, dict) and "src" in value else value
 
 
-def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, t.Mapping[str, t.Any]]) -> dict[str, str]:
-    """The fingerprint of each part that can be skipped. ``hosts`` has the resolved variables of all hosts, since a role may read those of any.
+def shared_values(values: Values, tier_images: t.Container[str]) -> dict[str, t.Any]:
+    """A host's variables, without what concerns only one application's release."""
+    found = {name: with_files(values[name]) for name in sorted(values) if not IGNORED.fullmatch(name)}
+    if UNKNOWN in found.values():
+        return found
+    images, apps = dict(found.get("platform_images") or {}), {}
+    for name, entry in (found.get("platform_apps") or {}).items():
+        apps[name] = {key: value for key, value in entry.items() if key not in OWN_KEYS}
+        if name not in tier_images:
+            images.pop(name, None)
+    trusted = digest_of_files([str(values.get("tls_acme_ca_path", ""))])
+    return {**found, "platform_apps": apps, "platform_images": images, "tls_acme_ca_path": trusted}
 
-    Applications and roles from outside are always staged: a tag can move, and such a role can read anything.
+
+def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin: t.Callable[[str], str], now: float) -> dict[str, str]:
+    """The fingerprint of each part that can be skipped, from the resolved variables of all ``hosts``.
+
+    ``pin`` gives an image's digest, if it is known. A role from outside can read anything, so it is never skipped.
     """
-    own = {name: [name] for name, entry in rolled(catalog).items() if entry["role"] == f"{COLLECTION}.{name}" and entry["prefix"] == name}
-    code = digest_of_files(os.path.join(ROLES, os.pardir, folder) for folder in ("plugins", "roles", "playbooks"))
-    outside = digest_of_files(entry["path"] for entry in catalog.values() if not entry["role"].startswith(f"{COLLECTION}."))
-    shared = [code, outside, [{**entry, "path": "", "role": ""} for entry in catalog.values()], groups]
-    ports = {port["variable"] for entry in catalog.values() for port in entry["ports"]}
-    # With a key, the fingerprint is no means to guess a weak password.
-    key = str(next(iter(hosts.values()), {}).get("platform_ca_passphrase")).encode()
-    found = {}
-    for part, roles in {SYSTEM: list(SYSTEM_ROLES), **own}.items():
-        names = ports.union(*map(names_used, roles))
-        if part in catalog and catalog[part]["kind"] == "edge" and any(route["guarded"] for entry in catalog.values() for route in entry["routes"]):
-            # It has the logins of applications.
-            names.update(ACCOUNTS)
-        used = {host: {name: with_files(values[name]) for name in sorted(names & values.keys())} for host, values in hosts.items()}
-        if not any(value is UNKNOWN for values in used.values() for value in values.values()):
-            found[part] = hmac.new(key, json.dumps([shared, used], default=str).encode(), "sha256").hexdigest()
+    tier_images = set().union(*(entry["images"] for entry in catalog.values()))
+    shared = {host: shared_values(values, tier_images) for host, values in hosts.items()}
+    if not hosts or any(UNKNOWN in values.values() for values in shared.values()):
+        return {}
+    first = next(iter(hosts.values()))
+
+    def keyed(*parts: t.Any) -> str:
+        """With a key, a fingerprint is no means to guess a weak password."""
+        key = str(first.get("platform_ca_passphrase")).encode()
+        return hmac.new(key, json.dumps(parts, default=str).encode(), "sha256").hexdigest()
+
+    code = [os.path.join(ROLES, os.pardir, folder) for folder in ("plugins", "roles", "playbooks")]
+    code += [entry["path"] for entry in catalog.values() if not entry["role"].startswith(f"{COLLECTION}.")]
+    entries = [{**entry, "path": "", "role": ""} for entry in catalog.values()]
+    platform = keyed(digest_of_files(code), entries, groups, shared)
+    period = number(first.get("tls_renew_days"), 30) * 86400 / CHECKS_PER_RENEWAL
+    found = {SYSTEM: platform, SERVICES: keyed(platform, now // max(period, 1))}
+    for name, entry in rolled(catalog).items():
+        if entry["role"] == APP_ROLE:
+            own = [hosts[host].get("platform_apps", {}).get(name, {}) for host in entry["hosts"]]
+            digests = [pin(str(app.get("image", ""))) for app in own]
+            if all(digests):
+                found[name] = keyed(platform, own, digests)
+        elif entry["role"] == f"{COLLECTION}.{name}":
+            found[name] = platform
     return found
 
 
 def host_inputs(common: t.Mapping[str, str], catalog: Catalog, host: str, pki: str) -> dict[str, str]:
-    """The fingerprints of one host's parts, once its certificates have been issued."""
-    certificates = digest_of_files([os.path.join(pki, "ca.crt"), os.path.join(pki, "hosts", host), os.path.join(pki, "acme", "platform.pem")])
-    return {part: hashlib.sha256(f"{common[part]} {certificates}".encode()).hexdigest() for part in (SYSTEM, *on_host(catalog, host)) if part in common}
+    """The fingerprints of one host's parts, with its certificates."""
+    certificates = digest_of_files(os.path.join(pki, name) for name in ("ca.crt", f"hosts/{host}", "acme/platform.pem"))
+    parts = [part for part in (SYSTEM, SERVICES, *on_host(catalog, host)) if part in common]
+    return {part: hashlib.sha256(f"{common[part]} {certificates}".encode()).hexdigest() for part in parts}
 
 
-def skipped(catalog: Catalog, wanted: t.Mapping[str, t.Mapping[str, str]], seen: t.Mapping[str, t.Mapping[str, t.Any]], restart: str) -> dict[str, t.Any]:
-    """What a run can leave out: the ``systems`` of hosts, and the staging of ``tiers``. ``wanted`` and ``seen`` have the parts by host.
-
-    A tier is staged on all its hosts or on none. A firewall also depends on what other hosts still run, so all are written while one has something left.
-    """
+def skipped(catalog: Catalog, wanted: t.Mapping[str, Values], seen: t.Mapping[str, Values], restart: str) -> Unchanged:
+    """``wanted`` and ``seen`` have the parts by host. A tier is staged on all its hosts or on none."""
 
     def same(host: str, part: str) -> bool:
-        return part in wanted.get(host, {}) and seen.get(host, {}).get(part, {}).get("inputs") == wanted[host][part]
+        return part in wanted.get(host, {}) and seen[host].get(part, {}).get("inputs") == wanted[host][part]
 
-    facts = {host: seen.get(host, {}).get(SYSTEM) for host in wanted}
-    known = {host: fact for host, fact in facts.items() if fact}
-    left = leftovers(catalog, known) or any(set(fact["tiers"]) - set(on_host(catalog, host)) for host, fact in known.items())
-    return {
-        "systems": [] if left else [host for host in wanted if same(host, SYSTEM)],
-        "tiers": [name for name, entry in rolled(catalog).items() if name != restart and all(same(host, name) for host in entry["hosts"])],
-    }
+    found = Unchanged()
+    # A firewall also depends on what other hosts still run, so all are written while one has something left.
+    known = {host: parts[SYSTEM] for host, parts in seen.items() if SYSTEM in parts}
+    has_left = any(set(fact["tiers"]) - set(on_host(catalog, host)) for host, fact in known.items())
+    if not has_left and not leftovers(catalog, known):
+        found.systems = [host for host in wanted if same(host, SYSTEM)]
+    found.services = bool(wanted) and all(host in found.systems and same(host, SERVICES) for host in wanted)
+    for name, entry in rolled(catalog).items():
+        if name != restart and all(same(host, name) for host in entry["hosts"]):
+            found.tiers.append(name)
+            for host in entry["hosts"]:
+                found.staged.setdefault(host, {})[f"{entry['prefix']}_release"] = seen[host][name]["staged"]
+    for host, parts in wanted.items():
+        if parts and (not found.services or parts.keys() - {SYSTEM, SERVICES, *found.tiers}):
+            found.record[host] = parts
+    return found

@@ -100,6 +100,21 @@ def retire(step: Step, variables: Values) -> Call:
     return Call("release", {"state": "retired", "tier": step.tier, "root": variables["platform_root"]})
 
 
+def silence(step: Step, host: str, variables: Values) -> dict[str, t.Any]:
+    """The options of alert_silence for a member, or for the whole host in a step without a tier."""
+    longest_turn = int(float(variables["rollout_start_deadline"]) + float(variables["rollout_gate_deadline"])) + 300
+    return {
+        "state": step.state,
+        "labels": {"member": host, "tier": step.tier} if step.tier else {"member": host},
+        "seconds": step.seconds or longest_turn,
+        "comment": f"{step.tier} on {host} is changed by rollout {variables.get('rollout', {}).get('run', '')}",
+        "created_by": variables["platform_name"],
+        "username": variables["platform_prometheus_username"],
+        "password": variables["platform_prometheus_password"],
+        "ca_file": f"{variables['platform_pki_dir']}/ca.crt" if variables["groups"].get("prometheus") else None,
+    }
+
+
 def backups(step: Step, host: str, directory: str, seconds: int) -> Call:
     """The mark on the backup host is a file whose time is ten minutes ahead, so a run that dies holds nothing longer.
 

@@ -8,6 +8,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import functools
 import typing as t
@@ -20,6 +21,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses, ipv4
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import left_out
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, managed_hosts
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import fingerprints
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, members, outcome, plan, record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import MAINTENANCE, Plan, Step, Turn, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, concerned, selected
@@ -33,6 +35,9 @@ class Lazy(t.Mapping[str, t.Any]):
 
     def __getitem__(self, name: str) -> t.Any:
         return self.read(name)
+
+    def __contains__(self, name: object) -> bool:
+        return name in self.names
 
     def __iter__(self) -> t.Iterator[str]:
         return iter(self.names)
@@ -66,10 +71,34 @@ class Inputs:
     @functools.cached_property
     def run(self) -> Run:
         # There are no hosts yet while a playbook is read.
-        hostvars = self.raw.get("hostvars")
-        facts = {} if hostvars is None else Lazy(self.groups["all"], hostvars.__getitem__)
+        hostvars, kept = self.raw.get("hostvars"), record.read()
+
+        def facts_of(host: str) -> Values:
+            return collections.ChainMap(kept.unchanged.staged.get(host, {}), self.raw["hostvars"][host])
+
+        facts = {} if hostvars is None else Lazy(self.groups["all"], facts_of)
         dry = self.flag("ansible_check_mode") or self.flag("plan_only")
-        return Run(selected(self.catalog) if facts else {}, facts, record.read(), self.flag("rollout_renews"), dry)
+        return Run(selected(self.catalog) if facts else {}, facts, kept, self.flag("rollout_renews"), dry)
+
+    def unchanged(self) -> fingerprints.Unchanged:
+        """Compares the fingerprints of validation with what it has found on the hosts."""
+        checked, wanted, seen = self.raw.get("validate_checked"), {}, {}
+        if not checked or self.left_out or self.flag("rollout_renews") or not self.flag("platform_fast_path", True):
+            return fingerprints.Unchanged()
+        for host, summary in checked["hosts"].items():
+            wanted[host] = fingerprints.host_inputs(checked["inputs"], self.catalog, host, str(summary["pki"]))
+            seen[host] = self.inspected(host).get("unchanged", {})
+        return fingerprints.skipped(self.catalog, wanted, seen, self.variables.get("platform_restart", ""))
+
+    def inspected(self, host: str) -> Values:
+        """What validation has found on a host. A result has no templates."""
+        return t.cast(Values, self.raw["hostvars"].raw_get(host).get("validate_asked", {}))
+
+    def left_open(self, host: str) -> bool | None:
+        """Whether a dead rollout has left temporary changes there. None if the host has to be asked."""
+        # What validation saw is old if a rollout has died since.
+        left = self.raw["rollout"]["taken_over"] or self.inspected(host).get("left_open")
+        return None if left is None and host in self.concerned else bool(left)
 
     @functools.cached_property
     def reported(self) -> members.Reported:
@@ -91,7 +120,7 @@ class Inputs:
     def concerned(self) -> list[str]:
         return concerned(self.catalog, self.groups, self.variables.get("rollout_only") or "")
 
-    @property
+    @functools.cached_property
     def turn(self) -> Turn:
         return Turn.from_dict(self.variables["rollout_turn"])
 

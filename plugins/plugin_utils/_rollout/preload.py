@@ -14,31 +14,41 @@ import functools
 import gc
 import multiprocessing
 import os
+import typing as t
 
 from ansible.plugins import loader
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import module_cache
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import role_options
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import COLLECTION, ROLES
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import COLLECTION, ROLES, own_sources, role_variables, shared_defaults
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import DEFAULTS
 
-OWN_LOOKUPS = ("app", "app_accounts", "backups", "catalog", "fast_path", "rollout", "state")
-BUILTIN_LOOKUPS = ("env", "file", "first_found", "items", "template", "varnames", "vars")
+COLLECT_AFTER = 100000
+OWN_LOOKUPS = ("app", "app_accounts", "backups", "catalog", "rollout", "state")
+BUILTIN_LOOKUPS = ("config", "env", "file", "first_found", "items", "template", "varnames", "vars")
 
 
 @functools.cache
-def preload() -> None:
+def preload(files: t.Any) -> None:
     """A play's pattern of hosts is the only template that the main process evaluates, so the lookup `hosts` calls this."""
     if multiprocessing.parent_process() is not None:
         return
-    # The last filter by name: the loader reads a collection's files until it finds the one asked for.
-    for name in (f"{COLLECTION}.yaml_text", "ansible.builtin.urlsplit", "community.general.dict_kv"):
+    # A run makes many objects and few cycles, and each collection in a worker copies the pages that it visits.
+    gc.set_threshold(COLLECT_AFTER)
+    for name in (f"{COLLECTION}.yaml_text", "ansible.builtin.urlsplit"):
         loader.filter_loader.get(name)
     loader.test_loader.get("ansible.builtin.url")
     for name in (*(f"{COLLECTION}.{name}" for name in OWN_LOOKUPS), *(f"ansible.builtin.{name}" for name in BUILTIN_LOOKUPS)):
         loader.lookup_loader.get(name, class_only=True)
     for plugins, name in ((loader.connection_loader, "ssh"), (loader.connection_loader, "local"), (loader.become_loader, "sudo"), (loader.shell_loader, "sh")):
         plugins.get(name, class_only=True)
+    for name in ("rollout_lock", "state"):
+        loader.action_loader.get(f"{COLLECTION}.{name}", class_only=True)
     module_cache.version()
+    own_sources()
+    shared_defaults()
+    for role in DEFAULTS:
+        role_variables(files, os.path.join(ROLES, role))
     for role in os.listdir(ROLES):
         role_options(os.path.realpath(os.path.join(ROLES, role)))
     # The collector of a worker then leaves these objects alone, and their memory is not copied.

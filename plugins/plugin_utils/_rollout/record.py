@@ -17,6 +17,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import Unchanged
 
 
 @dataclasses.dataclass
@@ -29,6 +30,8 @@ class Record:
     outcomes: dict[tuple[str, str], str] = dataclasses.field(default_factory=dict)
     # The last answer of each gate that was called without a task file, by tier and host.
     gates: dict[tuple[str, str], dict[str, t.Any]] = dataclasses.field(default_factory=dict)
+    # By host, the ids of its silences by Alertmanager.
+    silences: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)
     problems: list[str] = dataclasses.field(default_factory=list)
     notes: list[str] = dataclasses.field(default_factory=list)
     times: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)
@@ -36,10 +39,18 @@ class Record:
     silent: list[str] = dataclasses.field(default_factory=list)
     # The host in whose name the probe runs.
     prober: str = ""
+    # When the lock was taken.
+    locked: float = 0.0
+    unchanged: Unchanged = dataclasses.field(default_factory=Unchanged)
 
     def apply(self, host: str, event: t.Mapping[str, t.Any]) -> None:
         self.rollout = event.get("rollout", self.rollout)
         self.prober = event.get("prober", self.prober)
+        self.locked = event.get("locked", self.locked)
+        if "unchanged" in event:
+            self.unchanged = Unchanged(**event["unchanged"])
+        if "silences" in event:
+            self.silences[host] = event["silences"]
         if "begins" in event:
             self.begun[host] = tuple(event["begins"])
         if event.get("ends"):

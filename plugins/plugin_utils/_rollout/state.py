@@ -44,7 +44,7 @@ def concerned(catalog: Catalog, groups: Groups, name: str = "") -> list[str]:
 class Run:
     """``facts`` has the variables of all hosts. ``dry`` is a run that changes nothing.
 
-    With ``apart`` a failure concerns its own tier only. The clusters of ``unchanged`` tiers need no turn.
+    With ``apart`` a failure concerns its own tier only.
     """
 
     catalog: Catalog
@@ -52,7 +52,6 @@ class Run:
     record: Record
     apart: bool = False
     dry: bool = False
-    unchanged: t.Collection[str] = ()
 
     @property
     def plan(self) -> Plan:

@@ -12,6 +12,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import parallel, steps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import (
     BACK,
@@ -152,10 +153,12 @@ def forward(run: Run, configures: bool = True, in_parallel: bool = True) -> list
     """All turns of the plan. A dry run only shows what it would configure."""
     if run.stopped() and not (run.apart or run.dry):
         return []
-    own = {}
+    own, unchanged = {}, run.record.unchanged
     for tier in run.plan["tiers"]:
         own[tier] = [] if run.dry else change_turns(run, tier)
-        own[tier] += cluster_turns(run, tier, configures and tier not in run.unchanged)
+        # A job's timer is among the files that the inspection has seen. The users of a database are not.
+        inspected = run.catalog[tier]["role"] == ROLE and unchanged.services and tier in unchanged.tiers
+        own[tier] += cluster_turns(run, tier, configures and not inspected)
     groups = [[tier] for tier in own]
     if in_parallel and not run.apart:
         groups = parallel.independent(run.catalog[tier] for tier in own)

@@ -43,7 +43,7 @@ class VariableChecks:
     def check_variables(self, findings: Findings, views: list[HostView], secrets: set[str]) -> None:
         known = {name for role in self.resolver.roles.values() for name in role.options}
         known |= {row["name"] for entry in self.known.values() for row in entry["validation"]["variables"]}
-        known |= {name for role in self.resolver.roles for name in self.resolver.role_files(role)[0]}
+        known |= {name for role in self.resolver.roles for name in self.resolver.role_files(role)}
         hidden_options = secrets | {name for role in self.resolver.roles.values() for name, spec in role.options.items() if has_nested_secret(spec)}
         # The prefix of a tier that the inventory does not have may be that of the user's own role.
         unused = {role_name(entry) for entry in self.known.values()} - {role for view in views for role in view.roles}
@@ -120,7 +120,7 @@ class VariableChecks:
         hidden = {name for name in reached(own, raw) if name in own or name not in options} - {"platform_apps"}
 
         def resolves(text: str) -> bool:
-            variables = {name: value for role in self.resolver.roles for name, value in self.resolver.role_files(role)[0].items()}
+            variables = {name: value for role in self.resolver.roles for name, value in self.resolver.role_files(role).items()}
             try:
                 self.resolver.templar.copy_with_new_env(available_variables={**variables, **raw}).template(text)
             except Exception as error:  # filters and lookups raise anything

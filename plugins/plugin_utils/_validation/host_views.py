@@ -5,13 +5,13 @@
 
 from __future__ import annotations
 
-import os
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import ApplicationError, Inventory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import Role
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number, plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry, on_host
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import role_variables
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import fingerprints
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import COMMON_ROLES, role_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.resources import memory_of, ports_of
@@ -58,7 +58,6 @@ class Resolver:
         self.shared = SharedValues()
 
     def views(self, catalog: Catalog, variables: dict[str, dict[str, t.Any]], managed: list[str]) -> list[HostView]:
-        trees = {role: self.role_files(role) for role in self.roles}
         views = []
         for name in dict.fromkeys([*(host for entry in catalog.values() for host in entry["hosts"]), *managed]):
             raw = variables[name]
@@ -67,21 +66,16 @@ class Resolver:
                 raw.pop("ansible_facts", None)
             view = HostView(name, raw, on_host(catalog, name))
             for role in COMMON_ROLES:
-                self.resolve(view, role, trees)
+                self.resolve(view, role)
             for entry in view.tiers.values():
-                self.resolve(view, role_name(entry), trees, entry)
+                self.resolve(view, role_name(entry), entry)
             # check_apps names the application and the key, and shows no secret.
             view.problems.pop("platform_apps", None)
             views.append(view)
         return views
 
-    def role_files(self, role: str) -> tuple[dict[str, t.Any], dict[str, t.Any]]:
-        loaded = []
-        for kind in ("defaults", "vars"):
-            path = os.path.join(self.roles[role].path, kind, "main.yml")
-            content = self.loader.load_from_file(path, cache="all", trusted_as_template=True) if os.path.isfile(path) else None
-            loaded.append(content or {})
-        return loaded[0], loaded[1]
+    def role_files(self, role: str, kind: str = "defaults") -> t.Mapping[str, t.Any]:
+        return role_variables(self.loader, self.roles[role].path, kind)
 
     def chain(self, role: str) -> list[str]:
         """A role and those it depends on, these first."""
@@ -90,14 +84,14 @@ class Resolver:
             chain += [item for item in self.chain(dependency) if item not in chain]
         return [*chain, role]
 
-    def resolve(self, view: HostView, role: str, trees: dict[str, tuple[dict[str, t.Any], dict[str, t.Any]]], entry: Entry | None = None) -> None:
+    def resolve(self, view: HostView, role: str, entry: Entry | None = None) -> None:
         variables: dict[str, t.Any] = {}
-        chain = [item for item in dict.fromkeys(["platform", *self.chain(role)]) if item in trees]
+        chain = [item for item in dict.fromkeys(["platform", *self.chain(role)]) if item in self.roles]
         for item in chain:
-            variables.update(trees[item][0])
+            variables.update(self.role_files(item))
         variables.update(view.raw)
         for item in chain:
-            variables.update(trees[item][1])
+            variables.update(self.role_files(item, "vars"))
         variables["tier"] = entry["name"] if entry else role
         # Issued by the run, and dear to open: nothing is checked by them here.
         variables.update((name, "") for name in ISSUED if name not in view.raw)
@@ -122,7 +116,7 @@ class Resolver:
                         view.problems[name] = fault_from_error(str(error), LATER)
 
     def app_view(self, variables: dict[str, t.Any]) -> Inventory:
-        variables = {**self.role_files("platform")[0], **variables}
+        variables = {**self.role_files("platform"), **variables}
         return Inventory(variables, self.templar.copy_with_new_env(available_variables=variables))
 
     def inventory_variables(self, view: HostView) -> set[str]:
@@ -138,13 +132,20 @@ class Resolver:
         """Also what the inventory sets for roles that the host does not run, since a role may read that too."""
         given = {name: view.raw[name] for name in self.inventory_variables(view) - view.values.keys()}
         known = {name for role in self.roles.values() for name in role.options}
-        templar, found = self.app_view(view.raw).templar, {}
+        app, found = self.app_view(view.raw), {}
         for name in sorted(name for name in given if name in known or name.startswith("__") and name != "__platform_catalog"):
             try:
-                found[name] = plain(templar.template(given[name]))
+                found[name] = self.shared.resolve(name, app.variables, lambda value: plain(app.templar.template(value)))
             except Exception:  # filters and lookups raise anything
                 found[name] = fingerprints.UNKNOWN
         return {**found, **view.values}
+
+    def overridden(self, task_vars: t.Mapping[str, t.Any]) -> list[str]:
+        """The options that a playbook sets for this play, so that they are in no host's view."""
+        given, found = task_vars["hostvars"].raw_get(task_vars["inventory_hostname"]), []
+        for role in self.roles.values():
+            found += [name for name in role.options if task_vars.get(name) != given.get(name)]
+        return found
 
 
 def host_summary(view: HostView, tiers: Tiers) -> dict[str, t.Any]:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Values, number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.architecture import check_architecture
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
@@ -76,6 +76,25 @@ def check_preflight_result(findings: Findings, host: str, values: Values, result
             accepted="Python 3.9 or newer",
             fix="Install python3 on the host, or set ansible_python_interpreter.",
         )
+
+
+def wanted_of(variables: t.Mapping[str, t.Any], value: t.Callable[[str, t.Any], t.Any]) -> dict[str, t.Any]:
+    """The options of the module preflight. A host without a tier is only asked whether it still runs one."""
+    checked = variables["validate_checked"]
+    host = checked["hosts"].get(variables["inventory_hostname"])
+    if not host:
+        return {"stoppable": checked["stoppable"], "tiers": variables["group_names"], "directories": []}
+    engine = value("docker_daemon_options", {})
+    images = engine.get("data-root") if isinstance(engine, t.Mapping) else None
+    return {
+        **{name: host[name] for name in ("address", "ports", "tiers", "root", "clock_tolerance", "connection")},
+        **{f"min_{name}": host[name] for name in ("disk_gib", "inodes", "memory_mib")},
+        **{f"recorded_{name}": int(number(value(f"platform_host_{name}", 0), 0)) for name in ("cpus", "memory_mib")},
+        "stoppable": checked["stoppable"],
+        "directories": [host["root"], images or "/var/lib/docker"],
+        "memory_limits": host["memory"],
+        "engine": value("docker_engine", "distribution"),
+    }
 
 
 def with_preflight(checked: dict[str, t.Any], preflight: dict[str, t.Any]) -> tuple[Findings, dict[str, t.Any]]:

@@ -22,4 +22,5 @@
     __minio_app_buckets: "{{ __minio_apps | selectattr('state', 'eq', 'present') | map(attribute='buckets') | flatten | unique
       | reject('in', minio_buckets | map(attribute='name') | list) | list }}"
     ansible_become: false
+    ansible_pipelining: true
     ansible_python_interpreter: "{{ ansible_playbook_python }}"

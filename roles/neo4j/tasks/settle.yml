@@ -25,4 +25,5 @@
       | novacorrente.platform.addresses(hostvars) }}"
     __neo4j_planned: "{{ rollout.plan.tiers.neo4j.members | default({}) }}"
     ansible_become: false
+    ansible_pipelining: true
     ansible_python_interpreter: "{{ ansible_playbook_python }}"

@@ -3,7 +3,13 @@ __probe_plan: "{{ __platform_catalog | novacorrente.platform.probe_plan(rates=pr
 
 # Where the client writes. On another machine than the controller that is a directory of the user's own, from which the samples are fetched.
 __probe_directory: "{{ probe_reports if probe_host == 'localhost' else '.novacorrente-probe/' ~ rollout.run }}"
-__probe_programs: "{{ role_path ~ '/files' if probe_host == 'localhost' else __probe_directory }}"
+__probe_client:
+  url: https://{{ platform_domain }}
+  address: "{{ probe_address }}"
+  tls_name: "{{ __platform_edge_tls_name }}"
+  ca: "{{ platform_ca_certificate }}"
+  patience: "{{ probe_patience | int }}"
+  max_seconds: "{{ probe_max_seconds | int }}"
 
 # How the client reaches each system. The role of a tier says so in templates/probe.yml.j2.
 __probe_systems: "{{ query('ansible.builtin.template', *(__probe_plan.roles | map('regex_replace', '$', '/templates/probe.yml.j2')))

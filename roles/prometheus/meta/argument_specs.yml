@@ -41,6 +41,7 @@ argument_specs:
           pagerduty: {type: str, no_log: true, description: Routing key of an integration of PagerDuty's Events API v2.}
           pagerduty_url: {type: str, description: "Another endpoint of that API, such as that of the EU region."}
           webhook: {type: str, no_log: true, description: URL that gets Alertmanager's JSON.}
+          rollouts: {type: bool, description: Whether it also gets the begin and the result of each rollout. PagerDuty does not.}
           severities:
             type: list
             elements: str

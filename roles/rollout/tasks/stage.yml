@@ -11,5 +11,4 @@
       ansible.builtin.include_role: {name: "{{ rollout_do.role }}", rolespec_validate: false}
   rescue:
     - name: Record that the member is not staged
-      ansible.builtin.set_fact:
-        rollout_problems: "{{ rollout_problems | default([]) + [rollout_do.tier ~ ' on ' ~ inventory_hostname ~ ': ' ~ __rollout_cause] }}"
+      novacorrente.platform.rollout_run: {do: rescue, what: "{{ rollout_do.tier }} on {{ inventory_hostname }}"}

@@ -6,7 +6,7 @@
       ansible.builtin.include_tasks: "{{ rollout_do.file }}"
   rescue:
     - name: Record what is still drained
-      novacorrente.platform.rollout_step: {do: record, problem: "{{ rollout_tier }} on {{ inventory_hostname }} may still be drained: {{ __rollout_cause }}"}
+      novacorrente.platform.rollout_run: {do: rescue, what: "{{ rollout_tier }} on {{ inventory_hostname }} may still be drained"}
 
     - name: Keep the new release
       ansible.builtin.set_fact: {rollout_next: "{{ rollout_next | combine({'revert': false}) }}"}

@@ -144,7 +144,7 @@ def test_one_command_walks_the_steps_and_resumes(tmp_path: pathlib.Path, store: 
         machine.project, {"prod/hosts.yml": {"all": {"children": groups, "vars": {"platform_apps": {"shop": app}}}}, "site.yml": SITE, "password": PASSWORD}
     )
     for name in ("rotate_secrets.yml", "internal/secret_step.yml", "internal/begin.yml"):
-        write_files(machine.project, {name: (REPOSITORY / "playbooks" / name).read_text()})
+        write_files(machine.project, {name: (REPOSITORY / "playbooks" / name).read_text().replace("../../roles", f"{REPOSITORY}/roles")})
     machine.environment.update(ANSIBLE_VAULT_IDENTITY_LIST="platform@password", PLATFORM_VAULT_PASSWORD_FILE=f"{machine.project}/password")
     if store == "sops":
         if not shutil.which("sops"):

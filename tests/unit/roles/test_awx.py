@@ -26,7 +26,6 @@ PLAYBOOKS = REPOSITORY / "playbooks"
 DATA = read_yaml(str(REPOSITORY / "roles/awx/vars/main.yml"))
 TEMPLATES, QUESTIONS = DATA["__awx_templates"], DATA["__awx_questions"]
 SURVEYS = {name: {each["variable"]: each for each in survey(template, QUESTIONS)} for name, template in TEMPLATES.items()}
-OPTIONS = read_yaml(str(PLAYBOOKS / "internal/options.yml"))[-1]["vars"]
 # They need no inventory, or write into its directory, which a job does not keep.
 NOT_FOR_JOBS = {"awx", "images", "init", "lab", "rotate_secrets", "secrets"}
 # Variables that a role or a plugin reads: the file that does, and the text by which a playbook gets there.
@@ -93,7 +92,7 @@ def test_a_survey_asks_for_what_its_playbook_needs(template: str) -> None:
 
 
 def test_the_choices_are_those_that_the_playbooks_accept() -> None:
-    accepted = {name: values for name, values in OPTIONS["options_accepted"].items() if isinstance(values, list)}
+    accepted = dict(playbook_options.CHOICES)
     accepted["gate_phase"] = yaml.safe_load(ModuleDocFragment.DOCUMENTATION)["options"]["phase"]["choices"]
     assert {name: each["choices"] for name, each in QUESTIONS.items() if each.get("choices", ["true", "false"]) != ["true", "false"]} == accepted
     assert all(each["default"] in each["choices"] for each in QUESTIONS.values() if "choices" in each)
@@ -102,8 +101,7 @@ def test_the_choices_are_those_that_the_playbooks_accept() -> None:
 @pytest.mark.parametrize("template", TEMPLATES)
 def test_a_survey_with_only_the_required_answers_is_accepted(template: str) -> None:
     answers = {variable: "redis" if each["required"] else each["default"] for variable, each in SURVEYS[template].items()}
-    accepted = {name: values if isinstance(values, list) else ["redis"] for name, values in OPTIONS["options_accepted"].items()}
-    assert playbook_options.problems(answers, accepted, OPTIONS["options_hosts"], OPTIONS["options_clear"], [], [], lambda _pattern: True) == []
+    assert playbook_options.refused({**answers, "groups": {"all": ["redis"]}}, ["redis"], []) == []
     code = code_of(playbook_of(template))
     assert [variable for variable, answer in answers.items() if answer == "" and f"when: {variable} is defined" in code] == []
 

@@ -69,13 +69,13 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Site:
     def play(hosts: str, task: dict[str, t.Any]) -> dict[str, t.Any]:
         return {"hosts": hosts, "gather_facts": False, "tasks": [task]}
 
-    close = yaml.safe_load((REPOSITORY / "playbooks/internal/close.yml").read_text(encoding="utf-8"))[-1]
-    (records,) = (task for task in close["tasks"] if task.get("when") == "close_keeps_records")
+    close = yaml.safe_load((REPOSITORY / "playbooks/internal/close.yml").read_text(encoding="utf-8"))[0]
+    (records,) = (task for task in close["tasks"] if "escrow" in task["name"])
 
     def closed(*before: dict[str, t.Any]) -> dict[str, t.Any]:
-        return {**close, "become": False, "tasks": [*before, records]}
+        return {**close, "hosts": "all", "become": False, "tasks": [*before, records]}
 
-    outcome = {"novacorrente.platform.rollout_step": {"do": "record", "problem": "It is slow.", "stops": "api"}}
+    outcome = {"novacorrente.platform.rollout_run": {"do": "record", "problem": "It is slow.", "stops": "api"}}
     escrow = {"ansible.builtin.include_role": role}
     look = {"ansible.builtin.raw": f"ls {site.home}/keeper1/escrow > {site.home}/before"}
     plays = [play("backup", escrow), play("keeper1", escrow), closed(), play("keeper1", look), closed(outcome)]

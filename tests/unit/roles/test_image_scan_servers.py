@@ -124,7 +124,7 @@ def test_vulnerable_and_unsigned_images_are_refused_before_any_change(tmp_path, 
     ]
     code, shown = play(tmp_path, registry, "tier", [f"{registry.address}/vulnerable:1"], "-e", "tier=app0")
     assert (code, "TEST-1 / CVE-2099-0001 in example 1.0-1 (CVSS 9.8, fixed in 2.0)" in shown) == (2, True), shown
-    assert "PLAY [Check the options]" not in shown and not (tmp_path / "root").exists()
+    assert "PLAY [Open the rollout]" not in shown and not (tmp_path / "root").exists()
     code, shown = play(tmp_path, registry, "internal/image_gate", map(registry.pinned, IMAGES), image_scan_signatures=signatures)
     found = results(tmp_path)
     assert {name: [problem.split(":")[0][:20] for problem in each["problems"]] for name, each in found.items()} == {

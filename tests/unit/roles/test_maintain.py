@@ -45,19 +45,18 @@ def test_where_a_host_cannot_tell_what_it_waits_for_nothing_is_begun_and_the_run
     text = (REPOSITORY / "playbooks/maintenance.yml").read_text(encoding="utf-8").replace("novacorrente.platform.host_work", "called")
     plays = {play["name"]: play for play in yaml.safe_load(text) if "hosts" in play}
     see, put = (plays[name] for name in ("See what the hosts wait for", "Put the hosts in order"))
-    told = {"msg": "<{{ rollout_problems }}> {{ 'stopped' if lookup('novacorrente.platform.rollout', 'stopped') else 'goes on' }}"}
-    end = {"hosts": "all", "gather_facts": False, "tasks": [{"ansible.builtin.debug": told}]}
-    hosts = {"data1": HERE, "data2": NOWHERE}
+    told = {"msg": "<{{ lookup(asked, 'problems') | sort }}> {{ lookup(asked, 'turns', of='hosts') | length }} turns"}
+    end = {"hosts": "all", "gather_facts": False, "vars": {"asked": "novacorrente.platform.rollout"}, "tasks": [{"ansible.builtin.debug": told}]}
+    hosts = {"data1": HERE, "data2": NOWHERE, "data3": {**HERE, "host_due": {"due": {"reboot": ["a new kernel"]}}}}
     files = {
         "library/called.py": '#!/usr/bin/python3\n# WANT_JSON\nprint(\'{"failed": true, "msg": "apt-get update ended with 100"}\')\n',
         "hosts.json": {"all": {"vars": {"rollout": {"plan": {"refused": [], "tiers": {}}}}, "hosts": hosts}},
-        "play.json": [see, put, end],
+        "play.json": [{**see, "hosts": "data1,data2"}, put, end],
     }
     write_files(tmp_path, files)
     code, shown = run_playbook(tmp_path, tmp_path / "play.json")
     assert code == 0, shown
-    assert "<['data1: apt-get update ended with 100']> stopped" in shown, shown
-    assert re.search(r"<\['data2: .*> stopped", shown), shown
+    assert re.search(r"<\['data1: apt-get update ended with 100', 'data2: .*> 0 turns", shown), shown
 
 
 def test_package_lists_are_fetched_where_there_are_none_in_a_dry_run_too(tmp_path: pathlib.Path) -> None:

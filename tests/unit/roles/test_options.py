@@ -28,7 +28,7 @@ def run(home: pathlib.Path, playbook: str, options: t.Mapping[str, t.Any], *word
         ("plan", {"tier": ""}, "tier is empty; it has to be one of redis, worker."),
         ("gate", {"tier": "rdis"}, "tier is rdis; it has to be one of redis, worker."),
         ("rollback", {"rollback_tier": "rdis"}, "rollback_tier is rdis; it has to be one of redis, worker."),
-        ("rollback", {"tier": "redis"}, "tier is redis; the tier to roll back is named by rollback_tier"),
+        ("rollback", {"tier": "redis", "rollback_tier": "worker"}, "tier is redis, and its alias rollback_tier is worker"),
         ("neo4j_rebuild", {"neo4j_rebuild_member": "dta1"}, "neo4j_rebuild_member is dta1; the inventory has no host or group dta1."),
         ("certificates", {"rollout_policy": "no-worse"}, "rollout_policy is no-worse; it has to be one of strict, no_worse, forced."),
         ("certificates", {"rollout_policy": "forced", "rollout_forced_because": " "}, "rollout_policy is forced, and rollout_forced_because is empty"),
@@ -64,8 +64,9 @@ def test_options_that_were_left_blank_were_not_given(tmp_path: pathlib.Path) -> 
     code, shown = run(tmp_path, "internal/options", blank)
     assert code == 0, shown
     plays = {name: yaml.safe_load((REPOSITORY / f"playbooks/{name}.yml").read_text(encoding="utf-8")) for name in ("rollback", "maintenance")}
-    (only,) = (play["vars"]["rollout_only"] for play in plays["rollback"] if "rollout_only" in play.get("vars", {}))
-    assert evaluate("redis", only, **blank) == ""
+    (only,) = {play["vars"]["rollout_only"] for play in plays["rollback"] if "rollout_only" in play.get("vars", {})}
+    # There `tier` is the name of the role.
+    assert [evaluate("redis", only, rollback_tier=alias) for alias in ("", "worker")] == ["redis", "worker"]
     (maintenance,) = (play for play in plays["maintenance"] if play["name"] == "See what the hosts wait for")
     texts = [maintenance["hosts"], maintenance["vars"]["host_maintain_packages"], maintenance["vars"]["host_maintain_reboot"]]
     assert [evaluate("host", text, **blank) for text in texts] == ["all", "none", "if_needed"]

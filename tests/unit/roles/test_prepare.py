@@ -50,7 +50,7 @@ def test_where_no_member_can_be_staged_the_lock_is_released_and_the_cause_told(
     home, process = rollouts[case]
     shown, _nothing = process.communicate(timeout=180)
     assert process.returncode != 0 and "Release the platform's lock" in shown, shown
-    assert CASES[case][1] in shown.partition("TASK [novacorrente.platform.rollout : End with an error")[2], shown
+    assert CASES[case][1] in shown.partition("TASK [End with an error")[2], shown
     assert not (home / "journal/lock.json").exists()
 
 

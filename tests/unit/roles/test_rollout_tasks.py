@@ -15,7 +15,7 @@ import typing as t
 
 import certifi
 import pytest
-from people import Mail, served, started
+from people import served, started
 from plays import HERE, REPOSITORY, run_playbook, write_files
 from ports import free_ports
 from prometheus_client import generate_latest
@@ -178,45 +178,5 @@ def test_an_alertmanager_that_is_not_there_stops_nothing(play: Play) -> None:
     assert shown.count("Alertmanager did not make a silence") == 1
 
 
-def test_people_are_told_and_who_cannot_be_is_said(play: Play) -> None:
-    posted: dict[str, t.Any] = {}
-
-    class Hook(http.server.BaseHTTPRequestHandler):
-        def do_POST(self) -> None:
-            posted[self.path] = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-            self.send_response(204)
-            self.end_headers()
-
-    Mail.received.clear()
-    news = included("notify", notify_event="rolled_back", notify_text="app1 & <!channel> were slower.")
-    with served(Hook) as hook, served(Mail) as mail:
-        shown = play(
-            [news],
-            ["app1", "app2"],
-            rollout={"run": "20261217T060000-a1b2"},
-            platform_alert_webhook_url=f"http://127.0.0.1:{hook}/secret-word",
-            platform_alert_url=f"http://127.0.0.1:{hook}/any",
-            platform_alert_smtp_host="127.0.0.1",
-            platform_alert_smtp_port=mail,
-            platform_alert_smtp_security="none",
-            platform_alert_email_to=["data@example.org"],
-        )
-    assert "Nobody was told" not in shown and "secret-word" not in shown
-    title = "[test] rollout 20261217T060000-a1b2 rolled back"
-    assert posted == {
-        "/secret-word": {"text": f"*{title}*\napp1 &amp; &lt;!channel&gt; were slower."},
-        "/any": {"platform": "test", "run": "20261217T060000-a1b2", "event": "rolled_back", "text": "app1 & <!channel> were slower."},
-    }
-    (message,) = Mail.received
-    assert (message["subject"], message["to"]) == (title, "data@example.org")
-    assert next(part.get_payload(decode=True) for part in message.walk() if not part.is_multipart()).strip() == b"app1 & <!channel> were slower."
-
-    nowhere = {"platform_alert_webhook_url": "http://127.0.0.1:9/secret-word", "platform_alert_smtp_host": "127.0.0.1", "platform_alert_smtp_port": 9}
-    shown = play([news], **nowhere, platform_alert_email_to=["data@example.org"])
-    assert "Nobody was told by webhook and e-mail that the rollout has rolled back. No mail was sent through 127.0.0.1" in shown and "secret-word" not in shown
-
-
-def test_nothing_is_run_where_nobody_is_to_be_told_or_asked(play: Play) -> None:
-    shown = play([included("notify", notify_event="started", notify_text="x"), included("silence", state="made")])
-    # Both were included, and no task of them does anything.
-    assert re.search(r"app1 +: ok=2 .*skipped=4", shown), shown
+def test_nothing_is_asked_without_an_alertmanager(play: Play) -> None:
+    assert "Alertmanager" not in play([included("silence", state="made")])

@@ -13,14 +13,20 @@ from plays import HERE, REPOSITORY, run_playbook, write_files
 
 @pytest.mark.parametrize("measured", [True, False])
 def test_an_exporter_that_cannot_be_had_is_told_of_and_costs_no_host(tmp_path: pathlib.Path, measured: bool) -> None:
-    service = (REPOSITORY / "playbooks/internal/service.yml").read_text(encoding="utf-8")
-    service = service.replace("novacorrente.platform.{{ service }}", str(tmp_path / "roles/stand_in")).replace("../../roles", str(REPOSITORY / "roles"))
+    service = (REPOSITORY / "playbooks/internal/tasks/service.yml").read_text(encoding="utf-8")
+    service = service.replace("novacorrente.platform.{{ service }}", str(tmp_path / "roles/stand_in"))
     groups: dict[str, t.Any] = {"worker": {"hosts": {"app1": {}, "app2": {}}}, "ops": {"hosts": {"ops1": {}}}}
     if measured:
         groups["prometheus"] = groups["ops"]
     told = {"ansible.builtin.copy": {"content": "", "dest": f"{tmp_path}/{{{{ tier }}}} on {{{{ inventory_hostname }}}}"}}
     refused = {"ansible.builtin.fail": {"msg": "no package"}, "when": "inventory_hostname == 'app2'"}
-    problems = {"ansible.builtin.copy": {"content": "{{ rollout_problems | default([]) | to_json }}", "dest": f"{tmp_path}/{{{{ inventory_hostname }}}}.json"}}
+    recorded = "{{ lookup('novacorrente.platform.rollout', 'problems') | to_json }}"
+    problems = {
+        "ansible.builtin.copy": {
+            "content": recorded,
+            "dest": f"{tmp_path}/{{{{ inventory_hostname }}}}.json",
+        }
+    }
     plays = [
         {"import_playbook": "prometheus.yml", "vars": {"service_told_later": True}},
         {"hosts": "all", "gather_facts": False, "tasks": [problems]},
@@ -28,9 +34,10 @@ def test_an_exporter_that_cannot_be_had_is_told_of_and_costs_no_host(tmp_path: p
     files = {
         "hosts.json": {"all": {"vars": HERE, "children": groups}},
         "play.json": plays,
-        "internal/begin.yml": (REPOSITORY / "playbooks/internal/begin.yml").read_text(encoding="utf-8"),
+        "internal/begin.yml": (REPOSITORY / "playbooks/internal/begin.yml").read_text(encoding="utf-8").replace("../../roles", str(REPOSITORY / "roles")),
         "prometheus.yml": (REPOSITORY / "playbooks/prometheus.yml").read_text(encoding="utf-8"),
-        "internal/service.yml": service,
+        "internal/service.yml": (REPOSITORY / "playbooks/internal/service.yml").read_text(encoding="utf-8"),
+        "internal/tasks/service.yml": service,
         "roles/stand_in/tasks/main.yml": [told],
         "roles/stand_in/tasks/exporter.yml": [refused, told],
     }
@@ -40,4 +47,4 @@ def test_an_exporter_that_cannot_be_had_is_told_of_and_costs_no_host(tmp_path: p
     expected = ["exporter on app1", "exporter on ops1", "prometheus on ops1"] if measured else []
     assert sorted(path.name for path in tmp_path.glob("* on *")) == expected
     found = {host: json.loads((tmp_path / f"{host}.json").read_text(encoding="utf-8")) for host in ("app1", "app2", "ops1")}
-    assert found == {"app1": [], "app2": ["exporter on app2: no package"] if measured else [], "ops1": []}
+    assert found == dict.fromkeys(found, ["exporter on app2: no package"] if measured else [])

@@ -3,57 +3,86 @@
 
 from __future__ import annotations
 
+import pathlib
+
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import Manifests
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SYSTEM
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import UNKNOWN, host_inputs, inputs, skipped
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SERVICES, SYSTEM
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import APP_ROLE
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import IDENTIFIER, load_roles
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import IGNORED, UNKNOWN, host_inputs, inputs, skipped
 
-GROUPS = {"all": ["a", "b"], "redis": ["a", "b"], "mongodb": ["a"], "api": ["b"], "worker": ["b"]}
-CATALOG = build(own_sources(), GROUPS)
-PARTS = {SYSTEM, "redis", "mongodb", "api", "worker"}
+GROUPS = {"all": ["a", "b"], "redis": ["a", "b"], "mongodb": ["a"], "app": ["b"]}
+APPS = {name: {"hosts": "app", "image": f"{name}:1"} for name in ("shop", "blog")}
+PARTS = {SYSTEM, SERVICES, "redis", "mongodb", "shop", "blog"}
+DAY = 86400
+SAME = {"inputs": "x", "staged": {"state": "current"}}
 
 
-def fingerprints(groups=GROUPS, **values):
-    return inputs(build(own_sources(), groups), groups, {"a": values, "b": {}})
+def catalog(groups):
+    return with_applications(own_sources(), APPS, APP_ROLE, groups, (), "")[0]
+
+
+CATALOG = catalog(GROUPS)
+
+
+def fingerprints(groups=GROUPS, pin=str, now=0, **values):
+    return inputs(catalog(groups), groups, {"a": {}, "b": {"platform_apps": APPS, **values}}, pin, now)
 
 
 def differing(one, other):
     return {part for part in PARTS if one.get(part) != other.get(part)}
 
 
+def shop(**keys):
+    return {"platform_apps": {**APPS, "shop": {**APPS["shop"], **keys}}}
+
+
 @pytest.mark.parametrize(
-    ("name", "parts"),
+    ("change", "parts"),
     [
-        ("redis_max_clients", {"redis"}),
-        ("api_image", {"api"}),
-        ("redis_api_password", {"redis", "api"}),
-        ("host_sysctl", {SYSTEM}),
-        ("platform_job_timeout", {"api", "worker"}),
-        ("platform_apps", {"redis", "mongodb"}),
-        ("platform_address", PARTS),
-        ("platform_pki_dir", set()),
-        ("rollout_gate_interval", set()),
+        ({"redis_max_clients": 7}, PARTS),
+        ({"rollout_keeper": "b"}, PARTS),
+        ({"groups": {**GROUPS, "redis": ["a"]}}, PARTS),
+        ({"platform_images": {"redis": "other"}}, PARTS),
+        (shop(logins={"ana": "other"}), PARTS),
+        (shop(image="shop:2"), {"shop"}),
+        (shop(env={"DEBUG": "1"}), {"shop"}),
+        ({**shop(image="other"), "platform_images": {"shop": "other"}, "registry_images": ["other"]}, {"shop"}),
+        ({"pin": lambda image: image.replace("blog", "moved")}, {"blog"}),
+        ({"now": DAY}, {SERVICES}),
+        ({"now": DAY - 1, "platform_pki_dir": "/other", "rollout_gate_interval": 7}, set()),
     ],
 )
-def test_a_variable_of_any_host_changes_the_parts_that_use_it(name, parts):
-    assert differing(fingerprints(**{name: "one"}), fingerprints(**{name: "other"})) == parts
+def test_which_parts_a_change_concerns(change, parts):
+    assert differing(fingerprints(), fingerprints(**change)) == parts
 
 
-def test_groups_source_files_and_certificates_are_inputs(tmp_path):
-    assert differing(fingerprints(), fingerprints({**GROUPS, "redis": ["a"]})) == PARTS
-    seen, file = [], tmp_path / "hosts" / "b" / "api.pem"
+def test_source_files_and_certificates_are_inputs(tmp_path):
+    seen, file = [], tmp_path / "hosts" / "b" / "shop.pem"
     file.parent.mkdir(parents=True)
     for content in ("one", "other"):
         file.write_text(content)
         seen.append((fingerprints(worker_source_files=[{"src": str(file)}]), host_inputs(fingerprints(), CATALOG, "b", str(tmp_path))))
-    assert [differing(*pair) for pair in zip(*seen, strict=True)] == [{"worker"}, PARTS - {"mongodb"}]
+    assert [differing(*pair) for pair in zip(*seen, strict=True)] == [PARTS, PARTS - {"mongodb"}]
 
 
-def test_a_part_with_a_value_that_is_not_known_has_no_fingerprint():
-    assert PARTS - set(fingerprints(redis_max_clients=UNKNOWN)) == {"redis"}
+def test_what_is_not_known_has_no_fingerprint():
+    assert fingerprints(redis_max_clients=UNKNOWN) == fingerprints(platform_apps=UNKNOWN) == {}
+    assert PARTS - set(fingerprints(pin=lambda _image: "")) == {"shop", "blog"}
+
+
+def test_no_file_on_a_host_is_made_of_an_ignored_option():
+    roles = load_roles(ROLES).values()
+    ignored = {name for role in roles for name in role.options if IGNORED.fullmatch(name)}
+    certificates = {"platform_leaf_certificate", "platform_leaf_key", "platform_ca_certificate", "platform_pki_dir"}
+    for role in roles:
+        if role.name not in ("awx", "probe", "rollout", "image_scan", "app_kubernetes"):
+            variables = "".join(path.read_text() for path in pathlib.Path(role.path).glob("vars/*.yml"))
+            assert ignored & {*role.words, *IDENTIFIER.findall(variables)} <= certificates, role.name
 
 
 def system(**fact):
@@ -63,8 +92,8 @@ def system(**fact):
 @pytest.mark.parametrize(
     ("on_b", "restart", "systems", "tiers"),
     [
-        ({SYSTEM: system(), "redis": {"inputs": "x"}}, "", ["a", "b"], ["redis"]),
-        ({SYSTEM: system(), "redis": {"inputs": "x"}}, "redis", ["a", "b"], []),
+        ({SYSTEM: system(), "redis": SAME}, "", ["a", "b"], ["redis"]),
+        ({SYSTEM: system(), "redis": SAME}, "redis", ["a", "b"], []),
         ({SYSTEM: system(inputs="y"), "redis": {"inputs": "y"}}, "", ["a"], []),
         ({}, "", ["a"], []),
         # The others' firewalls still admit it.
@@ -73,9 +102,12 @@ def system(**fact):
     ],
 )
 def test_what_is_skipped(on_b, restart, systems, tiers):
-    wanted = dict.fromkeys("ab", {SYSTEM: "x", "redis": "x"})
-    seen = {"a": {SYSTEM: system(), "redis": {"inputs": "x"}}, "b": on_b}
-    assert skipped(CATALOG, wanted, seen, restart) == {"systems": systems, "tiers": tiers}
+    wanted = dict.fromkeys("ab", {SYSTEM: "x", SERVICES: "x", "redis": "x"})
+    seen = {"a": {SYSTEM: system(), SERVICES: SAME, "redis": SAME}, "b": {SERVICES: SAME, **on_b}}
+    found = skipped(CATALOG, wanted, seen, restart)
+    assert (found.systems, found.tiers, found.services) == (systems, tiers, systems == ["a", "b"])
+    assert found.staged == (dict.fromkeys("ab", {"redis_release": SAME["staged"]}) if tiers else {})
+    assert found.record == ({} if tiers else wanted)
 
 
 @pytest.mark.parametrize("drift", ["content", "mode", "removed", "unwanted", "holds", "interrupted"])

@@ -1,0 +1,30 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# What needs the tiers: public certificates are ordered through the edge, and backups log in to the databases.
+- name: Provide the public certificates and the backups
+  hosts: "{{ 'nobody' if lookup('novacorrente.platform.rollout', 'services_unchanged') else lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  vars: {service_told_later: true, tier: "{{ service | default('') }}"}
+  tasks:
+    - name: Order the public certificates
+      ansible.builtin.import_tasks: tasks/service.yml
+      vars: {service: tls, service_tasks: acme, tier: public certificates}
+      when: tls_acme_directory | default('') | length > 0
+      ignore_unreachable: true
+
+    - name: Report the certificates that are missing or were not renewed
+      ansible.builtin.import_tasks: ../../roles/tls/tasks/report.yml
+
+    - name: Provide the backup agent for volumes
+      ansible.builtin.import_tasks: tasks/service.yml
+      vars: {service: volume_backup}
+      when: inventory_hostname in lookup('novacorrente.platform.hosts', 'names', role='novacorrente.platform.volume_backup')
+
+    - name: Provide the backups
+      ansible.builtin.import_tasks: tasks/service.yml
+      vars: {service: backup}
+      when: "'backup' in group_names"
+
+- name: Save the CA on the hosts
+  import_playbook: state_save.yml

@@ -1,0 +1,71 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# What the tiers need. With rollout_renews the operating system and Docker stay as they are.
+- name: Prepare the hosts
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  vars: {service_told_later: true, tier: "{{ service | default('') }}"}
+  tasks:
+    - &compare
+      name: Find what is unchanged
+      novacorrente.platform.rollout_run: {do: compare}
+      register: fast_path
+      run_once: true
+
+    - name: Go on if no host and no service has changed
+      ansible.builtin.meta: end_play
+      when: fast_path.services
+
+    - name: Issue certificates on the controller
+      ansible.builtin.include_role: {name: novacorrente.platform.tls, rolespec_validate: false}
+
+    - name: Save the CA on the hosts
+      ansible.builtin.import_tasks: ../../roles/tls/tasks/state_save.yml
+
+    # The plan decides what a host that does not answer means.
+    - name: Let the hosts renew their certificates
+      ansible.builtin.import_tasks: tasks/service.yml
+      vars: {service: tls, service_tasks: renewal, tier: certificates}
+      ignore_unreachable: true
+
+    - *compare
+
+    - name: Configure the operating system and Docker
+      ansible.builtin.include_role: {name: "novacorrente.platform.{{ service }}", rolespec_validate: false}
+      loop: [host, docker]
+      loop_control: {loop_var: service}
+      when: inventory_hostname not in fast_path.systems and not rollout_renews | default(false)
+
+    - name: Provide the image registry
+      ansible.builtin.import_tasks: tasks/service.yml
+      vars: {service: registry}
+      when: "'registry' in group_names"
+
+    # Before Prometheus: a host without one would raise an alert.
+    - name: Provide an exporter on each host
+      ansible.builtin.import_tasks: tasks/service.yml
+      vars: {service: prometheus, service_tasks: exporter, tier: exporter}
+      when: inventory_hostname not in fast_path.systems and groups['prometheus'] | default([]) | length > 0
+
+    - name: Provide Prometheus and Alertmanager
+      ansible.builtin.import_tasks: tasks/service.yml
+      vars: {service: prometheus}
+      when: "'prometheus' in group_names"
+
+- name: Check what no fingerprint covers
+  hosts: "{{ lookup('novacorrente.platform.rollout', 'with_standby', hosts=query('ansible.builtin.inventory_hostnames', 'registry,backup'))
+    if lookup('novacorrente.platform.rollout', 'services_unchanged') else 'nobody' }}"
+  gather_facts: false
+  become: true
+  vars: {service_told_later: true, tier: "{{ service | default('') }}"}
+  tasks:
+    - name: Push the images that the registry lacks
+      ansible.builtin.import_tasks: tasks/service.yml
+      vars: {service: registry, service_tasks: push}
+      when: "'registry' in group_names"
+
+    - name: Update the escrow
+      ansible.builtin.import_tasks: tasks/service.yml
+      vars: {service: backup, service_tasks: escrow}
+      when: "'backup' in group_names and backup_escrow_recipient | default('') | length > 0"

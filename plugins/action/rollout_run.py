@@ -1,0 +1,162 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import json
+import pathlib
+import shlex
+import time
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import playbook_options
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import notifications
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import outcome, record, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import UNCLEAR, selected
+
+
+class ActionModule(RolloutAction):
+    """The tasks before and after the turns, in their order."""
+
+    def do_state(self, step: str) -> Result:
+        """A step of the module state, on the host that the task is delegated to."""
+        host, values = self._task.delegate_to, self.variables
+        if host:
+            return self.action("state", step=step, host=host, root=self.root_of(host))
+        places = {"pki": values["platform_pki_dir"], "verified_backup": values["platform_verified_backup"]}
+        places.update(inventory=values["inventory_dir"], hosts=values["platform_state_hosts"])
+        passphrase = values.get("platform_ca_passphrase", "")
+        return self.action("state", step=step, platform=values["platform_name"], passphrase=passphrase, **places)
+
+    def root_of(self, host: str) -> str:
+        return str(self.inputs.raw["hostvars"][host].get("platform_root", "/srv/platform"))
+
+    def do_options(self) -> Result:
+        inputs = self.inputs
+        missing = set(managed_hosts(inputs.catalog, inputs.groups)) - set(self.variables["ansible_play_hosts_all"])
+        refused = playbook_options.refused(self.variables, list(selected(inputs.catalog)), sorted(missing))
+        return {"failed": True, "msg": refused} if refused else {}
+
+    def do_open(self) -> Result:
+        """On the lock host. Returns the variable `rollout`."""
+        keeper, root = self._task.delegate_to, self.root_of(self._task.delegate_to)
+        answer = self.action("rollout_lock", root=root, heartbeat=self.variables.get("lock_heartbeat", 30))
+        if answer.get("lost"):
+            answer["msg"] = (
+                f"{keeper} keeps the platform's lock and cannot be reached. Nothing was changed. Bring it back. If it "
+                "is lost and nobody else can be at work, choose another lock host by -e rollout_keeper=<host>, in all "
+                "runs until it is back."
+            )
+        if answer.get("failed"):
+            return {"failed": True, "msg": answer["msg"]}
+        record.clear()
+        record.add(self.host, locked=time.time())
+        named = {"run": answer["run"], "started": answer.get("since") or time.time()}
+        return {**named, "keeper": keeper, "keeper_root": root, "taken_over": bool(answer.get("taken_over"))}
+
+    def do_repair(self) -> Result:
+        """Undoes what a dead rollout left open. A host that does not answer is left to the plan."""
+        root, left = self.variables["platform_root"], self.inputs.left_open(self.host)
+        if left is None:
+            listed = self.execute(Call(command=f"ls -A {shlex.quote(root)}/journal/open"))
+            left = listed.get("stdout", "").strip()
+            if listed.get("lost"):
+                self._display.warning(f"{self.host} cannot be reached.")
+        answer = self.execute(Call("journal", {"state": "repaired", "root": root})) if left else {}
+        if answer.get("failed") and not answer.get("lost"):
+            self.do_record(f"{self.host}: what a dead rollout left open could not be undone. {answer['msg']}")
+        return {} if answer.get("failed") else answer
+
+    def do_abort(self) -> Result:
+        """On the lock host. Whoever fixes the problems runs again, maybe from elsewhere."""
+        self.do_unlock()
+        return {"failed": True, "msg": self.inputs.run.problems()}
+
+    def do_compare(self) -> Result:
+        unchanged = self.inputs.unchanged()
+        record.add(self.host, unchanged=vars(unchanged))
+        return {"systems": unchanged.systems, "tiers": unchanged.tiers, "services": unchanged.services}
+
+    def do_plan(self, file: str) -> Result:
+        """Returns the variable `rollout`, with the plan."""
+        rollout = {**self.variables.get("rollout", {}), "plan": self.inputs.plan()}
+        self.inputs.run.record.rollout = rollout
+        present = [host for host in self.inputs.managed if host in self.variables["ansible_play_hosts"]]
+        prober = turns.prober(self.inputs.run, present) if self.inputs.flag("rollout_probe", True) else ""
+        record.add(self.host, rollout=rollout, prober=prober)
+        self._display.display("\n".join(rollout["plan"]["table"]))
+        if file:
+            text = json.dumps(rollout["plan"], indent=4, sort_keys=True)
+            pathlib.Path(file).expanduser().write_text(f"{text}\n", encoding="utf-8")
+        return rollout
+
+    def do_announce(self) -> Result:
+        self.notify("started", self.inputs.run.plan["text"])
+        return {}
+
+    def notify(self, event: str, text: str) -> None:
+        if failure := notifications.send(self.variables, self.variables["rollout"]["run"], event, text):
+            self._display.display(failure)
+
+    def do_record(self, problem: str, stops: str = "") -> Result:
+        """``stops`` is a subject whose failure keeps all turns from beginning."""
+        record.add(self.host, problems=[problem], outcomes={stops: UNCLEAR} if stops else {})
+        return {}
+
+    def do_rescue(self, what: str, stops: str = "", advice: str = "") -> Result:
+        """Records why a task has just failed. The run goes on, and fails at its end."""
+        cause = outcome.Failure(self.variables["ansible_failed_result"]).cause
+        problem = f"{what}: {cause}\n{advice}".rstrip()
+        return {**self.do_record(problem, stops), "msg": problem}
+
+    def do_finish(self) -> Result:
+        """Records the releases that passed, which a rollback leads to. Returns the host's journal for the report."""
+        run, root, changed = self.inputs.run, self.variables["platform_root"], False
+        for tier in run.passed(self.host):
+            passed = {"state": "proven", "tier": tier, "set": run.back_to or self.inputs.raw["rollout"]["run"]}
+            remote, call = run.catalog[tier]["remote"], Call("release", {**passed, "root": root})
+            answer = self.action("kubernetes_release", **passed) if remote else self.execute(call)
+            changed = changed or bool(answer.get("changed"))
+            if answer.get("failed") and not answer.get("lost"):
+                self.do_record(f"{tier} on {self.host} was not recorded as last known good: {answer['msg']}")
+        if not run.record.prober or self.host not in run.witnesses():
+            return {"changed": changed}
+        # A large journal is rotated, also during a rollout.
+        command = f"cd {shlex.quote(root)}/journal && cat journal.jsonl.1 journal.jsonl 2>/dev/null | tail -n 1000"
+        return {"changed": changed, "stdout": self.execute(Call(command=command)).get("stdout", "")}
+
+    def do_unlock(self) -> Result:
+        """On the lock host. People have to be notified above all if that is lost."""
+        rollout, state = self.inputs.raw["rollout"], "left" if self.inputs.flag("rollout_outlived") else "released"
+        answer = self.action("rollout_lock", state=state, root=rollout["keeper_root"], run=rollout["run"])
+        if answer.get("lost"):
+            self._display.warning(f"{rollout['keeper']} cannot be reached, so the lock is not released.")
+        elif answer.get("failed"):
+            self.do_record(f"The lock is not released: {answer['msg']}")
+        return {}
+
+    def do_close(self) -> Result:
+        """Shows the probe's report, keeps it on the first of platform_state_hosts, and notifies people."""
+        run = self.inputs.run
+        report = self.inputs.raw["probe_report"] if run.record.prober else {}
+        if report and "directory" not in report:
+            run.record.problems.append(f"What users noticed is not known: {report['msg']}")
+        elif report:
+            self._display.display(pathlib.Path(report["directory"], "report.md").read_text(encoding="utf-8"))
+        if host := self._task.delegate_to:
+            reports, name = self.variables["rollout_reports"], self.inputs.raw["rollout"]["run"]
+            self.action("state", step="report", reports=reports, run=name, root=self.root_of(host))
+        ending = run.ending(report)
+        if ending["notifies"] and not self._task.check_mode:
+            self.notify(ending["event"], ending["text"])
+        has_page = self.inputs.flag("platform_dashboards") and bool(self.inputs.groups.get("prometheus"))
+        return {**ending, "overview": ending["notifies"] and has_page}
+
+    def do_converged(self) -> Result:
+        """Without this record the next run only takes longer."""
+        inputs = self.inputs.run.record.unchanged.record[self.host]
+        self.execute(Call("converged", {"inputs": inputs, "root": self.variables["platform_root"]}))
+        return {}

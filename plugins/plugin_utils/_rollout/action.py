@@ -1,0 +1,66 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the actions of a rollout share."""
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import COLLECTION, ROLES, role_variables
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
+
+Result = dict[str, t.Any]
+LOST = {"failed": True, "lost": True, "msg": "It cannot be reached any more."}
+# The roles whose defaults these actions have without an include, which takes longer than most of them.
+DEFAULTS = ("platform", "rollout")
+
+
+class RolloutAction(CachedModuleAction):
+    """Each method `do_<name>` is one task. A lost connection is an answer, and never ends the play."""
+
+    def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
+        result = super().run(tmp, task_vars)
+        variables: Result = {}
+        for role in DEFAULTS:
+            variables.update(role_variables(self._loader, os.path.join(ROLES, role)))
+        variables.update(task_vars or {})
+        self.inputs = Inputs(variables, self._templar.copy_with_new_env(available_variables=variables))
+        self.variables, self.host = self.inputs.variables, self.inputs.host
+        arguments = dict(self._task.args)
+        return {**result, "changed": False, **getattr(self, f"do_{arguments.pop('do')}")(**arguments)}
+
+    def execute(self, call: Call) -> Result:
+        try:
+            if call.module:
+                name = f"{COLLECTION}.{call.module}"
+                return dict(self._execute_module(name, dict(call.arguments), task_vars=self.inputs.raw))
+            return dict(self._low_level_execute_command(call.command, executable="/bin/sh"))
+        except AnsibleConnectionFailure:
+            return dict(LOST)
+
+    def action(self, name: str, **arguments: t.Any) -> Result:
+        """Runs another action of the collection. Its arguments are in no log, since they are not the task's."""
+        task = self._task.copy(exclude_tasks=True)
+        task.action, task.args = f"{COLLECTION}.{name}", arguments
+        given = (task, self._connection, self._play_context, self._loader, self.inputs.templar, self._shared_loader_obj)
+        try:
+            answer = dict(self._shared_loader_obj.action_loader.get(task.action, *given).run(task_vars=self.inputs.raw))
+        except AnsibleConnectionFailure:
+            return dict(LOST)
+        except AnsibleError as error:
+            return {"failed": True, "msg": str(error)}
+        for warning in answer.pop("warnings", ()):
+            self._display.warning(str(warning))
+        return answer
+
+    def do_renew(self) -> Result:
+        """On the lock host. If that cannot be reached, the run still has to come to its end and notify people."""
+        rollout = self.inputs.raw["rollout"]
+        answer = self.action("rollout_lock", state="renewed", root=rollout["keeper_root"], run=rollout["run"])
+        return {"failed": True, "msg": answer["msg"]} if answer.get("failed") and not answer.get("lost") else {}
