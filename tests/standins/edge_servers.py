@@ -83,7 +83,10 @@ class Echo(http.server.BaseHTTPRequestHandler):
             self.close_connection = True
             return
         body = json.dumps({"method": self.command, "path": self.path, "sha256": digest.hexdigest(), "headers": {k.lower(): v for k, v in self.headers.items()}})
-        self.wfile.write(f"HTTP/1.1 200 OK\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+        padding = int(self.headers.get("X-Padding-MiB", 0))
+        self.wfile.write(f"HTTP/1.1 200 OK\r\nContent-Length: {len(body) + (padding << 20)}\r\n\r\n{body}".encode())
+        for _mib in range(padding):
+            self.wfile.write(b" " * (1 << 20))
 
     do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = do_OPTIONS = do_PROPFIND = do_MKCOL = do_MOVE = do_LOCK = do_REPORT = answer
 
@@ -217,7 +220,8 @@ class Edge:
         return docker("logs", self.container(service))
 
     def events(self, request: str) -> list[dict[str, t.Any]]:
-        """The lines of nginx's log about a request."""
+        """The lines of nginx's log about a request. nginx buffers that of the access log."""
+        wait_for("the request is logged", lambda: f'"request_id":"{request}","client"' in self.log(), 50)
         return [json.loads(line) for line in self.log().splitlines() if f'"request_id":"{request}"' in line]
 
     def plain(self, port: int, path: str) -> int:

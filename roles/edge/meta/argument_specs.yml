@@ -56,7 +56,10 @@ argument_specs:
       edge_threads:
         type: int
         default: 2
-        description: Workers of nginx, and threads of HAProxy.
+        description: Workers of nginx.
+      edge_haproxy_threads:
+        type: int
+        description: Threads of HAProxy. By default 1, or O(edge_threads) where that is above 2.
       edge_max_connections:
         type: int
         default: 2048

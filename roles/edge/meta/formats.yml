@@ -7,6 +7,7 @@ edge_nginx_memory_mib: [6, 16777216]
 edge_haproxy_memory_mib: [6, 16777216]
 edge_keepalived_memory_mib: [6, 16777216]
 edge_threads: [1, 4096]
+edge_haproxy_threads: [1, 4096]
 edge_max_connections: [10, 10000000]
 edge_interface: interface
 edge_vip_prefix: [1, 32]

@@ -88,7 +88,6 @@ def test_the_application_sees_the_client_and_others_cannot_claim_an_address(edge
             request = f"from-{source.replace('.', '-')}"
             stream.sendall(f"PROXY TCP4 192.0.2.9 192.0.2.1 1 80\r\nGET / HTTP/1.0\r\nX-Request-ID: {request}\r\n\r\n".encode())
             assert b" 308 " in stream.recv(100)
-        wait_for("the request is logged", lambda request=request: edge.events(request), 50)
         assert edge.events(request)[0]["client"] == seen
 
 

@@ -10,7 +10,7 @@ import urllib.parse
 
 import pytest
 import yaml
-from edge_servers import wait_for
+from edge_servers import Edge, docker, wait_for
 from waf_samples import CLEAR_ATTACKS, HTML, ORDINARY, SAMPLES, form, post
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.exclusions import as_yaml, proposals
@@ -60,6 +60,43 @@ def test_clear_attacks_are_blocked_by_their_rules(edge):
     for name, (rule, _request) in CLEAR_ATTACKS.items():
         assert list(rules(edge, answers[name], rule)) == [rule]
     assert rules(edge, answers["sql"], 110) == {110: "ARGS:q"}
+
+
+def status_by_curl(edge: Edge, path: str, *options: str, body_bytes: int = 0) -> int:
+    """Of a GET. Its body has no announced length."""
+    words = ["--silent", "--insecure", "--noproxy", "*", "--output", "/dev/null", "--write-out", "%{http_code}"]
+    words += ["--request", "GET", "--upload-file", "-"] if body_bytes else []
+    script = ["sh", "-c", f'head -c {body_bytes} /dev/zero | curl "$@" || true', "sh"]
+    url = f"https://127.0.0.1:{edge.ports[8443]}{path}"
+    return int(docker("exec", edge.container("nginx"), *script, *words, *options, url))
+
+
+@pytest.mark.parametrize("route", ["/shop", "/blog"])
+@pytest.mark.parametrize("way", ["--http1.1", "--http2", "--head", "-HContent-Type: text/plain"])
+def test_clear_attacks_are_blocked_on_each_way_to_the_firewall(edge: Edge, route: str, way: str) -> None:
+    for name, (_rule, request) in CLEAR_ATTACKS.items():
+        headers = [f"-H{header}: {value}" for header, value in request.headers.items()]
+        assert status_by_curl(edge, route + request.path, way, *headers) == 403, name
+
+
+def test_a_get_cannot_fill_the_memory_with_a_body_that_it_has_not_announced(edge: Edge) -> None:
+    assert status_by_curl(edge, "/shop", "--http2", body_bytes=500_000) == 200
+    assert status_by_curl(edge, "/shop", "--http2", body_bytes=2_000_000) == 413
+    for way in ("--http1.1", "-HContent-Type: text/plain", "-HAccept: text/event-stream"):
+        assert status_by_curl(edge, "/shop", way, body_bytes=2_000_000) == 200
+
+
+@pytest.mark.parametrize("method", ["GET", "POST"])
+def test_an_answer_may_be_larger_than_the_memory_of_nginx(edge: Edge, method: str) -> None:
+    assert len(edge.ask("/shop", method, headers={"X-Padding-MiB": "300"}).body) > 300 << 20
+
+
+@pytest.mark.parametrize("method", ["GET", "DELETE"])
+def test_the_rule_set_runs_only_for_a_request_with_a_body(edge: Edge, method: str) -> None:
+    # Rule 921190, of phase 1, looks for a line break in the path.
+    without = edge.ask("/blog/a%0ab", method)
+    assert rules(edge, send(edge, "/blog/a%0ab", form("a")), 921190)
+    assert [event.get("status") for event in edge.events(without.headers["X-Request-ID"])] == [200]
 
 
 def test_a_body_does_not_hide_an_attack_in_the_query(edge):
