@@ -82,15 +82,15 @@ def architectures_in(manifest: t.Mapping[str, t.Any]) -> list[str]:
     return sorted(found, key=lambda name: (name not in ARCHITECTURES.values(), name))
 
 
-def inspect(image: Image, access: Access, folder: str, skopeo: str = "skopeo") -> ImageConfig:
-    """Asks the registry. The login goes by a file in ``folder``."""
+def inspect(image: Image, access: Access, folder: str, skopeo: str = "skopeo", source: str = "") -> ImageConfig:
+    """Asks the registry, or the ``source`` from which it will get the image. The login goes by a file in ``folder``."""
     name = f"{image.registry}/{image.name}"
     with tempfile.TemporaryDirectory(dir=folder) as private:
         with open(os.path.join(private, "auth.json"), "w", encoding="utf-8") as stream:
             stream.write(access.auth_file())
         options = ["--authfile", stream.name, "--retry-times", "2"]
         environment = dict(os.environ)
-        if image.registry == access.registry:
+        if image.registry == access.registry and not source:
             environment["NO_PROXY"] = environment["no_proxy"] = "*"
             if os.path.isfile(access.ca_file):
                 os.symlink(os.path.abspath(access.ca_file), os.path.join(private, "ca.crt"))
@@ -98,7 +98,8 @@ def inspect(image: Image, access: Access, folder: str, skopeo: str = "skopeo") -
 
         def ask(what: str, version: str, architecture: str = "") -> bytes:
             chosen = [f"--override-arch={architecture}"] if architecture else []
-            words = [skopeo, "--override-os", "linux", "inspect", *options, *chosen, what, f"docker://{access.reachable(name)}{version}"]
+            place = source or f"docker://{access.reachable(name)}{version}"
+            words = [skopeo, "--override-os", "linux", "inspect", *options, *chosen, what, place]
             try:
                 done = subprocess.run(words, capture_output=True, timeout=TIMEOUT, env=environment, stdin=subprocess.DEVNULL, check=False)
             except (OSError, subprocess.TimeoutExpired) as error:
@@ -134,7 +135,7 @@ def resolved(reference: str, folder: str) -> ImageConfig | None:
         return None
 
 
-def resolve(reference: str, access: Access, folder: str) -> ImageConfig:
+def resolve(reference: str, access: Access, folder: str, source: str = "") -> ImageConfig:
     """The same answer for all hosts, also where the tag moves meanwhile. ``folder`` lasts as long as the run, and its processes share it."""
     image = image_of(reference)
     with open(answer_file(image, folder), "a+", encoding="utf-8") as stream:
@@ -142,6 +143,11 @@ def resolve(reference: str, access: Access, folder: str) -> ImageConfig:
         stream.seek(0)
         if known := stream.read():
             return ImageConfig(**json.loads(known))
-        config = inspect(image, access, folder)
+        try:
+            config = inspect(image, access, folder)
+        except ImageError:
+            if not source:
+                raise
+            config = inspect(image, access, folder, source=source)
         json.dump(dataclasses.asdict(config), stream)
         return config

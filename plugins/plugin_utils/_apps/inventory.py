@@ -22,7 +22,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import ApplicationError, Inventory, catalog_of, clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import cron
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses, ipv4
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import registry_logins
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import registry_logins, source_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
 
@@ -119,11 +119,20 @@ class Applications:
             lines.append(f"{user}:{{SSHA}}{base64.b64encode(digest + salt).decode()}\n")
         return "".join(lines)
 
+    def dry_run_source(self, reference: str, access: image.Access) -> str:
+        """A dry run neither creates nor fills the platform's registry, so an image may only be at its source."""
+        parsed, hosts = image.image_of(reference), self.inventory.groups.get("registry")
+        if not (hosts and parsed.registry == access.registry and self.inventory.value("ansible_check_mode", False)):
+            return ""
+        listed = self.inventory.variables["hostvars"][hosts[0]].get("registry_images")
+        return str((source_for(parsed, listed) or {}).get("source", ""))
+
     def member(self, name: str) -> compose.Member:
         """The application on this host, or in its cluster."""
         app, value = self.read(name), self.inventory.value
         try:
-            config = resolve(app["image"], access_of({each: value(each, "") for each in REGISTRY_VARIABLES}))
+            access = access_of({each: value(each, "") for each in REGISTRY_VARIABLES})
+            config = image.resolve(app["image"], access, run_directory(), self.dry_run_source(app["image"], access))
         except image.ImageError as error:
             raise AnsibleError(f"platform_apps.{name}.image ({app['image']!r}) cannot be had: {error}. Accepted is an image in a registry.") from None
         traced = {variable: text for variable, text in value("__platform_otel", {}).items() if variable not in app["secrets"]}

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import pathlib
 
 import pytest
 
@@ -64,3 +65,15 @@ def test_an_index_is_read_for_an_architecture_that_it_has(tmp_path):
     skopeo.write_text(f"#!/bin/sh\ncase \"$*\" in *--raw*) echo '{index}';; *--override-arch=arm64*) echo '{{}}';; *) exit 1;; esac\n")
     skopeo.chmod(0o755)
     assert image.inspect(image.image_of("web:1"), image.Access(), str(tmp_path), str(skopeo)).architectures == ["arm64", "arm"]
+
+
+def test_a_missing_image_is_read_at_its_source(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    skopeo, config = tmp_path / "skopeo", json.dumps({"config": {"Cmd": ["serve"]}})
+    skopeo.write_text(f"#!/bin/sh\ncase \"$*\" in *oci:/built:1) echo '{config}';; *) exit 1;; esac\n")
+    skopeo.chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    reference, access = f"own.example.org/web@sha256:{'a' * 64}", image.Access("own.example.org")
+    with pytest.raises(image.ImageError):
+        image.resolve(reference, access, str(tmp_path))
+    found = image.resolve(reference, access, str(tmp_path), "oci:/built:1")
+    assert (found.reference, found.command) == (reference, ["serve"])
