@@ -240,6 +240,8 @@ def member_services(member: Member) -> dict[str, Service]:
     """What runs all the time."""
     app = member.app
     service = app_service(member, command_of(member, app["command"]))
+    if app["health_command"]:
+        service["healthcheck"]["test"] = ["CMD", *LAUNCHER, *literal(app["health_command"])]
     # While a container is away the engine asks other name servers for its name, and none of them knows this one.
     found = {name: {**service, "networks": {"default": {"aliases": [f"{name}.invalid"]}}} for name in names_of(app)}
     if app["kind"] == "job":

@@ -25,7 +25,7 @@ NAME = re.compile(r"(?=.{1,32}$)[a-z][a-z0-9]*([-_][a-z0-9]+)*")
 FIRST_PORT, PORT_PAIRS = 15000, 5500
 VARIABLE = v.matching(r"[A-Za-z_][A-Za-z0-9_]*", "a name of letters, digits and underscores")
 USER_NAME = v.matching(r"[A-Za-z0-9_][\w.@-]{0,63}", "a user name of letters, digits and ._@-")
-COMMANDS = ("command", "entrypoint", "before_deploy")
+COMMANDS = ("command", "entrypoint", "before_deploy", "health_command")
 DAY = 86400
 
 
@@ -67,6 +67,7 @@ KEYS: dict[str, Key] = {
     "port": Key(v.port, 0, shapes=True),
     "protocol": Key(v.one_of("http", "grpc"), "http", shapes=True, web=True),
     "health": Key(v.request_path, "", shapes=True, web=True),
+    "health_command": Key(words.command),
     "routes": Key(v.list_of(routes.route), [], shapes=True, web=True),
     "logins": Key(v.dict_of(USER_NAME, v.matching(r"(?s).+", "a password")), {}, web=True, secret=True),
     "tcp_ports": Key(v.tcp_ports, {}, shapes=True, web=True),
@@ -180,6 +181,8 @@ def contradictions(app: App, stated: t.Sequence[str]) -> t.Iterator[AppProblem]:
         yield AppProblem(name, for_web[0], None, "needs a port", f"{', '.join(for_web)} together with port, on which the application listens")
     if app["schedule"] and (app["port"] or app["replicas"] > 1):
         yield AppProblem(name, "port" if app["port"] else "replicas", None, "does not fit a scheduled job", "a job without port and replicas")
+    if app["health_command"] and (app["port"] or app["schedule"] or app["kubernetes"]):
+        yield AppProblem(name, "health_command", None, "is for workers on hosts", "no port, schedule or kubernetes")
     for variable in sorted(set(app["env"]) & set(app["secrets"])):
         yield AppProblem(name, f"secrets.{variable}", None, "is also in env", "a variable in only one of them")
     kept = volumes.paths_of(app)

@@ -46,8 +46,16 @@ offers:
       default: ["{app_with_hyphens}"]
       pattern: (?!(probe|ledger)$)[a-z0-9][a-z0-9-]{1,61}[a-z0-9]
       accepted: 3 to 63 small letters, digits and hyphens, other than probe and ledger
+    access: {default: write, pattern: read|write, accepted: read or write}
     public_host: {default: "", pattern: "|([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?[.])+[a-z0-9-]{1,63}", accepted: a host name in small letters without a port}
   variables: {region: minio_region}
+  choices:
+    actions:
+      by: access
+      cases:
+        read: [s3:GetObject, s3:GetObjectTagging]
+        write: [s3:GetObject, s3:PutObject, s3:DeleteObject, s3:AbortMultipartUpload, s3:ListMultipartUploadParts,
+                s3:GetObjectTagging, s3:PutObjectTagging]
   # 5 GiB is the most that S3 takes in one request.
   public: {option: public_host, paths: ["/{buckets}"], max_body_mib: 5120}
   values:
@@ -70,7 +78,7 @@ offers:
           Action: [s3:ListBucket, s3:GetBucketLocation, s3:ListBucketMultipartUploads]
           Resource: ["arn:aws:s3:::{buckets}"]
         - Effect: Allow
-          Action: [s3:GetObject, s3:PutObject, s3:DeleteObject, s3:AbortMultipartUpload, s3:ListMultipartUploadParts, s3:GetObjectTagging, s3:PutObjectTagging]
+          Action: ["{actions}"]
           Resource: ["arn:aws:s3:::{buckets}/*"]
         # No older version is removed or overwritten.
         - {Effect: Deny, Action: [s3:DeleteObjectVersion], Resource: ["arn:aws:s3:::*"]}

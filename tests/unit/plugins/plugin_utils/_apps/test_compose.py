@@ -85,6 +85,19 @@ def test_an_account_of_s3_has_its_buckets_only():
     assert services.account_of(PROVIDERS["s3"]["offers"], fields("s3"))["buckets"] == ["my-app"]
 
 
+@pytest.mark.parametrize(("access", "writes"), [(None, True), ("write", True), ("read", False)])
+def test_an_account_of_s3_may_be_for_reading(access: str | None, writes: bool) -> None:
+    account = services.account_of(PROVIDERS["s3"]["offers"], fields("s3", {"access": access}))
+    actions = account["policy"]["statements"][1]["Action"]
+    assert [f"s3:{verb}Object" in actions for verb in ("Get", "Put", "Delete")] == [True, writes, writes]
+
+
+def test_a_health_command_gets_the_secrets_and_checks_only_the_member() -> None:
+    keys = {"health_command": ["sh", "-c", "ping $URL"], "before_deploy": "migrate"}
+    assert containers(keys)["app"]["healthcheck"]["test"] == ["CMD", *compose.LAUNCHER, "sh", "-c", "ping $$URL"]
+    assert containers(keys, file="before_deploy.yml")["app"]["healthcheck"]["test"][-1] == "true"
+
+
 def test_the_proxy_follows_the_chosen_instance_and_has_no_password_in_its_file():
     way = services.way_through(PROVIDERS["redis"]["offers"], fields("redis", {"instance": "cache"}))
     assert way["servers"] == {"d1": "192.0.2.1:6379", "d2": "192.0.2.2:6379"}
