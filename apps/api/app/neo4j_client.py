@@ -21,7 +21,7 @@ def drivers(settings: GraphSettings) -> list[tuple[str, neo4j.AsyncDriver]]:
     trust = neo4j.TrustCustomCAs(settings.ca_file) if settings.ca_file else neo4j.TrustSystemCAs()
     options: dict[str, t.Any] = {
         "auth": (settings.username, settings.password),
-        "encrypted": True,
+        "encrypted": settings.tls,
         "trusted_certificates": trust,  # the driver takes it with the schemes bolt and neo4j only
         "connection_timeout": 1.5,
         "connection_acquisition_timeout": 2.0,

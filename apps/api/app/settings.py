@@ -35,7 +35,7 @@ class User:
 class MongoSettings:
     """Documents and the outbox."""
 
-    uri: str
+    uri: str = dataclasses.field(repr=False)
     username: str
     password: str = dataclasses.field(repr=False)
     ca_file: str | None
@@ -43,13 +43,16 @@ class MongoSettings:
 
     @classmethod
     def load(cls, env: Reader) -> MongoSettings | None:
-        """None where MONGODB_URI is not set; what is wrong is added to the reader's findings."""
+        """None without MONGODB_URL and MONGODB_URI; what is wrong is added to the reader's findings."""
         uri = env.text("MONGODB_URI")
         # the value is not echoed: what is wrong with it may be that it holds a password
         if uri and not re.fullmatch(r"mongodb(\+srv)?://[^@/?\s]+(/[^@\s]*)?", uri):
             env.findings.append("MONGODB_URI is not accepted; accepted: mongodb://host:port,host:port/?replicaSet=name, without user and password")
+        url = env.secret("MONGODB_URL")
+        if url and (uri or not url.startswith(("mongodb://", "mongodb+srv://"))):
+            env.findings.append("MONGODB_URL is not accepted; accepted: mongodb://..., in place of MONGODB_URI")
         settings = cls(
-            uri=uri,
+            uri=url or uri,
             username=env.text("MONGODB_USERNAME"),
             password=env.secret("MONGODB_PASSWORD"),
             ca_file=env.file("MONGODB_CA_FILE"),
@@ -57,7 +60,7 @@ class MongoSettings:
         )
         if bool(settings.username) != bool(settings.password):
             env.findings.append("MONGODB_USERNAME and MONGODB_PASSWORD_FILE: set both or neither")
-        return settings if uri else None
+        return settings if settings.uri else None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -70,10 +73,11 @@ class GraphSettings:
     ca_file: str | None
     edition: str
     max_lag: int
+    tls: bool = True
 
     @classmethod
     def load(cls, env: Reader) -> GraphSettings | None:
-        """None where NEO4J_URIS is not set; what is wrong is added to the reader's findings."""
+        """None without NEO4J_URL and NEO4J_URIS; what is wrong is added to the reader's findings."""
         edition = env.choice("NEO4J_EDITION", "community", ("community", "enterprise"))
         scheme = "bolt+s" if edition == "community" else "neo4j+s"
         uris = env.words("NEO4J_URIS")
@@ -82,6 +86,11 @@ class GraphSettings:
                 env.findings.append(f"NEO4J_URIS: not accepted with edition {edition}; accepted: {scheme}://host:port,..., without user and password")
         if len(set(uris)) != len(uris):
             env.findings.append("NEO4J_URIS: a member is named twice")
+        if url := env.text("NEO4J_URL"):
+            if uris or not re.fullmatch(r"(bolt|neo4j)://[A-Za-z0-9.-]+:[0-9]{1,5}", url):
+                accepted = "bolt://host:port or neo4j://host:port, in place of NEO4J_URIS"
+                env.findings.append(f"NEO4J_URL is not accepted; accepted: {accepted}")
+            uris, edition = (url,), "community" if url.startswith("bolt") else "enterprise"
         settings = cls(
             uris=uris,
             username=env.text("NEO4J_USERNAME", "neo4j"),
@@ -89,6 +98,7 @@ class GraphSettings:
             ca_file=env.file("NEO4J_CA_FILE"),
             edition=edition,
             max_lag=env.integer("NEO4J_MAX_LAG", 100, 0, 1_000_000),
+            tls=not url,
         )
         return settings if uris else None
 

@@ -60,6 +60,9 @@ def test_defaults_are_those_of_the_guide() -> None:
         ({"TOKEN_TTL_SECONDS": "1"}, "TOKEN_TTL_SECONDS: '1' is not accepted"),
         ({"DUCKDB_MEMORY_LIMIT": "much"}, "DUCKDB_MEMORY_LIMIT: 'much' is not accepted"),
         ({"MONGODB_URI": "mongodb://user:short@m:27017/"}, "MONGODB_URI is not accepted; accepted: mongodb://host:port"),
+        ({"MONGODB_URL": "http://user:short@m"}, "MONGODB_URL is not accepted"),
+        ({**MONGODB, "MONGODB_URL": "mongodb://m"}, "in place of MONGODB_URI"),
+        ({**MONGODB, "NEO4J_URL": "bolt+s://m:7687"}, "NEO4J_URL is not accepted"),
         ({"MONGODB_URI": "http://m"}, "MONGODB_URI is not accepted"),
         ({"MONGODB_URI": "mongodb://m", "MONGODB_USERNAME": "api"}, "MONGODB_USERNAME and MONGODB_PASSWORD_FILE: set both or neither"),
         ({"MONGODB_URI": "mongodb://m", "MONGODB_DATABASE": "a/b"}, "MONGODB_DATABASE: 'a/b' is not accepted"),
@@ -141,3 +144,12 @@ def test_both_apps_pin_the_same_versions() -> None:
     assert {name: (api[name], pipeline[name]) for name in api.keys() & pipeline.keys() if api[name] != pipeline[name]} == {}
     for name in ("torch", "tensorflow", "scikit-learn", "mlflow", "pandas"):
         assert name not in {**api, **pipeline}
+
+
+@pytest.mark.parametrize(("url", "edition"), [("bolt://neo4j:7687", "community"), ("neo4j://neo4j:7687", "enterprise")])
+def test_the_urls_of_platform_apps_are_accepted(url: str, edition: str) -> None:
+    given = {"MONGODB_URL": "mongodb://app:hidden@m/platform", "NEO4J_URL": url, "NEO4J_PASSWORD": "hidden"}
+    settings = Settings.load({**GOOD, **given})
+    assert settings.mongodb and settings.mongodb.uri == given["MONGODB_URL"]
+    assert settings.neo4j and (settings.neo4j.uris, settings.neo4j.edition) == ((url,), edition)
+    assert not settings.neo4j.tls and "hidden" not in repr(settings)
