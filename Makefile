@@ -36,8 +36,9 @@ setup-test: ## The same, with what only tests need
 programs: setup-test
 	@tools/programs.sh
 
-lab: setup ## Make the nine hosts
+lab: setup ## Make the nine hosts; EXAMPLE=roles or EXAMPLE=apps replaces them to run the example the other way
 	@$(call heading,Make the lab: nine hosts)
+	@tools/lab-example.sh $(EXAMPLE)
 	@$(env); tools/images.py host
 	@$(env); ANSIBLE_DISPLAY_OK_HOSTS=no ansible-playbook -i localhost, playbooks/lab.yml
 
@@ -116,7 +117,7 @@ test-vm: setup-test lab images ## Run a platform on a virtual machine with 1 pro
 	@$(env); pytest -v -x -rP --durations=12 tests/e2e/vm
 
 machines:
-	@$(MAKE) --no-print-directory TOGETHER= lab images apps
+	@$(MAKE) --no-print-directory TOGETHER= EXAMPLE=apps lab images apps
 
 # Two processors share the first parts, the longest first. Tests on the lab have the machine to themselves.
 test: setup-test ## A representative set: lint, unit, apps, Molecule, end to end
@@ -126,9 +127,10 @@ test: setup-test ## A representative set: lint, unit, apps, Molecule, end to end
 # Hours: each part that has passed is left out when the same sources are tested again.
 test-all: programs ## test, servers, every role's own Molecule scenario, the long end-to-end tests, other versions of Python and ansible-core, sanity, bench
 	@tools/once test $(MAKE) --no-print-directory test
-	@$(MAKE) --no-print-directory demo
+	@tools/once bench $(MAKE) --no-print-directory EXAMPLE=apps demo bench
+	@$(MAKE) --no-print-directory EXAMPLE=roles demo
+	@tools/once roles $(MAKE) --no-print-directory e2e
 	@for file in $$(grep -l 'mark\.long' $(areas:%=tests/e2e/%/test_*.py)); do tools/once "$$(basename $$file .py)" pytest -v -rP --durations=12 -m long $$file; done
-	@tools/once bench $(MAKE) --no-print-directory bench
 	@tools/once servers $(MAKE) --no-print-directory servers
 	@tools/once properties pytest -q -m "hypothesis and not servers" --hypothesis-profile=search tests/unit
 	@tools/once versions tools/check-matrix

@@ -25,9 +25,8 @@ all:
       hosts: {data1: {}, data2: {}, data3: {}}
     mongodb:
       hosts: {data1: {}, data2: {}, data3: {}}
-    # Two independent members of the Community edition, kept equal by the outbox in MongoDB.
     neo4j:
-      hosts: {data3: {}, data4: {}}
+      hosts: {data3: {}}
     registry:
       hosts:
         ops1: {platform_zone: c}

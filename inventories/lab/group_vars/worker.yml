@@ -1,4 +1,5 @@
 ---
+# For the deprecated role (EXAMPLE=roles).
 # The demo's tables: three files of the vega_datasets package, as a user would write down his own.
 worker_memory_mib: 768
 worker_scratch_mib: 128

@@ -12,6 +12,7 @@ backup_neo4j_max_pause: 5
 backup_schedules: {}
 backup_prune_schedule: "*-*-* 03:30"
 backup_drill_schedule: "*-*-01 05:00"
+backup_example_image: "{{ platform_images.api if __platform_example_api else '' }}"
 backup_keep: {}
 backup_memory_max: "{{ __platform_catalog.backup.limits.backup_memory_max | default('1G') }}"
 backup_max_age: 86400

@@ -134,6 +134,12 @@ argument_specs:
         type: int
         default: 86400
         description: Seconds that the newest verified backup of MongoDB may be old before an irreversible change, such as playbooks/mongodb_finalize.yml.
+      backup_example_image:
+        type: str
+        default: "{{ platform_images.api if __platform_example_api else '' }}"
+        description: >-
+          Image of the example's API, which a drill starts and queries on the restored data. By default that of the
+          deprecated role C(api), if the inventory uses it.
       backup_paused:
         type: bool
         default: false

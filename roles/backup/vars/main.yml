@@ -85,7 +85,7 @@ __backup_drivers:
     certificate: "{{ __backup_server_settings }}/tls.crt"
     key: "{{ __backup_server_settings }}/tls.key"
 # A drill starts the example API on the restored data.
-__backup_example: "{{ {'api': {'image': platform_images.api}} if __platform_catalog.api.example | default(false) else {} }}"
+__backup_example: "{{ {'api': {'image': backup_example_image}} if backup_example_image else {} }}"
 
 __backup_minio_buckets: "{{ hostvars[__backup_tiers.minio.hosts[0]].minio_buckets
   | default([{'name': 'bronze'}, {'name': 'silver'}, {'name': 'gold'}] if __platform_example else [])
