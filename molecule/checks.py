@@ -11,6 +11,7 @@ if t.TYPE_CHECKING:
     from testinfra.host import Host
 
 DIGEST = re.compile(r"@sha256:[0-9a-f]{64}$")
+APP_UID = 10100
 FETCH = """
 import http.client, json, ssl, sys
 address, port, path, ca, name, headers = json.loads(sys.argv[1])
@@ -63,11 +64,24 @@ def containers(host: Host, tier: str) -> dict[str, dict[str, t.Any]]:
     return {c["Config"]["Labels"]["com.docker.compose.service"]: c for c in json.loads(out or "[]")}
 
 
+def is_entry(containers: dict[str, dict[str, t.Any]]) -> bool:
+    """Whether these are the containers of an entry of platform_apps."""
+    return "app" in containers
+
+
+def run_python(host: Host, containers: dict[str, dict[str, t.Any]], service: str, code: str) -> str:
+    """In a container of the example, with its secrets. ``service`` is its name in the deprecated role."""
+    service, launcher = ("app", "/.platform/busybox sh /.platform/launch.sh") if is_entry(containers) else (service, "")
+    return str(host.check_output(f"docker exec %s {launcher} python3 -c %s", containers[service]["Id"], code))
+
+
 def container_faults(container: dict[str, t.Any], capabilities: t.Collection[str] = (), root: bool = False) -> list[str]:
     """What a container of the platform does that it must not. Empty where all is as it should be."""
     config, host_config = container["Config"], container["HostConfig"]
     user = config["User"].partition(":")[0]
     added = {item.removeprefix("CAP_") for item in host_config["CapAdd"] or []}
+    # The proxy beside an application has one thread in place of a limit.
+    proxy = "novacorrente.app" in config["Labels"] and config["Labels"]["com.docker.compose.service"] == "proxy"
     conditions = {
         f"runs as user {config['User']!r}": root or (user.isdigit() and int(user) > 0),
         "may write to its root file system": host_config["ReadonlyRootfs"],
@@ -76,7 +90,7 @@ def container_faults(container: dict[str, t.Any], capabilities: t.Collection[str
         "may gain privileges": any(item.startswith("no-new-privileges") and not item.endswith("false") for item in host_config["SecurityOpt"] or []),
         "is privileged": not host_config["Privileged"],
         "has no memory limit": host_config["Memory"] > 0,
-        "has no processor limit": host_config["NanoCpus"] > 0 or host_config["CpuQuota"] > 0,
+        "has no processor limit": proxy or host_config["NanoCpus"] > 0 or host_config["CpuQuota"] > 0,
         "has no process limit": (host_config["PidsLimit"] or 0) > 0,
         "has the Docker socket": not any("docker.sock" in mount["Source"] for mount in container["Mounts"]),
         f"restarts {host_config['RestartPolicy']['Name']!r}": host_config["RestartPolicy"]["Name"] == "unless-stopped",
@@ -107,7 +121,7 @@ def assert_member(
     root = value("platform_root")
     assert_confined(containers, capabilities)
     assert_current_release(host, root, tier, containers)
-    assert_secret_files(host, root, tier, value(f"{tier}_uid"))
+    assert_secret_files(host, root, tier, APP_UID if is_entry(containers) else value(f"{tier}_uid"))
     assert_no_secret(containers, secrets)
 
 
@@ -125,7 +139,12 @@ def assert_secret_files(host: Host, root: str, tier: str, uid: int, expect: bool
     out = host.run(f"find -L {base}/current/secrets {base}/live -type f {wanted} -printf '%m %U %p\\n'").stdout
     lines = [line.split(" ", 2) for line in out.splitlines()]
     assert bool(lines) == expect
-    assert [path for mode, owner, path in lines if mode != "400" or int(owner) != uid] == []
+    for mode, owner, path in lines:
+        # An application gets secrets by its group, and files from a folder that only root enters.
+        if "/secrets/mounted/" in path:
+            assert host.check_output("stat -c %s %s", "%a %u", path.rpartition("/")[0]) == "700 0", path
+        else:
+            assert (mode, int(owner)) == ("440" if "/secrets/shared/" in path else "400", uid), path
 
 
 def assert_current_release(host: Host, root: str, tier: str, containers: dict[str, dict[str, t.Any]]) -> None:

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure what users notice of rollouts of the API under load.
 
-    tools/bench_roll.py [ROLLS] [REQUESTS A SECOND]     10 rolls at 40 requests a second by default, half of them writes
+    tools/bench_roll.py [ROLLS] [REQUESTS A SECOND]     10 rolls at 40 requests a second by default, beside a writer
 
-Needs the converged lab. Prints Markdown (docs/measurements.md holds the figures of a run). Choose a rate that leaves the machine at least half idle before
+Needs the converged lab with the example as platform_apps.
+Prints Markdown (docs/measurements.md holds the figures of a run). Choose a rate that leaves the machine at least half idle before
 each roll: otherwise requests wait for a processor whenever Ansible works. Ends with 1 where a rollout or a request failed; times are figures only.
 """
 
@@ -20,6 +21,10 @@ import time
 import typing as t
 
 REPO = pathlib.Path(__file__).resolve().parents[1]
+sys.path.insert(0, str(REPO / "tests" / "e2e"))
+
+import load  # type: ignore[import-not-found]  # noqa: E402
+
 INVENTORY = REPO / "inventories" / "lab"
 PROGRESS = REPO / ".cache" / "bench_roll.jsonl"
 BASELINE = 20  # seconds under load before each roll
@@ -54,9 +59,10 @@ def idle_before(samples: list[tuple[float, int, int]]) -> float:
 
 def roll(number: int) -> tuple[bool, dict[str, t.Any]]:
     """Bring the API to another release; whether it got there, and the probe's report."""
-    rates = {"api_read": RATE / 2, "api_write": RATE / 2, "s3": 0, "mongodb": 0, "redis": 0, "neo4j": 0, "websocket": 1}
+    rates = {"api": RATE, "s3": 0, "mongodb": 0, "redis": 0}
+    changed = {"api_version": "bench"} if number % 2 else {}
     PROGRESS.unlink(missing_ok=True)
-    good = rollout(tier="api", api_log_level=("info", "warning")[number % 2], probe_rates=rates, probe_baseline_seconds=BASELINE)
+    good = rollout(tier="api", probe_rates=rates, probe_baseline_seconds=BASELINE, **changed)
     return good, json.loads(max((INVENTORY / "reports").glob("*/report.json")).read_text())
 
 
@@ -66,11 +72,13 @@ def main() -> None:
     print("| roll | idle before | requests | failed | p99 | p99 before | ratio |\n|--:|--:|--:|--:|--:|--:|--:|")
     failed = unfinished = 0
     for number in range(1, ROLLS + 1):
-        good, report = roll(number)
+        with load.Load(load.token(), pause=0.2) as writer:
+            good, report = roll(number)
         unfinished += not good
-        kinds = [kind for kind in report["kinds"] if kind["kind"] in ("api_read", "api_write")]
+        kinds = [kind for kind in report["kinds"] if kind["kind"] == "api"]
         p99, before = (max((kind[name] or 0.0) for kind in kinds) * 1000 for name in ("p99", "p99_before"))
         requests, bad = (sum(kind[name] for kind in kinds) for name in ("requests", "failed"))
+        bad += len(writer.failures)
         failed += bad
         print(f"| {number} | {idle_before(samples):.0%} | {requests} | {bad} | {p99:.0f} ms | {before:.0f} ms | {p99 / before:.2f} |", flush=True)
     print(f"\n{failed} requests and {unfinished} rollouts failed.")

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure how offline validation grows with the number of hosts: `tools/bench_validation.py [HOSTS...]`.
 
-The production example gets more members of the API and the worker. No host is contacted. Prints Markdown.
+The production inventory runs examples/pipeline, and gets more members of the API and the worker.
+No host is contacted. Prints Markdown.
 """
 
 from __future__ import annotations
@@ -31,6 +32,7 @@ def processor_seconds(count: int) -> float:
     with tempfile.TemporaryDirectory() as folder:
         inventory = Inventory(pathlib.Path(folder))
         inventory.run("secrets").check_returncode()
+        inventory.add_example_entries()
         inventory.change("hosts.yml", lambda content: grow(content, count))
         before = os.times()
         code, output = inventory.validate(timeout=3600)

@@ -14,6 +14,8 @@ import known_state  # noqa: E402
 
 
 @pytest.fixture(scope="module", autouse=True)
-def converged_lab() -> None:
+def converged_lab(request: pytest.FixtureRequest) -> None:
     """A file that makes hosts of its own replaces this fixture by one of the same name."""
+    if any(item.path == request.path and item.get_closest_marker("long") for item in request.session.items):
+        known_state.require_roles()
     known_state.restore()

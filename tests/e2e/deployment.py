@@ -13,6 +13,7 @@ Apps = dict[str, dict[str, t.Any]]
 # What the last successful run has deployed. There is no such file while nothing is.
 DEPLOYED = support.REPO / ".lab" / "e2e-apps.json"
 WANTED = support.REPO / ".lab" / "e2e-apps-wanted.json"
+WITH_EXAMPLE = support.REPO / ".lab" / "e2e-apps-with-example.json"
 # A release that does not start is not worth the lab's usual wait.
 IMPATIENT = ("-e", rollouts.extra(rollout_start_deadline=40, rollout_gate_deadline=40))
 
@@ -31,6 +32,11 @@ def attempt(log: str, apps: Apps, *args: str, tier: str = "") -> support.Run:
     """site.yml with these applications, or the rollout of one."""
     WANTED.write_text(json.dumps({"all": {"vars": {"platform_apps": apps}}}, indent=2))
     which = ("-e", f"tier={tier}") if tier else ()
+    if not support.on_roles():
+        # The example's entries are in group_vars, which an inventory file does not override.
+        example = support.hostvars(support.hosts()[0])["platform_apps"]
+        WITH_EXAMPLE.write_text(json.dumps({"platform_apps": {**example, **apps}}))
+        args = ("-e", f"@{WITH_EXAMPLE}", *args)
     run = support.playbook(f"apps-{log}", "-i", str(WANTED), *which, *args, playbook="playbooks/tier.yml" if tier else "site.yml", timeout=rollouts.ALL_TIERS)
     if run.code == 0:
         DEPLOYED.write_text(WANTED.read_text())

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import os
 import subprocess
 
 import rollouts
@@ -55,6 +56,12 @@ def record() -> None:
 def converge(tier: str = "") -> None:
     run = rollouts.converge("known-state", tier=tier)
     assert run.code == 0, f"the lab does not converge; `make demo` may bring it back: {run.text[-4000:]}"
+
+
+def require_roles() -> None:
+    """The long tests set variables of the deprecated roles, and need two members of Neo4j."""
+    advice = "run `make demo EXAMPLE=roles` first, or set EXAMPLE=apps to try this test on the entries"
+    assert support.on_roles() or os.environ.get("EXAMPLE") == "apps", advice
 
 
 def restore() -> None:

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import json
 import threading
@@ -84,3 +85,11 @@ class Load:
         self.stop.set()
         for thread in self.threads:
             thread.join(60)
+
+
+@contextlib.contextmanager
+def without_failure() -> t.Iterator[None]:
+    """Writes and reads insights meanwhile. A rollout's own probe sends only GET to an entry of platform_apps."""
+    with Load(token(), pause=0.5) as traffic:
+        yield
+    assert traffic.failures == [], traffic.failures[:5]

@@ -18,6 +18,11 @@ def keeper() -> str:
     return support.group("backup")[0]
 
 
+def backed_up() -> set[str]:
+    """With the role applier, the graph is rebuilt from MongoDB and has no backup of its own."""
+    return {"minio", "mongodb", "redis"} | (set() if support.on_roles() else {"neo4j"})
+
+
 def program(*arguments: str, before: str = "", timeout: int = 300) -> tuple[int, str]:
     """Run platform-backup on its host; its exit code, and all that it said."""
     out = support.ssh(keeper(), f"{before} platform-backup {' '.join(arguments)} 2>&1; echo $?", timeout=timeout)

@@ -42,6 +42,13 @@ class Inventory:
         done = self.run("validate", "-e", json.dumps({"validate_online": False, **variables}), *arguments, timeout=timeout)
         return done.returncode, done.stdout + done.stderr
 
+    def add_example_entries(self) -> None:
+        """examples/pipeline in place of the deprecated roles, without the demo's source files."""
+        example = yaml.safe_load((REPOSITORY / "examples/pipeline/apps.yml").read_text(encoding="utf-8"))
+        del example["platform_apps"]["worker"]["files"]
+        (self.path / "group_vars/all/apps.yml").write_text(yaml.safe_dump(example), encoding="utf-8")
+        self.change("hosts.yml", lambda content: content["all"]["children"]["neo4j"]["hosts"].popitem())
+
     def change(self, name: str, edit: t.Callable[[t.Any], None]) -> None:
         path = self.path / name
         content = yaml.safe_load(path.read_text(encoding="utf-8"))

@@ -39,8 +39,10 @@ def test_errors_are_problems(host: Host, value: Value, containers: Containers) -
 
 def port(containers: Containers) -> str:
     """That of the slot in use."""
-    return str(containers["api"]["HostConfig"]["PortBindings"]["8000/tcp"][0]["HostPort"])
+    service, inner = ("proxy", "8443/tcp") if checks.is_entry(containers) else ("api", "8000/tcp")
+    return str(containers[service]["HostConfig"]["PortBindings"][inner][0]["HostPort"])
 
 
 def ca(value: Value) -> str:
-    return f"{value('platform_root')}/api/live/tls/ca.crt"
+    folder = "live/tls" if value("__platform_example_api") else "current/config"
+    return f"{value('platform_root')}/api/{folder}/ca.crt"

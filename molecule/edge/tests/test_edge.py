@@ -110,5 +110,6 @@ def test_a_page_of_the_application_can_be_opened_directly(value: Value, tls: ssl
 
 def test_metrics_of_the_api_are_not_public(value: Value, tls: ssl.SSLContext) -> None:
     answer = request(value, tls, "/metrics")
-    assert answer.status == 404
+    # The entry has no route there, so the frontend answers with its page.
+    assert answer.status == (404 if value("__platform_example_api") else 200)
     assert b"api_requests" not in answer.read()

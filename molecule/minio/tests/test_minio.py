@@ -85,9 +85,23 @@ def locked(client: minio.Minio, bucket: str) -> bool:
         return False
 
 
+def user_of(value: Value, *policies: str) -> dict[str, t.Any]:
+    """The user who has one of these policies: that of a deprecated role, or that of an entry of platform_apps."""
+    users = [*value("minio_users"), *(account["user"] for account in value("__minio_apps"))]
+    return next(user for user in users if user.get("state") != "absent" and user["policies"][0] in policies)
+
+
+def test_the_key_of_the_api_only_reads(value: Value) -> None:
+    user = user_of(value, "api", "app_api")
+    reader = connect(value, user["access_key"], user["secret_key"])
+    assert reader.bucket_exists(bucket_name="gold")
+    with pytest.raises(minio.S3Error, match="AccessDenied"):
+        reader.put_object(bucket_name="gold", object_name="molecule", data=io.BytesIO(b"x"), length=1)
+
+
 @pytest.mark.parametrize("bucket", ["bronze", "gold"])
 def test_who_holds_the_key_of_a_worker_cannot_destroy_older_versions(value: Value, client: minio.Minio, bucket: str) -> None:
-    user = next(user for user in value("minio_users") if user["policies"] == ["pipeline"])
+    user = user_of(value, "pipeline", "app_worker")
     thief, folder = connect(value, user["access_key"], user["secret_key"]), f"molecule-{uuid.uuid4().hex}"
     name = f"{folder}/data"
     first = thief.put_object(bucket_name=bucket, object_name=name, data=io.BytesIO(b"first"), length=5).version_id

@@ -24,4 +24,4 @@ def test_listens_on_nothing(containers: Containers) -> None:
 
 def test_finds_what_it_needs(host: Host, containers: Containers) -> None:
     """The queue, over TLS."""
-    host.check_output("docker exec %s python3 -c %s", containers["scheduler"]["Id"], checks.ASK_QUEUE)
+    checks.run_python(host, containers, "scheduler", checks.ASK_QUEUE)

@@ -24,6 +24,5 @@ def test_listens_on_nothing(containers: Containers) -> None:
 
 def test_finds_what_it_needs(host: Host, containers: Containers) -> None:
     """Its neighbours, over TLS."""
-    identity = containers["worker"]["Id"]
     for question in (checks.ASK_QUEUE, checks.ASK_STORE):
-        host.check_output("docker exec %s python3 -c %s", identity, question)
+        checks.run_python(host, containers, "worker", question)

@@ -18,7 +18,6 @@
   become: false
   vars:
     __minio_people: "{{ __platform_people | novacorrente.platform.people_accounts('s3') }}"
-    __minio_apps: "{{ query('novacorrente.platform.app_accounts', 's3') }}"
     __minio_app_buckets: "{{ __minio_apps | selectattr('state', 'eq', 'present') | map(attribute='buckets') | flatten | unique
       | reject('in', minio_buckets | map(attribute='name') | list) | list }}"
     ansible_become: false

@@ -5,6 +5,8 @@ __minio_accounts:
   pipeline: "{{ __platform_example_pipeline }}"
   platform-probe: "{{ not __platform_example_pipeline }}"
 
+__minio_apps: "{{ query('novacorrente.platform.app_accounts', 's3') }}"
+
 __minio_example_buckets:
   # With any lock, nobody can have MinIO remove a folder with all versions (x-minio-force-delete), for which s3:DeleteObject is enough.
   - {name: bronze, versioning: true, noncurrent_days: 30, locked_days: 1}

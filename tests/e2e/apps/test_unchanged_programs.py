@@ -81,6 +81,7 @@ def applications() -> deployment.Apps:
 
 @pytest.fixture(scope="module", autouse=True)
 def converged_lab() -> t.Iterator[None]:
+    known_state.require_roles()
     if not (support.KEEP and deployment.DEPLOYED.exists()):
         deployment.DEPLOYED.unlink(missing_ok=True)
         # What a failed deployment has left is deployed again anyway.

@@ -23,7 +23,7 @@ import minio.versioningconfig
 import pytest
 import replica_set
 import support
-from stores import Store, keeper, own_store, program, queue
+from stores import Store, backed_up, keeper, own_store, program, queue
 
 SETTINGS = "/etc/platform-backup/settings.json"
 ELSEWHERE = "/run/platform-backup-test"  # on the backup host
@@ -56,11 +56,11 @@ def test_a_restore_is_rehearsed_and_the_released_api_answers_on_it() -> None:
     newest = support.ssh(keeper(), "ls /srv/platform/backup/reports/*.json | tail -n 1 | xargs cat")
     report = json.loads(newest)
     print({tier: (system["seconds"], system["phases"]) for tier, system in report["systems"].items()}, report["seconds"])
-    assert set(report["systems"]) == {"mongodb", "minio", "redis"}
+    assert set(report["systems"]) == backed_up()
     assert report["wrong"] == []
     assert report["time"] - report["shared"] < 900
     assert report["systems"]["minio"]["tables"] > 0
-    assert "graph" in report["systems"]["mongodb"]["phases"]
+    assert ("graph" in report["systems"]["mongodb"]["phases"]) == support.on_roles()
     assert time.time() - json.loads(verified.read_text())["mongodb"]["time"] < 900
 
 

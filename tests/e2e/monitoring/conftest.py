@@ -13,6 +13,7 @@ import support
 
 @pytest.fixture(scope="session")
 def observed_lab() -> t.Iterator[None]:
+    known_state.require_roles()
     if not (support.KEEP and observed.SETTINGS.exists()):
         known_state.restore()
         observed.turn_on()

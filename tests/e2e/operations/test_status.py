@@ -8,8 +8,7 @@ import pathlib
 
 import pytest
 import support
-
-BACKED_UP = ("minio", "mongodb", "redis")
+from stores import backed_up
 
 
 def status(tmp_path: pathlib.Path) -> tuple[support.Run, dict]:
@@ -22,16 +21,17 @@ def test_a_healthy_platform_is_well_and_told(tmp_path):
     support.wait_for("all members are healthy", lambda: all(map(support.all_healthy, {*support.group("worker"), *support.group("minio")})), 120)
     # A new platform has its first backups a minute after its first converge.
     saved = support.group("backup")[0], "ls /srv/platform/backup/sets"
-    support.wait_for("the first backups", lambda: {f"{tier}.json" for tier in BACKED_UP} <= {*support.ssh(*saved, check=False).split()}, 240)
+    support.wait_for("the first backups", lambda: {f"{tier}.json" for tier in backed_up()} <= {*support.ssh(*saved, check=False).split()}, 240)
     run, report = status(tmp_path)
     assert (run.code, report["ok"]) == (0, True), report["text"]
     assert run.changed() == {}
+    applier = "applier" if support.on_roles() else "graph"
     members = {(member["tier"], member["host"]) for member in report["members"]}
-    assert members == {(tier, host) for tier in report["tiers"] for host in support.group("neo4j" if tier == "applier" else tier)}
-    assert {"edge", "api", "worker", "scheduler", "minio", "redis", "mongodb", "applier", "neo4j"} == set(report["tiers"])
+    assert members == {(tier, host) for tier in report["tiers"] for host in support.group("neo4j" if tier == applier else tier)}
+    assert {"edge", "api", "worker", "scheduler", "minio", "redis", "mongodb", applier, "neo4j"} == set(report["tiers"])
     assert all(member["release"] for member in report["members"])
-    assert all(member["certificate_days"] > 0 for member in report["members"] if member["tier"] not in ("worker", "scheduler", "applier"))
-    assert all(bool(member["last_backup"]) == (member["tier"] in BACKED_UP) for member in report["members"])
+    assert all(member["certificate_days"] > 0 for member in report["members"] if member["tier"] not in ("worker", "scheduler", applier))
+    assert all(bool(member["last_backup"]) == (member["tier"] in backed_up()) for member in report["members"])
     # Every member's version, and the role of those that have one.
     assert all(member["version"] for member in report["members"])
     roles = {tier: sorted(member["role"] for member in report["members"] if member["tier"] == tier) for tier in ("mongodb", "redis")}

@@ -31,11 +31,13 @@ def assert_forward_and_back(tiers: set[str], forward: support.Run, before: dict[
 def test_a_config_change_rolls_the_leader_last_and_a_rollback_brings_it_back():
     leader = replica_set.primary("data1")
     before = rollouts.running()
-    run = rollouts.converge("rollout-forward", tier="mongodb", mongodb_slow_ms=150)
+    with load.without_failure():
+        run = rollouts.converge("rollout-forward", tier="mongodb", mongodb_slow_ms=150)
     order = [host for tier, host in rollouts.restarted_since(before) if tier == "mongodb"]
     assert (sorted(order), order[-1:]) == (sorted(support.group("mongodb")), [leader]), run.text[-4000:]
     assert replica_set.primary("data1") != leader
-    assert_forward_and_back({"mongodb"}, run, before, lambda: rollouts.back("rollout-back", "mongodb"))
+    with load.without_failure():
+        assert_forward_and_back({"mongodb"}, run, before, lambda: rollouts.back("rollout-back", "mongodb"))
 
 
 @pytest.mark.long
@@ -81,7 +83,7 @@ def test_a_bad_image_stops_in_prepare():
     image = f"{support.hostvars('ops1')['ansible_host']}:5000/scheduler@sha256:{'0' * 64}"
     run = rollouts.converge("bad-image", tier="scheduler", scheduler_image=image)
     assert run.code != 0
-    assert "cannot pull" in run.text
+    assert ("cannot pull" if support.on_roles() else "cannot be had") in run.text
     assert rollouts.running() == before
 
 

@@ -49,11 +49,17 @@ def in_base64(value: bytes) -> set[bytes]:
     return forms
 
 
+def derived_passwords() -> dict[str, str]:
+    """Those of the applications' accounts, which are not in the vault, by file."""
+    found = support.on_all_hosts("grep -sH . /srv/platform/*/current/secrets/proxy/*_PASSWORD || true")
+    return dict(line.split(":", 1) for line in "".join(found.values()).splitlines())
+
+
 @functools.cache
 def needles() -> dict[str, list[bytes]]:
     """Every secret of the lab in the forms in which it could leak."""
     found = {}
-    for name, value in support.secrets().items():
+    for name, value in {**support.secrets(), **derived_passwords()}.items():
         forms = {value.encode(), urllib.parse.quote(value, safe="").encode(), *in_base64(value.encode())}
         found[name] = sorted(form for form in forms if len(form) >= 12)
     assert len(found) >= 10, "the lab's vault holds fewer secrets than the platform needs"
@@ -123,8 +129,11 @@ def test_no_secret_in_container_logs_or_the_journal():
 
 
 def test_secret_files_can_be_read_by_their_owner_only():
+    # An application may run as any user. It gets secrets by its group, and files from a folder that only root enters.
+    of_apps = "-path '*/secrets/shared/*' -gid 10100 -perm 440 -o -path '*/secrets/mounted' -uid 0 -perm 700 -prune"
+    exposed = r"\( -path '*/secrets/*' -o -name '*.key' \) -type f -perm /077"
     for host in support.hosts():
-        out = support.ssh(host, r"find /srv/platform \( -path '*/secrets/*' -o -name '*.key' \) -type f -perm /077 2>/dev/null || true")
+        out = support.ssh(host, f"find /srv/platform {of_apps} -o {exposed} -print 2>/dev/null || true")
         assert out.strip() == "", f"{host}: {out}"
 
 

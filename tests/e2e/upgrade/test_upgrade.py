@@ -78,6 +78,7 @@ class Release:
 @pytest.fixture(scope="module", autouse=True, params=RELEASES)
 def converged_lab(request: pytest.FixtureRequest) -> t.Iterator[None]:
     """Converged by the release. Where the lab's own inventory differs from that one, the next file converges it."""
+    known_state.require_roles()
     release = Release(request.param)
     release.adopt() if ADOPT else release.install()
     # This checkout may need the newer secrets.
