@@ -3,6 +3,7 @@
 # Runs the contract phase of the example API's migrations, which removes data that only older releases need. No rollback to those releases is possible after it.
 #   ansible-playbook playbooks/contract.yml -i inventories/prod -e contract_confirm=<platform_name>
 # The run is refused while a member runs a release that needs the data, with `--limit`, and without a backup that `restore_drill.yml` has verified.
+# It is for the deprecated role `api`. `examples/pipeline/README.md` has the command for `platform_apps`.
 #
 # Options:
 # - `contract_confirm` (required): the value of `platform_name`.

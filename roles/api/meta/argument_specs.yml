@@ -3,6 +3,7 @@ argument_specs:
   main:
     short_description: Run a member of the API
     description:
+      - Deprecated and frozen. New inventories use the entries of C(platform_apps) in C(examples/pipeline).
       - The reference API reads gold tables from MinIO with DuckDB and caches answers in Redis. Put your own image in its place with O(api_image); it must
         listen with TLS on port 8000 and answer C(/health) and C(/ready).
     author:

@@ -3,6 +3,7 @@ argument_specs:
   main:
     short_description: Run the applier beside a member of Neo4j
     description:
+      - Deprecated and frozen. New inventories use the entries of C(platform_apps) in C(examples/pipeline).
       - The applier copies the numbered changes of the outbox in MongoDB into the graph. It runs from the image of the example API.
       - Its settings are the variables C(neo4j_applier*) and C(neo4j_outbox_*) of the role C(neo4j). Only the outbox needs the secrets below.
     author:

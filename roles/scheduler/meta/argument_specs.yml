@@ -3,6 +3,7 @@ argument_specs:
   main:
     short_description: Run a member of the pipeline's scheduler
     description:
+      - Deprecated and frozen. New inventories use the entries of C(platform_apps) in C(examples/pipeline).
       - The scheduler puts a run on the queue at each scheduled time. Several members agree in Redis, so that each run is queued once.
     author:
       - Nova Corrente platform team

@@ -3,6 +3,7 @@ argument_specs:
   main:
     short_description: Run a member of the pipeline's workers
     description:
+      - Deprecated and frozen. New inventories use the entries of C(platform_apps) in C(examples/pipeline).
       - Workers take pipeline runs from the queue in Redis and bring tables from their sources through bronze and silver to gold.
     author:
       - Nova Corrente platform team
