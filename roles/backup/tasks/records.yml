@@ -17,7 +17,8 @@
 
     - name: Encrypt the records of the hosts
       ansible.builtin.command:
-        argv: [age, --armor, "--recipient={{ groups['backup'] | map('extract', hostvars, 'backup_escrow_recipient') | select('defined') | first }}"]
+        argv: [age, --armor,
+               "--recipient={{ groups['backup'] | map('extract', hostvars, 'backup_escrow_recipient') | select('defined') | first }}"]
         stdin: "{{ dict(groups['all'] | zip(groups['all'] | map('extract', hostvars, ['__backup_read', 'stdout']) | map('default', ''))) | to_json }}"
       register: __backup_records
       changed_when: false
