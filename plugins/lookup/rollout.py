@@ -178,7 +178,7 @@ class Questions(Inputs):
     def ask_announces(self) -> bool:
         """Whether members are about to change, and somebody is to be notified."""
         begins = self.run.plan["changes"] and not self.run.dry and not self.run.stopped()
-        return bool(begins and notifications.channels(self.run.facts[self.managed[0]]))
+        return bool(begins and notifications.may_have_channels(self.raw["hostvars"].raw_get(self.managed[0])))
 
     def ask_succeeded(self) -> bool:
         return self.run.succeeded()

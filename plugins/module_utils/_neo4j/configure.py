@@ -200,7 +200,7 @@ def schema_of(item: dict[str, t.Any], kind: str) -> Schema | None:
 
 def schema_seen(row: t.Any) -> Schema:
     """A constraint or index that is there. One that this module cannot make, as of relationships, is told from all that it can by its kind."""
-    named = str(row["type"]).removeprefix("NODE_PROPERTY_")  # as Cypher 25 has it
+    named = str(row["type"]).replace("NODE_PROPERTY_", "")  # as Cypher 25 has it
     kind = named if row["entityType"] == "NODE" else f"{named} {row['entityType']}"
     return Schema(kind, ":".join(row["labelsOrTypes"] or ()), tuple(row["properties"] or ()))
 

@@ -147,7 +147,8 @@ def survey(inventory: Inventory) -> tuple[Catalog, list[AppProblem]]:
     sources, groups, flag = sources_of(inventory), inventory.groups, inventory.flag
     given = {name: inventory.application(name, SHAPING) for name in inventory.applications()}
     clusters, wrong = clusters_of(inventory)
-    images = list(inventory.value("platform_images", {})) if given else []
+    named = inventory.value("platform_images", {}) if given else {}
+    images = list(named) if isinstance(named, t.Mapping) else []
     domain = inventory.value("platform_domain", "") if given else ""
     kept = getattr(manager_of(inventory.variables), "__dict__", {}).setdefault("_platform_catalogs", {})
     key = repr([[(source.name, source.role) for source in sources], groups, given, clusters, images, domain])

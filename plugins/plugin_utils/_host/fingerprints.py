@@ -68,7 +68,7 @@ def with_files(value: t.Any) -> t.Any:
 def shared_values(values: Values, tier_images: t.Container[str]) -> dict[str, t.Any]:
     """A host's variables, without what concerns only one application's release."""
     found = {name: with_files(values[name]) for name in sorted(values) if not IGNORED.fullmatch(name)}
-    if UNKNOWN in found.values():
+    if UNKNOWN in found.values() or not isinstance(found.get("platform_images") or {}, dict):
         return found
     images, apps = dict(found.get("platform_images") or {}), {}
     for name, entry in (found.get("platform_apps") or {}).items():

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import html
 import json
+import os
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import mail
@@ -23,6 +24,12 @@ class Post(t.NamedTuple):
     url: str
     body: str
     headers: dict[str, str] = JSON
+
+
+def may_have_channels(raw: Values) -> bool:
+    """From a host's variables as they are written. Their templates may need defaults that only a task has."""
+    names = ("platform_alert_webhook_url", "platform_alert_url", "platform_alert_email_to", "prometheus_channels")
+    return any(raw.get(name) for name in names)
 
 
 def channels(variables: Values) -> list[Values]:
@@ -66,7 +73,8 @@ def send_post(post: Post) -> bool:
 def send_mail(variables: Values, to: t.Sequence[str], title: str, text: str) -> str:
     """Returns what went wrong."""
     given = {name: variables[f"platform_alert_smtp_{name}"] for name in ("host", "security", "username", "password")}
-    given.update(ca_file=variables["rollout_smtp_ca_file"], domain=variables["platform_domain"], timeout=TIMEOUT)
+    ca_file = os.path.expanduser(variables["rollout_smtp_ca_file"] or "")
+    given.update(ca_file=ca_file, domain=variables["platform_domain"], timeout=TIMEOUT)
     given.update(sender=variables["platform_alert_email_from"], to=to, subject=title, body=text)
     try:
         refused = mail.send({**given, "port": int(variables["platform_alert_smtp_port"])})

@@ -57,7 +57,7 @@ class Decision:
 
 def is_unreachable(steps: t.Iterable[Step], facts: Values) -> bool:
     """Whether a task file of one of these steps lost the host. The play ignores that, so only registered results tell."""
-    names = ["rollout_switched", "rollout_retired", "host_maintained", "host_reboot"]
+    names = ["rollout_switched", "host_maintained", "host_reboot"]
     for step in steps:
         if step.do != "call":
             names += [f"{step.prefix}_{hook}" for hook in ("gate", "drain", "trial")]

@@ -13,7 +13,7 @@ edge_haproxy_cpus: 2.0
 edge_keepalived_memory_mib: "{{ __platform_catalog.edge.limits.edge_keepalived_memory_mib | default(64) | int }}"
 edge_keepalived_cpus: 0.5
 edge_threads: 2
-edge_haproxy_threads: "{{ edge_threads if edge_threads | int > 2 else 1 }}"
+edge_haproxy_threads: "{{ edge_threads | int if edge_threads | int > 2 else 1 }}"
 edge_max_connections: 2048
 
 # The virtual address.

@@ -76,7 +76,7 @@ class Release:
 
 
 @pytest.fixture(scope="module", autouse=True, params=RELEASES)
-def converged_lab(request: pytest.FixtureRequest) -> t.Iterator[None]:
+def converged_lab(request: pytest.FixtureRequest) -> t.Iterator[str]:
     """Converged by the release. Where the lab's own inventory differs from that one, the next file converges it."""
     known_state.require_roles()
     release = Release(request.param)
@@ -84,7 +84,7 @@ def converged_lab(request: pytest.FixtureRequest) -> t.Iterator[None]:
     # This checkout may need the newer secrets.
     shutil.copy(support.INVENTORY / VAULT, release.inventory / VAULT)
     with support.using(release.inventory):
-        yield
+        yield release.commit
     if not known_state.RECORD.exists():
         known_state.RECORD.write_text("{}")
 
@@ -137,7 +137,7 @@ def snapshots() -> set[str]:
     return {name[:8] for host in support.group("backup") for name in support.ssh(host, command).split()}
 
 
-def test_an_upgrade_fails_no_request_loses_no_data_and_the_old_backup_restores():
+def test_an_upgrade_fails_no_request_loses_no_data_and_the_old_backup_restores(converged_lab):
     with load.Load(load.token()) as earlier:
         pass
     data, rows = Data(), table(load.token())
@@ -152,7 +152,8 @@ def test_an_upgrade_fails_no_request_loses_no_data_and_the_old_backup_restores()
     with load.Load(load.token(), pause=1) as traffic:
         run = support.succeed("upgrade", "-e", "rollout_probe=false", timeout=rollouts.ALL_TIERS)
     print(f"upgrade: {run.seconds:.0f} s, {len(traffic.failures)} failed of {traffic.written} insights and {traffic.reads} reads")
-    print(f"restarted: {rollouts.restarted_since(before)}")
+    restarted = rollouts.restarted_since(before)
+    print(f"restarted: {restarted}")
     assert traffic.failures == [], traffic.failures[:5]
     assert (data.found(), table(load.token())) == (everywhere, rows)
     assert_there(earlier)
@@ -169,3 +170,6 @@ def test_an_upgrade_fails_no_request_loses_no_data_and_the_old_backup_restores()
     data.remove()
     with replica_set.client() as client:
         client.drop_database("upgrade_test")
+    if converged_lab == "4380a3c6":
+        # Redis restarts once, for its new access rules and databases.
+        assert {tier for tier, _host in restarted}.isdisjoint({"mongodb", "minio", "neo4j"}), restarted

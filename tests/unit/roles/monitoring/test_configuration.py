@@ -80,7 +80,7 @@ def test_applications_get_the_variables_of_opentelemetry(role, endpoint, exporte
 
 @pytest.mark.parametrize(("on", "expected"), [(False, {}), (True, {"OTEL_SERVICE_NAME": "app", "OTEL_TRACES_EXPORTER": "none"})])
 def test_an_applications_own_variables_win(tmp_path, monkeypatch, on, expected):
-    monkeypatch.setattr(apps, "resolve", lambda reference, access: apps.image.ImageConfig(reference, command=["run"]))
+    monkeypatch.setattr(apps.image, "resolve", lambda reference, *_access: apps.image.ImageConfig(reference, command=["run"]))
     shop = {"image": "shop:1", "hosts": "web", "env": {"OTEL_PROPAGATORS": "b3"}, "secrets": {"OTEL_LOGS_EXPORTER": "otlp"}}
     site = Site(tmp_path, {"web": ["app1"]}, platform_traces=on, platform_apps={"shop": shop})
     # In a run, `tier` is the application's name. Here it is the role's.

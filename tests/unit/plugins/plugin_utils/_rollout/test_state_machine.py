@@ -276,7 +276,7 @@ def test_a_loop_fails_by_its_items():
 
 @pytest.mark.parametrize(
     ("facts", "lost"),
-    [({"api_gate": {"unreachable": True}}, True), ({"rollout_retired": {"unreachable": True}}, True), ({"host_reboot": {"failed": True}}, True)]
+    [({"api_gate": {"unreachable": True}}, True), ({"rollout_switched": {"unreachable": True}}, True), ({"host_reboot": {"failed": True}}, True)]
     + [({"api_gate": {"failed": True}}, False), ({"redis_gate": {"unreachable": True}}, False)],
 )
 def test_registered_results_tell_of_a_lost_host(facts, lost):
