@@ -47,6 +47,7 @@ build_ignore:
   - Makefile
   - ansible.cfg
   - apps
+  - cli
   - collections
   # The Dockerfiles of images that nobody publishes are part of the collection.
   - images/base

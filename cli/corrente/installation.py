@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes Ansible use the collection and the programs that were installed with this command."""
+
+from __future__ import annotations
+
+import configparser
+import functools
+import os
+import pathlib
+import sysconfig
+
+DEFAULT_COLLECTIONS = "~/.ansible/collections:/usr/share/ansible/collections"
+
+
+def collections() -> pathlib.Path:
+    """The directory that has ansible_collections: site-packages, or in a checkout the one with a link to it."""
+    packages = pathlib.Path(__file__).resolve().parents[1]
+    return packages if (packages / "ansible_collections").is_dir() else packages.parent / ".ansible" / "collections"
+
+
+def collection() -> pathlib.Path:
+    return collections() / "ansible_collections" / "novacorrente" / "platform"
+
+
+def configured_collections() -> str:
+    config = configparser.ConfigParser(interpolation=None, strict=False, inline_comment_prefixes=(";",))
+    config.read(os.environ.get("ANSIBLE_CONFIG", []), encoding="utf-8")
+    return config.get("defaults", "collections_path", fallback=DEFAULT_COLLECTIONS)
+
+
+def prepare(root: pathlib.Path | None) -> None:
+    """Sets the environment of this process and its children. Ansible reads it when it is imported."""
+    if root:
+        os.environ.setdefault("ANSIBLE_CONFIG", str(root / "ansible.cfg"))
+    paths = [str(collections())]
+    for path in (os.environ.get("ANSIBLE_COLLECTIONS_PATH") or configured_collections()).split(os.pathsep):
+        paths.append(os.path.join(root or os.getcwd(), os.path.expanduser(path)))
+    os.environ["ANSIBLE_COLLECTIONS_PATH"] = os.pathsep.join(dict.fromkeys(paths))
+    # pipx and uv put only `corrente` on the path.
+    os.environ["PATH"] = os.pathsep.join([sysconfig.get_path("scripts"), os.environ.get("PATH", os.defpath)])
+
+
+@functools.cache
+def load_ansible() -> None:
+    """Call it before the first import of the collection."""
+    from ansible.plugins.loader import init_plugin_loader
+    from ansible.utils.collection_loader import AnsibleCollectionConfig
+
+    if not AnsibleCollectionConfig.collection_finder:
+        init_plugin_loader()

@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads an inventory as Ansible does, without its executor."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import os
+import typing as t
+
+from ansible import constants
+from ansible.errors import AnsibleError
+from ansible.inventory.manager import InventoryManager
+from ansible.parsing import vault
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
+from ansible.vars.hostvars import HostVars
+from ansible.vars.manager import VariableManager
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import load, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
+from corrente import installation
+from corrente.errors import Failure
+from corrente.project import Project
+
+SETTINGS = vars(constants)
+VARS_PLUGINS = list(SETTINGS["VARIABLE_PLUGINS_ENABLED"])
+
+
+class Loader(DataLoader):
+    def __init__(self, needs_secrets: bool) -> None:
+        super().__init__()
+        self.needs_secrets = needs_secrets
+
+    def load_from_file(self, file_name: str, *more: t.Any, **options: t.Any) -> t.Any:
+        try:
+            return super().load_from_file(file_name, *more, **options)
+        except vault.AnsibleVaultError:
+            if not self.needs_secrets:
+                return {}
+            advice = "Put it into the file that tools/vault-password names, or set PLATFORM_VAULT_PASSWORD_FILE."
+            raise Failure(f"The password of {file_name} is missing or wrong.", advice) from None
+
+
+@functools.cache
+def vault_secrets(needed: bool) -> list[tuple[str, vault.VaultSecret]]:
+    """The passwords that ansible.cfg and the environment name."""
+    found = []
+    for identity in filter(None, [*SETTINGS["DEFAULT_VAULT_IDENTITY_LIST"], SETTINGS["DEFAULT_VAULT_PASSWORD_FILE"]]):
+        label, source = identity.split("@", 1) if "@" in identity else ("default", identity)
+        # A file that then cannot be opened has its own error.
+        with contextlib.suppress(AnsibleError):
+            if source == "prompt" and needed:
+                secret = vault.PromptVaultSecret(vault_id=label)
+            else:
+                secret = vault.get_file_vault_secret(source, label, loader=DataLoader())
+            secret.load()
+            found.append((label, secret))
+    if vault.VaultSecretsContext.current(optional=True) is None:
+        vault.VaultSecretsContext.initialize(vault.VaultSecretsContext(found))
+    return found
+
+
+class Inventory:
+    """Without ``host`` the methods read the first one, for variables that all hosts share."""
+
+    def __init__(self, project: Project, secrets: bool) -> None:
+        self.project, self.loader = project, Loader(secrets)
+        # Ansible resolves the paths in ansible.cfg and in lookups from here. Commands have made theirs absolute.
+        os.chdir(project.root)
+        self.loader.set_basedir(str(project.root))
+        self.loader.set_vault_secrets(vault_secrets(secrets))
+        SETTINGS["VARIABLE_PLUGINS_ENABLED"] = [name for name in VARS_PLUGINS if secrets or "sops" not in name]
+        manager = InventoryManager(self.loader, [str(project.directory)])
+        self.groups: dict[str, list[str]] = plain(manager.get_groups_dict())
+        if not self.groups.get("all"):
+            raise Failure(f"{project.directory} has no hosts, or cannot be parsed.", "Correct its hosts.yml.")
+        self.hostvars = HostVars(manager, VariableManager(self.loader, manager), self.loader)
+        self.view = functools.cache(self._view)
+
+    def _view(self, host: str = "", role: str = "platform") -> load.Inventory:
+        """The variables that a task of ``role`` has on a host."""
+        variables: dict[str, t.Any] = {}
+        for name in dict.fromkeys(["platform", role]):
+            for kind in ("defaults", "vars"):
+                path = installation.collection() / "roles" / name / kind / "main.yml"
+                if path.exists():
+                    variables.update(self.loader.load_from_file(str(path), trusted_as_template=True) or {})
+        variables.update(self.hostvars.raw_get(host or self.groups["all"][0]), hostvars=self.hostvars)
+        return load.Inventory(variables, Templar(self.loader, variables))
+
+    def value(self, name: str, default: t.Any = None, host: str = "", role: str = "platform") -> t.Any:
+        return plain(self.view(host, role).value(name, default))
+
+    @functools.cached_property
+    def catalog(self) -> Catalog:
+        """The tiers and applications. One whose entry is wrong may be missing; validation reports that."""
+        return load.survey(self.view())[0]
+
+    def applications(self) -> list[str]:
+        return list(self.view().applications())
+
+    def application(self, name: str, *keys: str) -> dict[str, t.Any]:
+        """Those of ``keys`` that an entry of platform_apps has, with their templates resolved."""
+        if name not in self.applications():
+            there = ", ".join(self.applications()) or "none"
+            raise Failure(f"There is no application {name!r}.", f"platform_apps has: {there}.")
+        entry, found = self.view().application(name, keys), {}
+        for key in keys:
+            if isinstance(entry.get(key), spec.Unresolved):
+                advice = f"Run {self.project.command('playbook validate')}."
+                raise Failure(f"platform_apps.{name}.{key} cannot be resolved: {entry[key].cause}.", advice)
+            if entry.get(key) is not None:
+                found[key] = plain(entry[key])
+        return found

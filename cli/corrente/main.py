@@ -1,0 +1,107 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The list of verbs, and how the command ends."""
+
+from __future__ import annotations
+
+import importlib
+import os
+import signal
+import sys
+import typing as t
+
+import click
+
+from corrente import installation
+from corrente.errors import Failure
+from corrente.project import common_options, find_root
+
+
+class Verb(t.NamedTuple):
+    """``module`` is below corrente.commands. A ``quick`` one does not import Ansible, which takes half a second."""
+
+    module: str
+    summary: str
+    quick: bool = False
+
+
+VERBS = {
+    "init": Verb("init", "Write a new project into this directory."),
+    "deploy": Verb("deploy", "Build what has changed, and roll it out."),
+    "plan": Verb("deploy", "Show what a rollout would do."),
+    "status": Verb("status", "Show what runs where.", quick=True),
+    "logs": Verb("logs", "Show the logs of all members, merged by time.", quick=True),
+    "run": Verb("run", "Run a command in a new container of an application.", quick=True),
+    "exec": Verb("run", "Run a command in a running container.", quick=True),
+    "rollback": Verb("rollback", "Return an application to its last known good release."),
+    "restart": Verb("deploy", "Restart an application or a tier, one member at a time."),
+    "scale": Verb("deploy", "Set the number of an application's containers."),
+    "maintenance": Verb("maintenance", "Show visitors a maintenance page."),
+    "db": Verb("db", "Open, dump or import an application's database."),
+    "secrets": Verb("secrets", "Set, remove and list secrets."),
+    "env": Verb("env", "Import an application's variables from a .env file."),
+    "blocked": Verb("blocked", "Show what the firewall at the edge has refused."),
+    "backups": Verb("backups", "List the recovery points."),
+    "restore": Verb("backups", "Replace live data with a backup."),
+    "open": Verb("pages", "Open a monitoring page through an SSH tunnel."),
+    "import": Verb("compose", "Import the services of a Compose file."),
+    "doctor": Verb("doctor", "Check this machine, SSH, DNS and the hosts."),
+    "playbook": Verb("deploy", "Run any playbook of the collection."),
+    "completion": Verb("completion", "Print the script for a shell's completion.", quick=True),
+}
+# What shells report for a program that a signal has ended, with the signal's number added.
+SIGNALLED = 128
+
+
+class Verbs(click.Group):
+    def list_commands(self, ctx: click.Context) -> list[str]:
+        return list(VERBS)
+
+    def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
+        if cmd_name not in VERBS:
+            return None
+        verb = VERBS[cmd_name]
+        if not verb.quick:
+            installation.load_ansible()
+        module = importlib.import_module(f"corrente.commands.{verb.module}")
+        return t.cast(click.Command, getattr(module, f"{cmd_name}_command"))
+
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        with formatter.section("Commands"):
+            formatter.write_dl([(name, verb.summary) for name, verb in VERBS.items()])
+
+
+@click.group(cls=Verbs, context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 110})
+@click.version_option(package_name="corrente")
+@common_options
+def corrente() -> None:
+    """Run your applications, and the data behind them, on your own hosts.
+
+    \b
+      corrente init
+      corrente deploy
+      corrente logs shop -f
+      corrente -e staging run shop -- python manage.py createsuperuser
+    """
+
+
+def end_by_signal(number: int, _frame: object) -> t.NoReturn:
+    """Unlike the signal's default, this closes tunnels and removes temporary files."""
+    raise SystemExit(SIGNALLED + number)
+
+
+def main() -> t.NoReturn:
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, end_by_signal)
+    try:
+        installation.prepare(find_root())
+        sys.exit(corrente.main(prog_name="corrente", standalone_mode=False))
+    except click.ClickException as error:
+        error.show()
+        sys.exit(error.status if isinstance(error, Failure) else error.exit_code)
+    except (click.Abort, KeyboardInterrupt):
+        sys.exit(SIGNALLED + signal.SIGINT)
+    except Exception as error:
+        if os.environ.get("CORRENTE_TRACEBACK"):
+            raise
+        sys.exit(f"Error: {error}\nRun `corrente doctor`. With CORRENTE_TRACEBACK=1 this error shows its traceback.")

@@ -1,0 +1,45 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs the collection's playbooks."""
+
+from __future__ import annotations
+
+import json
+import sys
+import tempfile
+import typing as t
+
+from corrente import processes
+from corrente.errors import Failure
+from corrente.project import Project
+
+
+def literal(value: t.Any) -> t.Any:
+    """Marks the texts that Ansible would take for templates."""
+    if isinstance(value, dict):
+        return {key: literal(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return [literal(item) for item in value]
+    return {"__ansible_unsafe": value} if isinstance(value, str) and "{" in value else value
+
+
+def start(name: str, words: t.Sequence[str], variables: t.Mapping[str, t.Any], **options: t.Any) -> int:
+    command = ["ansible-playbook", f"novacorrente.platform.{name}", *words]
+    if variables:
+        command += ["--extra-vars", json.dumps(literal(dict(variables)))]
+    with processes.started(command, **options) as process:
+        return processes.status_of(process)
+
+
+def play(project: Project, name: str, *words: str, quiet: bool = False, advice: str = "", **variables: t.Any) -> None:
+    """``variables`` show in the process list. A ``quiet`` run shows its output only if it fails. Raises Failure."""
+    given = ["--inventory", f"inventories/{project.environment}", *words]
+    if project.user:
+        variables["ansible_user"] = project.user
+    with tempfile.TemporaryFile() as output:
+        status = start(
+            name, given, variables, cwd=project.root, **({"stdout": output, "stderr": output} if quiet else {})
+        )
+        if status:
+            output.seek(0)
+            sys.stderr.write(output.read().decode(errors="replace"))
+            raise Failure(f"The playbook {name} has failed. The cause is above.", advice, status)

@@ -1,0 +1,57 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What every verb needs: its end with the SSH connection, the audit trail, and Docker."""
+
+from __future__ import annotations
+
+import json
+import os
+import select
+import signal
+import subprocess
+import syslog
+import threading
+import typing as t
+
+SIGNALS = (signal.SIGHUP, signal.SIGINT, signal.SIGTERM)
+
+
+class Refusal(Exception):
+    """Its text is for the operator."""
+
+
+def ignore_signals() -> None:
+    """Call it before cleaning up."""
+    for number in SIGNALS:
+        signal.signal(number, signal.SIG_IGN)
+
+
+def end_with_connection() -> None:
+    """Raises SystemExit in the main thread when the operator is gone, so that `finally` cleans up."""
+
+    def end(number: int, _frame: object) -> t.NoReturn:
+        ignore_signals()
+        raise SystemExit(128 + number)
+
+    def watch(main_thread: int) -> None:
+        # Without a terminal sshd sends no signal. It closes its end of the output.
+        output = select.poll()
+        output.register(1, 0)
+        output.poll()
+        signal.pthread_kill(main_thread, signal.SIGHUP)
+
+    for number in SIGNALS:
+        signal.signal(number, end)
+    threading.Thread(target=watch, args=[threading.get_ident()], daemon=True).start()
+
+
+def audit(event: str, **details: t.Any) -> None:
+    syslog.openlog("platform-audit", facility=syslog.LOG_AUTHPRIV)
+    syslog.syslog(syslog.LOG_NOTICE, json.dumps({"event": event, "user": os.environ.get("SUDO_USER", "root"), **details}))
+
+
+def docker(*words: str, check: bool = True) -> str:
+    """In a session of its own, which the end of the operator's terminal does not interrupt."""
+    done = subprocess.run(["docker", *words], input="", capture_output=True, text=True, start_new_session=True)
+    if done.returncode and check:
+        raise Refusal(f"docker {words[0]} failed: {done.stderr.strip()}")
+    return done.stdout
