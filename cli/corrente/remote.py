@@ -39,7 +39,7 @@ class Remote:
         return [self.host.ssh[0], *options, *self.host.ssh[1:]]
 
     def words(self, program: str, verb: str, request: t.Mapping[str, t.Any], terminal: bool = False) -> list[str]:
-        """The request shows in process lists, so it must have no secret. It is encoded because a login shell reads it."""
+        """Process lists show the request, so it must have no secret. It is encoded for the login shell."""
         encoded = base64.b64encode(json.dumps(request).encode()).decode()
         return [*self.ssh("-tt" if terminal else "-T"), "sudo", "-n", program, verb, encoded]
 
