@@ -10,6 +10,8 @@ import typing as t
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build, image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, survey
@@ -24,7 +26,20 @@ ARGUMENTS = {
     "push_to": {"type": "str", "default": ""},
     "architecture": {"type": "str", "choices": ["amd64", "arm64"], "default": "amd64"},
     "update": {"type": "raw", "default": []},
+    "application": {"type": "str", "default": ""},
 }
+
+
+def builds_of(inventory: Inventory) -> dict[str, Build]:
+    """By the name of the image."""
+    found = {}
+    for name in inventory.applications():
+        app, problems = spec.parse(name, inventory.application(name, ["build"]), ["build"])
+        if wrong := [str(problem) for problem in problems if problem.key.startswith("build")]:
+            raise AnsibleActionFail("\n".join(wrong))
+        if app["build"]:
+            found[image_name(name)] = Build(**plain(app["build"]))
+    return found
 
 
 class ActionModule(ActionBase):
@@ -46,9 +61,11 @@ class ActionModule(ActionBase):
         destination = images.Destination(args["registry"], args["push_to"], args["architecture"])
         access = access_of({name: plain(inventory.value(name, "")) for name in REGISTRY_VARIABLES})
         in_use = plain(inventory.value("platform_images", {}))
+        builds, only = builds_of(inventory), args["application"] and image_name(args["application"])
+        update = [image_name(name) if image_name(name) in builds else name for name in words(args["update"])]
         try:
-            sources = images.wanted(choices, args["sources"], destination)
-            locked = images_fetch.lock(args["inventory"], os.getcwd(), sources, destination, access, words(args["update"]), in_use, self._task.check_mode)
+            sources = images.wanted(choices, {**args["sources"], **images.sources_of(builds)}, destination)
+            locked = images_fetch.lock(args["inventory"], os.getcwd(), sources, destination, access, update, in_use, self._task.check_mode, builds, only)
         except (ImageError, OSError) as error:
             raise AnsibleActionFail(str(error)) from None
         return {**result, **locked}

@@ -174,5 +174,6 @@ class ActionModule(ActionBase):
         addresses = {host: str(entry.get("platform_address", entry["ansible_host"])) for host, entry in zip(layout.hosts, entries, strict=True)}
         registry = "".join(f"{ipv4(addresses[host])}:5000" for host in layout.groups.get("registry", ()))
         destination = images.Destination(registry, answers.push_to, answers.architecture)
-        sources = images.wanted(choices, files.sources_of(answers), destination)
-        images_fetch.lock(os.path.join(self._root, inventory), self._root, sources, destination, Access())
+        builds = files.builds_of(answers)
+        sources = images.wanted(choices, {**files.sources_of(answers), **images.sources_of(builds)}, destination)
+        images_fetch.lock(os.path.join(self._root, inventory), self._root, sources, destination, Access(), builds=builds)

@@ -15,6 +15,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tunnel import divert
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import pinned
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ssh
@@ -200,7 +201,7 @@ class ActionModule(ActionBase):
         shown = {view.name: host_summary(view, tiers) for view in views}
         for each in views:
             own = [name for name, entry in each.tiers.items() if not entry["remote"]]
-            built = built_for(locked, [*own, *(choice for entry in each.tiers.values() for choice in entry["images"])])
+            built = built_for(locked, [*own, *map(image_name, own), *(choice for entry in each.tiers.values() for choice in entry["images"])])
             shown[each.name]["architectures"] = built | {f"platform_apps.{name}.image": architectures[name] for name in own if name in architectures}
         hidden = {str(text) for view in views for name in view.values if name in secrets or SECRET_NAME.search(name) for text in texts(view.values[name])}
         return findings, shown, hidden

@@ -55,6 +55,10 @@ options:
     description: Names of images to resolve or build again, or V(all). A list, or a text with commas.
     type: raw
     default: []
+  application:
+    description: Of the applications that have C(build) and changed files, build only this one.
+    type: str
+    default: ""
 """
 
 EXAMPLES = r"""

@@ -16,6 +16,7 @@ import typing as t
 from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import build as builds
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.calls import with_named
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, AppProblem, Unresolved
@@ -75,6 +76,10 @@ class Inventory:
         for key, value in entry.items():
             if key in keys and value is not None:
                 found[key] = as_written(loader_of(self.templar), self.resolved(value), key, nulls=key == "env")
+        if "image" in keys and entry.get("build") is not None and entry.get("image") is None:
+            locked = self.value("platform_images", {})
+            if isinstance(locked, t.Mapping) and builds.image_name(name) in locked:
+                found["image"] = builds.Built(locked[builds.image_name(name)])
         if "uses" in keys:
             found["uses"] = with_named(found.get("uses"), entry.get("env"), applications)
         return found

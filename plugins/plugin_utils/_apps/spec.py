@@ -13,7 +13,7 @@ import re
 import typing as t
 import zlib
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, routes, target, volumes, words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import build, external, routes, target, volumes, words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
@@ -52,6 +52,7 @@ def sticky(value: t.Any) -> str:
 
 KEYS: dict[str, Key] = {
     "image": Key(v.matching(r"\S+", "an image, such as registry.example.org/team/backend:1.4.2")),
+    "build": Key(build.read),
     "hosts": Key(v.matching(r"[\w.-]+", "the name of an inventory group"), shapes=True),
     "kubernetes": Key(target.target, shapes=True),
     "command": Key(words.command),
@@ -72,6 +73,7 @@ KEYS: dict[str, Key] = {
     "logins": Key(v.dict_of(USER_NAME, v.matching(r"(?s).+", "a password")), {}, web=True, secret=True),
     "tcp_ports": Key(v.tcp_ports, {}, shapes=True, web=True),
     "sticky": Key(sticky, "", shapes=True, web=True),
+    "maintenance": Key(v.boolean, False, shapes=True, web=True),
     "retry": Key(v.boolean, True, shapes=True, web=True),
     "assets": Key(v.boolean, True, shapes=True, web=True),
     "probe": Key(v.list_of(v.request_path), shapes=True, web=True),
@@ -135,7 +137,7 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
     stated = [str(key) for key, value in given.items() if value is not None]
     # A mistyped key is one fault. What follows from its absence is not reported.
     intended = [key if key in KEYS else v.meant(key, KEYS) for key in stated]
-    needed = ("image",) if "kubernetes" in intended else ("image", "hosts")
+    needed = [key for key, other in (("image", "build"), ("hosts", "kubernetes")) if other not in intended]
     problems = [AppProblem(name, key, None, "is missing", "an application with image and hosts") for key in needed if key not in intended]
     for key in stated:
         if key not in KEYS:
@@ -150,6 +152,8 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
                 problems += [
                     AppProblem(name, key + each.variable, None if key in HIDDEN else each.value, each.problem, each.accepted) for each in refused.each()
                 ]
+    if "image" in only and app["build"]:
+        problems += build_problems(name, given.get("image"))
     if "secrets" in only:
         problems += add_external(app, given.get("uses"))
     app["unread"] = sorted({key for key in intended if key and key not in stated} | {re.split(r"[.[]", each.key)[0] for each in problems})
@@ -160,6 +164,15 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
     problems += contradictions(app, intended)
     app["follows_host"] = "memory_mib" not in stated and not app["kubernetes"]
     return {**app, **derived(app, stated)}, problems
+
+
+def build_problems(name: str, image: t.Any) -> list[AppProblem]:
+    if image is None:
+        fix = "Run `corrente deploy`, or playbooks/images.yml and then site.yml."
+        return [AppProblem(name, "build", None, "is not built yet", "an image in the lock file", "APP_NOT_BUILT", fix=fix)]
+    if not isinstance(image, build.Built):
+        return [AppProblem(name, "build", None, "is given beside image", "one of build and image")]
+    return []
 
 
 def add_external(app: App, uses: t.Any) -> list[AppProblem]:

@@ -16,7 +16,7 @@ from ansible.plugins.lookup.inventory_hostnames import LookupModule
 
 # What separates patterns of hosts, but for what is in brackets, as in data[0:1].
 SEPARATORS = re.compile(r"[,:!&]+(?![^[]*\])")
-NAMING_TIERS = ("tier", "rollback_tier", "platform_restart")
+NAMING_TIERS = ("tier", "rollback_tier", "platform_restart", "deploy_app")
 CHOICES = {
     "rollout_policy": ["strict", "no_worse", "forced"],
     "maintenance_packages": ["none", "docker", "all"],

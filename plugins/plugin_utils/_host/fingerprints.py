@@ -14,6 +14,7 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SERVICES, SYSTEM
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import leftovers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE as APP_ROLE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render import list_tree
@@ -27,7 +28,7 @@ IGNORED = re.compile(
     r"|platform_(restart|fast_path|module_cache|secure_logging|pki_dir|verified_backup|ca_certificate)"
 )
 # The keys of an application that only its own release reads.
-OWN_KEYS = ("image", "env", "secrets", "secret_files", "files", "command", "entrypoint", "before_deploy")
+OWN_KEYS = ("image", "build", "env", "secrets", "secret_files", "files", "command", "entrypoint", "before_deploy")
 # Certificates are checked this often in the time between their renewal and their expiry: by default once a day.
 CHECKS_PER_RENEWAL = 30
 # Stands for a value that nobody can tell before the run.
@@ -73,6 +74,7 @@ def shared_values(values: Values, tier_images: t.Container[str]) -> dict[str, t.
     images, apps = dict(found.get("platform_images") or {}), {}
     for name, entry in (found.get("platform_apps") or {}).items():
         apps[name] = {key: value for key, value in entry.items() if key not in OWN_KEYS}
+        images.pop(image_name(name), None)
         if name not in tier_images:
             images.pop(name, None)
     trusted = digest_of_files([str(values.get("tls_acme_ca_path", ""))])
@@ -89,6 +91,7 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin:
     if not hosts or any(UNKNOWN in values.values() for values in shared.values()):
         return {}
     first = next(iter(hosts.values()))
+    locked = first.get("platform_images")
 
     def keyed(*parts: t.Any) -> str:
         """With a key, a fingerprint is no means to guess a weak password."""
@@ -104,7 +107,8 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin:
     for name, entry in rolled(catalog).items():
         if entry["role"] == APP_ROLE:
             own = [hosts[host].get("platform_apps", {}).get(name, {}) for host in entry["hosts"]]
-            digests = [pin(str(app.get("image", ""))) for app in own]
+            built = locked.get(image_name(name), "") if isinstance(locked, dict) else ""
+            digests = [pin(str(app.get("image") or built)) for app in own]
             if all(digests):
                 found[name] = keyed(platform, own, digests)
         elif entry["role"] == f"{COLLECTION}.{name}":
@@ -119,8 +123,16 @@ def host_inputs(common: t.Mapping[str, str], catalog: Catalog, host: str, pki: s
     return {part: hashlib.sha256(f"{common[part]} {certificates}".encode()).hexdigest() for part in parts}
 
 
-def skipped(catalog: Catalog, wanted: t.Mapping[str, Values], seen: t.Mapping[str, Values], restart: str) -> Unchanged:
-    """``wanted`` and ``seen`` have the parts by host. A tier is staged on all its hosts or on none."""
+def kept_inputs(catalog: Catalog, seen: Values, only: str) -> dict[str, str]:
+    others = [name for name, entry in catalog.items() if entry["role"] == APP_ROLE and name != only]
+    return {name: seen[name]["inputs"] for name in others if name in seen}
+
+
+def skipped(catalog: Catalog, wanted: t.Mapping[str, Values], seen: t.Mapping[str, Values], restart: str, only: str = "") -> Unchanged:
+    """``wanted`` and ``seen`` have the parts by host. A tier is staged on all its hosts or on none.
+
+    With ``only`` one application the others keep their releases, unless what all share has changed.
+    """
 
     def same(host: str, part: str) -> bool:
         return part in wanted.get(host, {}) and seen[host].get(part, {}).get("inputs") == wanted[host][part]
@@ -131,6 +143,8 @@ def skipped(catalog: Catalog, wanted: t.Mapping[str, Values], seen: t.Mapping[st
     has_left = any(set(fact["tiers"]) - set(on_host(catalog, host)) for host, fact in known.items())
     if not has_left and not leftovers(catalog, known):
         found.systems = [host for host in wanted if same(host, SYSTEM)]
+    if only and len(found.systems) == len(wanted):
+        wanted = {host: {**parts, **kept_inputs(catalog, seen[host], only)} for host, parts in wanted.items()}
     found.services = bool(wanted) and all(host in found.systems and same(host, SERVICES) for host in wanted)
     for name, entry in rolled(catalog).items():
         if name != restart and all(same(host, name) for host in entry["hosts"]):

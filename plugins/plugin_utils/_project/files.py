@@ -15,9 +15,10 @@ import typing as t
 import jinja2
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, write_temporary
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build, image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, layout
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import layout
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import Answers
 
 TEMPLATES = os.path.join(ROLES, "init", "files")
@@ -39,9 +40,15 @@ BUILD_RUNNER = b"runs-on: ubuntu-24.04 # has the hosts' architecture"
 INVENTORY = {"hosts.yml": "hosts.j2", "group_vars/all/main.yml": "main.j2", "group_vars/all/apps.yml": "apps.j2"}
 
 
+def builds_of(answers: Answers) -> dict[str, Build]:
+    if not answers.image.startswith("build:"):
+        return {}
+    return {image_name(answers.app): Build(answers.image.removeprefix("build:") or ".")}
+
+
 def sources_of(answers: Answers) -> dict[str, str]:
-    """registry_sources. An application that no registry has is locked like the platform's own images."""
-    own = {answers.app: answers.image} if images.is_local(answers.image) else {}
+    """registry_sources. An application in an OCI layout is locked like the platform's own images."""
+    own = {answers.app: answers.image} if answers.image.startswith("oci:") else {}
     return {**answers.sources, **own}
 
 
@@ -83,6 +90,7 @@ def files_of(answers: Answers, packages: t.Sequence[str], entries: t.Sequence[t.
         "entries": dict(zip(layout_of(answers).hosts, entries, strict=True)),
         "uses": dict(layout.SERVICES[name] for name in answers.services),
         "sources": sources_of(answers),
+        "build": builds_of(answers).get(image_name(answers.app)),
         "switches": switches_of(answers),
         "local_vip": addresses.LOCAL_VIP,
         "packages": packages,

@@ -14,6 +14,7 @@ import typing as t
 
 import yaml
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError, image_of
 
 LOCK_FILE = "group_vars/all/images.lock.yml"
@@ -34,6 +35,8 @@ SOURCE_FORMS = "an image such as ghcr.io/team/shop:1.0, build:<directory with a 
 LOCAL = re.compile(r"build:[\w@+./ -]*|oci:[\w@+./ -]+(:[\w.-]+)?")
 PUSH_TO = re.compile(r"[a-z0-9-]+[.:][a-z0-9.:-]+(/[a-z0-9][a-z0-9._-]*)*")
 HEADER = "# Written by the playbook novacorrente.platform.images. Commit it, and do not edit it.\n"
+# The keys of a locked image that are no input. Only an application's `build` has a tag and a content.
+RESULTS = ("digest", "tag", "content")
 Locked = t.Mapping[str, t.Mapping[str, str]]
 
 
@@ -69,6 +72,10 @@ def source_problems(sources: object, variable: str) -> list[str]:
     return [f"{variable}.{name} is {sources[name]!r}. Accepted is a name in small letters with {SOURCE_FORMS}." for name in wrong]
 
 
+def sources_of(builds: t.Mapping[str, Build]) -> dict[str, str]:
+    return {name: f"build:{build.context}" for name, build in builds.items()}
+
+
 def wanted(choices: t.Iterable[str], own: t.Mapping[str, str], destination: Destination) -> dict[str, str]:
     """The source of each image. A choice is a descriptor's `a|b`. Raises ImageError."""
     sources, found = {**DEFAULT_SOURCES, **own}, dict(own)
@@ -93,7 +100,7 @@ def stale(sources: t.Mapping[str, str], locked: Locked, destination: Destination
     """The images that have to be resolved or built. A tag that has moved changes nothing unless ``update`` names its image, or `all`."""
     if unknown := sorted(set(update) - {*sources, "all"}):
         raise ImageError(f"images_update names {', '.join(unknown)}. Accepted is all, or any of {', '.join(sources)}.")
-    known = {name: {key: value for key, value in entry.items() if key != "digest"} for name, entry in locked.items()}
+    known = {name: {key: value for key, value in entry.items() if key not in RESULTS} for name, entry in locked.items()}
     return [name for name, source in sources.items() if {name, "all"} & set(update) or known.get(name) != inputs_of(source, destination)]
 
 
@@ -109,7 +116,8 @@ def variables_of(locked: Locked, destination: Destination) -> dict[str, t.Any]:
             image = image_of(source)
             references[name] = f"{image.registry}/{image.name}@{digest}"
             continue
-        references[name] = f"{destination.push_to or destination.registry}/{name}@{digest}"
+        tag = entry.get("tag", "")
+        references[name] = f"{destination.push_to or destination.registry}/{name}{':' if tag else ''}{tag}@{digest}"
         if not destination.push_to:
             built = f"oci:{{{{ inventory_dir }}}}/{STORE}/{layout_name(name, digest)}:image"
             copied.append({"name": name, "tag": layout_name(name, digest), "digest": digest, "source": built})

@@ -8,6 +8,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import os
 import secrets
@@ -16,9 +17,11 @@ import tempfile
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError, image_of, inspect
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import revision_of
 
 DOCKERFILES = os.path.join(os.path.dirname(ROLES), "images")
 TIMEOUT = 3600
@@ -35,17 +38,29 @@ def run(*argv: str) -> None:
         raise ImageError(f"{argv[0]} {argv[1]} failed: " + "\n".join(done.stdout.decode(errors="replace").strip().splitlines()[-15:]))
 
 
-def build(name: str, source: str, base: str, architecture: str, archive: str) -> None:
-    given = source.removeprefix("build:")
-    context = os.path.join(base, given) if given else os.path.join(DOCKERFILES, name)
-    if not os.path.isfile(os.path.join(context, "Dockerfile")):
-        raise ImageError(f"there is no Dockerfile in {context}")
+@dataclasses.dataclass(frozen=True)
+class Source:
+    """``text`` is an entry of registry_sources. An application has its ``build`` and a ``tag`` too."""
+
+    name: str
+    text: str
+    build: Build | None = None
+    tag: str = ""
+
+
+def build(source: Source, base: str, architecture: str, archive: str) -> None:
+    wanted = source.build or Build(source.text.removeprefix("build:") or os.path.join(DOCKERFILES, source.name))
+    context = os.path.join(base, wanted.context)
+    if not os.path.isfile(dockerfile := os.path.join(context, wanted.dockerfile)):
+        raise ImageError(f"there is no {wanted.dockerfile} in {context}")
+    options = [f"--file={dockerfile}", *(f"--build-arg={name}={value}" for name, value in wanted.args.items())]
+    options += [f"--target={wanted.target}"] if wanted.target else []
     try:
         run("docker", "version")
     except ImageError as error:
         raise ImageError(f"{error}. Start Docker; on Linux also run `sudo usermod --append --groups docker $USER`, and log in again") from None
-    tag = f"novacorrente-build/{name}:{secrets.token_hex(4)}"
-    run("docker", "build", f"--platform=linux/{architecture}", f"--tag={tag}", context)
+    tag = f"novacorrente-build/{source.name}:{secrets.token_hex(4)}"
+    run("docker", "build", f"--platform=linux/{architecture}", f"--tag={tag}", *options, context)
     try:
         # By way of a file: an old skopeo cannot talk to a new engine.
         run("docker", "save", f"--output={archive}", tag)
@@ -53,35 +68,36 @@ def build(name: str, source: str, base: str, architecture: str, archive: str) ->
         run("docker", "rmi", "--no-prune", tag)
 
 
-def store_local(name: str, source: str, inventory: str, base: str, destination: images.Destination) -> str:
+def store_local(source: Source, inventory: str, base: str, destination: images.Destination) -> str:
     """Puts an image into the inventory's store, pushes it where that is wanted, and returns its digest."""
     store = os.path.join(inventory, images.STORE)
     os.makedirs(store, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=store, prefix=".new-") as folder:
-        if source.startswith("build:"):
-            build(name, source, base, destination.architecture, f"{folder}/image.tar")
+        if source.text.startswith("build:"):
+            build(source, base, destination.architecture, f"{folder}/image.tar")
             origin = f"docker-archive:{folder}/image.tar"
         else:
-            origin = f"oci:{os.path.join(base, source.removeprefix('oci:'))}"
+            origin = f"oci:{os.path.join(base, source.text.removeprefix('oci:'))}"
         run("skopeo", "copy", "--quiet", "--all", origin, f"oci:{folder}/layout:image")
         with open(f"{folder}/layout/index.json", encoding="utf-8") as stream:
             digest = str(json.load(stream)["manifests"][0]["digest"])
-        layout = os.path.join(store, images.layout_name(name, digest))
+        layout = os.path.join(store, images.layout_name(source.name, digest))
         if not os.path.isdir(layout):
             os.rename(f"{folder}/layout", layout)
-    if destination.push_to:
-        target = f"docker://{destination.push_to}/{name}:{os.path.basename(layout)}"
+    # The tag of a commit moves when that is built again. The other one keeps the registry from removing the image.
+    for tag in filter(None, [os.path.basename(layout), source.tag]) if destination.push_to else ():
+        target = f"docker://{destination.push_to}/{source.name}:{tag}"
         run("skopeo", "copy", "--quiet", "--all", "--preserve-digests", "--retry-times=2", f"oci:{layout}:image", target)
     return digest
 
 
-def digest_of(name: str, source: str, inventory: str, base: str, destination: images.Destination, access: Access) -> str:
+def digest_of(source: Source, inventory: str, base: str, destination: images.Destination, access: Access) -> str:
     try:
-        if images.is_local(source):
-            return store_local(name, source, inventory, base, destination)
-        return inspect(image_of(source), access, tempfile.gettempdir()).reference.rpartition("@")[2]
+        if images.is_local(source.text):
+            return store_local(source, inventory, base, destination)
+        return inspect(image_of(source.text), access, tempfile.gettempdir()).reference.rpartition("@")[2]
     except ImageError as error:
-        raise ImageError(f"The image {name} ({source}) is not available: {error}. The lock file is unchanged.") from None
+        raise ImageError(f"The image {source.name} ({source.text}) is not available: {error}. The lock file is unchanged.") from None
 
 
 def lock(
@@ -93,20 +109,35 @@ def lock(
     update: t.Collection[str] = (),
     in_use: t.Any = None,
     dry_run: bool = False,
+    builds: t.Mapping[str, Build] | None = None,
+    only: str = "",
 ) -> dict[str, t.Any]:
-    """Brings the lock file of the directory ``inventory`` up to date. Paths are relative to ``base``. ``in_use`` is the inventory's platform_images."""
+    """Brings the lock file of the directory ``inventory`` up to date. Paths are relative to ``base``. ``in_use`` is the inventory's platform_images.
+
+    ``builds`` are those of the sources that belong to applications. Each is built if its files have changed, or ``only`` one.
+    """
     path = os.path.join(inventory, images.LOCK_FILE)
     before = (read_file(path) or b"").decode(errors="replace")
     locked, references = images.locked_in(before, path)
     if in_use and in_use != references:
         raise ImageError("The inventory sets platform_images outside the lock file. Move its entries to registry_sources, and remove it and registry_images.")
     due = images.stale(sources, locked, destination, update)
+    builds, revisions = builds or {}, {}
+    for name, wanted in builds.items():
+        if name in due or only in ("", name):
+            revisions[name] = revision_of(wanted, base)._asdict()
+            if name not in due and locked[name].get("content") != revisions[name]["content"]:
+                due.append(name)
     if dry_run and due:
         return {"changed": True, "resolved": due, "images": references}
     # Tags first: a typing error in one shows before a build of several minutes.
     order = sorted(due, key=lambda name: images.is_local(sources[name]))
-    digests = {name: digest_of(name, sources[name], inventory, base, destination, access) for name in order}
-    entries = {name: {**images.inputs_of(source, destination), "digest": digests.get(name) or locked[name]["digest"]} for name, source in sources.items()}
+    entries = {name: locked.get(name, {}) for name in sources}
+    for name in order:
+        revision = revisions.get(name, {})
+        source = Source(name, sources[name], builds.get(name), revision.get("tag", ""))
+        digest = digest_of(source, inventory, base, destination, access)
+        entries[name] = {**images.inputs_of(source.text, destination), **revision, "digest": digest}
     variables = images.variables_of(entries, destination)
     text = images.text_of(variables)
     if text != before and not dry_run:

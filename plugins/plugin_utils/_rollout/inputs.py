@@ -88,7 +88,8 @@ class Inputs:
         for host, summary in checked["hosts"].items():
             wanted[host] = fingerprints.host_inputs(checked["inputs"], self.catalog, host, str(summary["pki"]))
             seen[host] = self.inspected(host).get("unchanged", {})
-        return fingerprints.skipped(self.catalog, wanted, seen, self.variables.get("platform_restart", ""))
+        restart, only = self.variables.get("platform_restart", ""), self.variables.get("deploy_app", "")
+        return fingerprints.skipped(self.catalog, wanted, seen, restart, only)
 
     def inspected(self, host: str) -> Values:
         """What validation has found on a host. A result has no templates."""

@@ -98,6 +98,7 @@ CODES: dict[str, Code] = {
     "NEO4J_MEMORY": Code(ERROR, True, "Neo4j's heap and page cache leave the rest of its memory limit too small."),
     "APP_KEY_UNKNOWN": Code(ERROR, False, "An application has a key that does not exist."),
     "APP_VALUE": Code(ERROR, False, "An application's name, or the value of a key, is not accepted."),
+    "APP_NOT_BUILT": Code(ERROR, False, "An application has the key build, and the lock file has no image of it."),
     "APP_HOSTS": Code(ERROR, False, "An application's group has no hosts, or platform_apps differs between hosts."),
     "APP_USES": Code(ERROR, False, "An application uses a service that is absent, or with a wrong option."),
     "APP_EXTERNAL_TLS": Code(WARNING, False, "A service outside the platform is used without verified TLS."),

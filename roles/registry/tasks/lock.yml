@@ -8,6 +8,7 @@
     push_to: "{{ registry_push_to }}"
     architecture: "{{ registry_architecture }}"
     update: "{{ images_update | default([]) }}"
+    application: "{{ deploy_app | default('', true) }}"
   register: __registry_lock
   run_once: true
 

@@ -141,7 +141,7 @@ def test_names_that_yaml_knows_stay_text() -> None:
     written = {item.path: item.content for item in files.files_of(given, [], machines.variables_of(given, []))}
     read = {name: yaml.safe_load(written[f"inventories/prod/{name}"]) for name in files.INVENTORY}
     assert read["hosts.yml"]["all"]["hosts"] == {"node1": {"ansible_host": "null"}}
-    assert list(read["group_vars/all/apps.yml"]["platform_apps"]) == ["no"] and read["group_vars/all/main.yml"]["registry_sources"] == {"no": "build:my app"}
+    assert read["group_vars/all/apps.yml"]["platform_apps"]["no"]["build"] == "my app"
 
 
 def test_the_default_images_are_those_of_the_tests() -> None:

@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Writes an edit of the inventory, and rolls it out."""
+
+from __future__ import annotations
+
+import os
+
+import click
+
+from corrente import playbooks
+from corrente.edits import Entries
+from corrente.project import Project
+
+
+def apply(project: Project, entries: Entries, app: str) -> None:
+    """An edit that validation refuses is undone. After that it stays, since some hosts may have it."""
+    file = os.path.relpath(entries.path, project.root)
+    entries.save()
+    try:
+        playbooks.play(project, "validate", quiet=True, advice=f"Nothing was changed, and {file} is as it was.")
+    except BaseException:
+        entries.restore()
+        raise
+    advice = f"{file} keeps the change. Undo it there, or fix the cause and run {project.command('deploy')}."
+    playbooks.play(project, "site", advice=advice, deploy_app=app)
+    click.echo(f"The change is in {file}. Commit it.")

@@ -1,0 +1,79 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tells from Git and from the files whether an application has to be built again, and which tag its image gets."""
+
+from __future__ import annotations
+
+import dataclasses
+import hashlib
+import json
+import os
+import subprocess
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
+
+# The lock file is there, so each build would change its own input.
+INVENTORIES = "inventories"
+UNVERSIONED = (".git", ".venv", "__pycache__", "node_modules")
+
+
+class Revision(t.NamedTuple):
+    """``content`` is a hash of all that goes into the build."""
+
+    tag: str
+    content: str
+
+
+def git(folder: str, *words: str) -> str:
+    """Empty without Git, and outside a repository."""
+    try:
+        done = subprocess.run(["git", "-C", folder, *words], stdin=subprocess.DEVNULL, capture_output=True, check=True)
+    except (OSError, subprocess.CalledProcessError):
+        return ""
+    return os.fsdecode(done.stdout)
+
+
+def files_in(folder: str) -> list[str]:
+    """Those that Git does not ignore."""
+    found = []
+    listed = git(folder, "ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")
+    names = {name for name in listed if name not in ("", "./")} or set(os.listdir(folder)) - set(UNVERSIONED)
+    for name in sorted(names):
+        path = os.path.normpath(os.path.join(folder, name))
+        # Git lists a submodule as a directory.
+        found += files_in(path) if os.path.isdir(path) and not os.path.islink(path) else [path]
+    return found
+
+
+def content_of(path: str) -> str:
+    if os.path.islink(path):
+        return f"link {os.readlink(path)}"
+    if not os.path.isfile(path):
+        return ""
+    with open(path, "rb") as stream:
+        return f"{os.stat(path).st_mode & 0o100} {hashlib.file_digest(stream, 'sha256').hexdigest()}"
+
+
+def revision_of(build: Build, base: str) -> Revision:
+    """``base`` is the project's directory. Raises ImageError."""
+    context = os.path.realpath(os.path.join(base, build.context))
+    dockerfile = os.path.realpath(os.path.join(context, build.dockerfile))
+    if not os.path.isfile(dockerfile):
+        raise ImageError(f"There is no {build.dockerfile} in {context}. Correct the application's key build.")
+    inventories = os.path.relpath(os.path.realpath(os.path.join(base, INVENTORIES)), context)
+    contents = {}
+    for path in [dockerfile, *files_in(context)]:
+        name = os.path.relpath(path, context)
+        if not name.startswith(f"{inventories}/"):
+            contents[name] = content_of(path)
+    commit = git(context, "rev-parse", "--verify", "HEAD")[:12]
+    excluded = [] if inventories.startswith("..") else [f":(exclude){inventories}"]
+    changes = git(context, "status", "--porcelain", "--untracked-files=normal", "--", ".", *excluded)
+    is_committed = bool(git(os.path.dirname(dockerfile), "ls-files", "--", dockerfile))
+    is_dirty = not commit or bool(changes) or not is_committed
+    inputs = json.dumps([dataclasses.asdict(build), contents, is_dirty], sort_keys=True)
+    content = hashlib.sha256(inputs.encode()).hexdigest()[:16]
+    return Revision(f"{commit}-dirty-{content[:8]}".lstrip("-") if is_dirty else commit, content)
