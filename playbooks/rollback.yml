@@ -8,6 +8,7 @@
 # - `tier`: a tier or an application. Default: the whole platform.
 #   `rollback_tier` is an alias.
 # - `rollback_failed_only`: with `true`, roll back only if a failed rollout has left a member on a release that has not passed its final gate.
+# - `rollback_reminder`: `false` leaves out the reminder to change the inventory. `corrente rollback` changes it itself.
 #
 # The `rollout_*` variables of the role rollout apply, such as `rollout_policy` and `rollout_probe`.
 - name: Take the lock and clean up after a run that died
@@ -32,3 +33,4 @@
       ansible.builtin.debug:
         msg: The inventory is unchanged. If it still names the newer release, correct it now, or the next site.yml deploys that release again.
       run_once: true
+      when: rollback_reminder | default(true) | bool

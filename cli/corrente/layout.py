@@ -41,7 +41,8 @@ class Tier:
     hosts: list[str]
     is_application: bool = False
     is_job: bool = False
-    has_containers: bool = True
+    # The systemd units of a job, or of a tier without containers.
+    units: list[str] = dataclasses.field(default_factory=list)
     cluster: dict[str, str] = dataclasses.field(default_factory=dict)
 
 
@@ -53,6 +54,12 @@ class Layout:
     def tier(self, name: str) -> Tier:
         if name not in self.tiers:
             raise Failure(f"There is no application or tier {name!r}.", f"Accepted is one of {', '.join(self.tiers)}.")
+        return self.tiers[name]
+
+    def application(self, name: str) -> Tier:
+        names = [tier.name for tier in self.tiers.values() if tier.is_application]
+        if name not in names:
+            raise Failure(f"There is no application {name!r}.", f"platform_apps has: {', '.join(names) or 'none'}.")
         return self.tiers[name]
 
     def members(self, name: str, only: str | None = None) -> list[Host]:

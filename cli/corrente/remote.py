@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import dataclasses
 import json
 import os
@@ -76,3 +77,12 @@ class Remote:
             advice = f"It needs {needed} in platform_people, or sudo without a password."
             return Failure(f"Your login on {name} is not allowed to do this.", advice)
         return Failure(f"{name}: {errors}")
+
+
+def first_answer(project: Project, hosts: t.Sequence[Host], ask: t.Callable[[Remote], t.Any]) -> tuple[Remote, t.Any]:
+    """From the first of the hosts that SSH reaches."""
+    *others, last = (Remote(project, host) for host in hosts)
+    for remote in others:
+        with contextlib.suppress(Unreachable):
+            return remote, ask(remote)
+    return last, ask(last)

@@ -34,10 +34,13 @@ def host_of(inventory: Inventory, name: str) -> Host:
 def tier_of(inventory: Inventory, name: str) -> Tier:
     hosts = list(inventory.catalog[name]["hosts"])
     if name not in inventory.applications():
-        return Tier(name, hosts, has_containers=name in rolled(inventory.catalog))
+        return Tier(
+            name, hosts, units=[] if name in rolled(inventory.catalog) else list(inventory.catalog[name]["units"])
+        )
     entry = inventory.application(name, "schedule", "kubernetes")
     if "kubernetes" not in entry:
-        return Tier(name, hosts, is_application=True, is_job="schedule" in entry)
+        units = [f"platform-job-{name}.service"] if "schedule" in entry else []
+        return Tier(name, hosts, is_application=True, is_job=bool(units), units=units)
     target = entry["kubernetes"]
     cluster = load.clusters_of(inventory.view())[0][target if isinstance(target, str) else target["cluster"]]
     access = {key: str(cluster[key] or "") for key in ("name", "kubeconfig", "context", "namespace")}

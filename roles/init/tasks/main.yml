@@ -50,7 +50,11 @@
       {{ note }}
       {% endfor %}
       Next, in the project's directory:
+      {% if __init_by_command | default(false) %}
+        corrente -e {{ __init_project.inventory | basename }} deploy
+      {% else %}
       {% if not __init_project.locked %}
         ansible-playbook playbooks/images.yml -i {{ __init_project.inventory }}
       {% endif %}
         ansible-playbook {{ 'novacorrente.platform.site' if 'site.yml' in __init_project.kept else 'site.yml' }} -i {{ __init_project.inventory }}
+      {% endif %}

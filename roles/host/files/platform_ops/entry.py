@@ -19,6 +19,7 @@ VIEW = {
 }
 RUN = {
     "release": "releases",
+    "record": "one_off",
     "run": "one_off",
     "execute": "one_off",
 }

@@ -1,0 +1,140 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verbs that roll out what the inventory says: deploy, plan, restart, scale and playbook."""
+
+from __future__ import annotations
+
+import click
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
+from corrente import changes, images, installation, playbooks
+from corrente.edits import Entries
+from corrente.errors import Failure
+from corrente.inventory import Inventory
+from corrente.layout import layout_of
+from corrente.project import Project, pass_project
+
+
+def lock_images(inventory: Inventory, app: str | None, rebuild: bool) -> None:
+    project = inventory.project
+    # An inventory may name all images itself.
+    if inventory.value("platform_images") and not (project.directory / LOCK_FILE).exists():
+        return
+    built, update = {}, []
+    for name in [app] if app else inventory.applications():
+        if inventory.application(name, "build"):
+            built[name] = inventory.application(name, "image").get("image")
+            update += [name] if rebuild else []
+        elif str(inventory.value("registry_sources", {}).get(name)).startswith("build:"):
+            # As earlier releases of `init` wrote it. The lock file does not tell whether its files have changed.
+            update.append(name)
+    click.echo("Building and locking the images that have changed")
+    advice = "Nothing was deployed."
+    playbooks.play(project, "images", quiet=True, advice=advice, images_update=update, deploy_app=app or "")
+    inventory = project.read()
+    for name, before in built.items():
+        image = inventory.application(name, "image")["image"]
+        tag = image.partition("@")[0].rpartition(":")[2]
+        click.echo(
+            f"  {name}: "
+            + (f"stays at {tag}; no file has changed since the last build" if image == before else f"built {tag}")
+        )
+
+
+@click.command()
+@click.argument("app", required=False)
+@click.option("--tag", metavar="TAG", help="Write this tag of the application's image into the inventory first.")
+@click.option("--rebuild", is_flag=True, help="Build even if no file has changed.")
+@pass_project
+def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: bool) -> None:
+    """Build what has `build`, push it, and roll out what has changed. The first run sets up the hosts.
+
+    With APP the other applications keep their releases, unless something that all share has changed.
+
+    \b
+      corrente deploy
+      corrente deploy shop --tag 1.4.3
+    """
+    inventory = project.read()
+    if app:
+        inventory.application(app)
+    if tag is None:
+        lock_images(inventory, app, rebuild)
+        advice = f"Fix it, and run {project.command('deploy')} again."
+        playbooks.play(project, "site", advice=advice, deploy_app=app or "")
+        return
+    names = [app] if app else inventory.applications()
+    if len(names) != 1:
+        raise Failure("--tag needs an application.", f"Name one of {', '.join(names)}.")
+    if inventory.application(names[0], "build") or images.locked_name(inventory, names[0]):
+        advice = f"Check out the commit, or change registry_sources, and run {project.command('deploy')}."
+        raise Failure(f"The image of {names[0]} comes from the lock file, so --tag cannot choose it.", advice)
+    entries = Entries(inventory)
+    image = images.with_tag(inventory.application(names[0], "image").get("image", ""), tag)
+    images.set_image(inventory, entries, names[0], image)
+    changes.apply(project, entries, names[0])
+
+
+@click.command()
+@click.argument("name", metavar="[APP]", required=False)
+@pass_project
+def plan_command(project: Project, name: str | None) -> None:
+    """Show which members a rollout would change, in which order, and why. It builds and changes nothing.
+
+    \b
+      corrente plan
+      corrente plan shop
+    """
+    if name:
+        playbooks.play(project, "plan", tier=layout_of(project).tier(name).name)
+    else:
+        playbooks.play(project, "plan")
+
+
+@click.command()
+@click.argument("name", metavar="APP")
+@pass_project
+def restart_command(project: Project, name: str) -> None:
+    """Restart an application or a tier, one member at a time. It starts as the inventory describes it.
+
+    \b
+      corrente restart shop
+    """
+    playbooks.play(project, "rolling_update", tier=layout_of(project).tier(name).name, platform_restart=name)
+
+
+@click.command()
+@click.argument("app")
+@click.argument("count", metavar="N", type=click.IntRange(1))
+@pass_project
+def scale_command(project: Project, app: str, count: int) -> None:
+    """Run N containers on each of the application's hosts, or N pods. It writes `replicas` into the inventory.
+
+    \b
+      corrente scale shop 3
+    """
+    inventory = project.read()
+    target = inventory.application(app, "kubernetes").get("kubernetes")
+    if isinstance(target, dict) and target.get("autoscale"):
+        advice = f"Change kubernetes.autoscale in its entry, and run {project.command('deploy')}."
+        raise Failure(f"An autoscaler sets the number of pods of {app}.", advice)
+    entries = Entries(inventory)
+    entries.set(app, ["replicas"], count)
+    changes.apply(project, entries, app)
+
+
+@click.command(context_settings={"allow_interspersed_args": False})
+@click.argument("name")
+@click.argument("words", metavar="[OPTIONS OF ANSIBLE-PLAYBOOK]...", nargs=-1, type=click.UNPROCESSED)
+@pass_project
+def playbook_command(project: Project, name: str, words: tuple[str, ...]) -> None:
+    """Run a playbook of the collection in the project's directory. All after NAME goes to ansible-playbook.
+
+    \b
+      corrente playbook restore_drill
+      corrente -e staging playbook maintenance -e maintenance_packages=all
+    """
+    known = sorted(path.stem for path in (installation.collection() / "playbooks").glob("*.yml"))
+    name = name.removeprefix("playbooks/").removesuffix(".yml")
+    if name not in known:
+        raise Failure(f"There is no playbook {name!r}.", f"Accepted is one of {', '.join(known)}.")
+    playbooks.play(project, name, *words)

@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verb doctor."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import shutil
+import socket
+import subprocess
+import typing as t
+
+import click
+from ansible.errors import AnsibleError
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import requirements
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.certificates import route_hosts
+from corrente import installation, playbooks
+from corrente.errors import Failure
+from corrente.inventory import Inventory
+from corrente.layout import layout_of
+from corrente.project import Project, chosen, common_options, find_root
+from corrente.remote import SSH_FAILED, Remote
+
+OK, WARNING, FAULT = "ok", "warning", "fault"
+COLOURS = {OK: "green", WARNING: "yellow", FAULT: "red"}
+# By a part of ssh's message, since its exit status is the same for all.
+SSH_FIXES = {
+    "Permission denied": "Load your key with `ssh-add`, and name your login with -u or CORRENTE_USER.",
+    "Host key verification": "If the host was installed again, remove its line from the inventory's .known_hosts.",
+    "Could not resolve": "Correct ansible_host in hosts.yml.",
+    "Too many authentication": "Name your key in ANSIBLE_PRIVATE_KEY_FILE.",
+    "": "Check that the host runs, its address in hosts.yml, and that your provider's firewall admits SSH.",
+}
+
+
+class Check(t.NamedTuple):
+    level: str
+    text: str
+    fix: str = ""
+
+
+def program(name: str, purpose: str, level: str = FAULT) -> Check:
+    if shutil.which(name):
+        return Check(OK, f"{name} is installed")
+    return Check(level, f"{name} is missing, which {purpose}", "Install it with your package manager.")
+
+
+def controller() -> t.Iterator[Check]:
+    yield program("ssh", "reaches the hosts")
+    yield program("skopeo", "resolves and pushes images")
+    yield program("git", "gives a build its tag", WARNING)
+    needs = requirements.needs_of(map(str, (installation.collection() / "roles").iterdir()))
+    if missing := requirements.commands({**needs, "programs": []}):
+        yield Check(FAULT, "Python packages or collections are missing", " && ".join(missing))
+    try:
+        subprocess.run(["docker", "version"], capture_output=True, check=True, timeout=20)
+        yield Check(OK, "Docker answers")
+    except (OSError, subprocess.SubprocessError):
+        fix = "Install and start Docker. On Linux, add yourself to the group docker."
+        yield Check(WARNING, "Docker does not answer, so no image can be built", fix)
+
+
+def login(remote: Remote) -> Check:
+    name = remote.host.name
+    done = remote.call([*remote.ssh("-T", "-o", "ControlPath=none"), "sudo", "-n", "true"])
+    errors = done.stderr.decode(errors="replace").strip()
+    if done.returncode == SSH_FAILED:
+        fix = next(fix for sign, fix in SSH_FIXES.items() if sign in errors)
+        return Check(FAULT, f"SSH to {name}: {''.join(errors.splitlines()[-1:])}", fix)
+    if done.returncode:
+        return Check(WARNING, f"SSH to {name} works, without sudo", "To change anything you need the role admin.")
+    return Check(OK, f"SSH and sudo on {name}")
+
+
+def addresses_of(name: str) -> set[str]:
+    try:
+        return set(socket.gethostbyname_ex(name)[2])
+    except (OSError, UnicodeError):
+        return set()
+
+
+def dns_check(name: str, found: set[str], edge: t.Sequence[str]) -> Check:
+    if found and found <= set(edge):
+        return Check(OK, f"{name} points at the edge")
+    fix = f"Set its A record to {edge[0]}"
+    if not found:
+        return Check(WARNING, f"{name} has no address in DNS", f"{fix}.")
+    return Check(WARNING, f"{name} points at {', '.join(sorted(found))}", f"{fix}, unless that is your load balancer.")
+
+
+def dns(inventory: Inventory) -> t.Iterator[Check]:
+    hosts, edge = inventory.groups.get("edge", []), []
+    for host in hosts:
+        edge += addresses_of(inventory.value("ansible_host", host, host))
+    edge.insert(0 if len(hosts) > 1 else len(edge), inventory.value("platform_vip", ""))
+    for name in dict.fromkeys([inventory.value("platform_domain", ""), *route_hosts(inventory.catalog)]):
+        if hosts and name:
+            yield dns_check(name, addresses_of(name.replace("*", "any")), edge)
+
+
+def platform(project: Project) -> t.Iterator[Check]:
+    layout = layout_of(project)
+    if any(tier.cluster for tier in layout.tiers.values()):
+        yield program("kubectl", "reads logs and runs commands on Kubernetes", WARNING)
+    yield from dns(project.read(secrets=False))
+    with concurrent.futures.ThreadPoolExecutor(32) as pool:
+        logins = list(pool.map(login, [Remote(project, host) for host in layout.hosts.values()]))
+    yield from logins
+    if all(check.level == OK for check in logins):
+        project.read().value("platform_ca_passphrase")
+        yield Check(OK, "The secrets can be read")
+        playbooks.play(project, "validate")
+        yield Check(OK, "The inventory and the hosts pass validation")
+
+
+def checks() -> t.Iterator[Check]:
+    yield from controller()
+    if not find_root():
+        yield Check(WARNING, "This directory is in no project", "Run `corrente init`.")
+    elif shutil.which("ssh"):
+        try:
+            yield from platform(chosen())
+        except (Failure, AnsibleError) as error:
+            cause, _end, fix = error.message.partition("\n")
+            yield Check(FAULT, cause, fix)
+
+
+@click.command()
+@common_options
+def doctor_command() -> None:
+    """Check this machine, DNS, SSH, the inventory and the hosts, and say how to fix each fault. It changes nothing.
+
+    \b
+      corrente doctor
+    """
+    faults = 0
+    for check in checks():
+        click.echo(click.style(f"{check.level:8}", fg=COLOURS[check.level]) + check.text)
+        if check.fix:
+            click.echo(f"{'':8}{check.fix}")
+        faults += check.level == FAULT
+    if faults:
+        raise Failure(f"Faults found: {faults}.", "Fix them, and run this again.")

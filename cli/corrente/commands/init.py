@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verb init."""
+
+from __future__ import annotations
+
+import os
+import pathlib
+import re
+import typing as t
+
+import click
+import yaml
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, typed
+from corrente import installation, playbooks
+from corrente.errors import Failure
+from corrente.project import common_options, find_root, option
+
+Answers = dict[str, t.Any]
+# Accepted answers that stand in for those not given yet, so that the playbook's checks can run after each question.
+SAMPLES = {"domain": "example.org", "image": "nginx", "backup_access_key": "a", "backup_secret_key": "a"}
+
+
+def read_file(path: pathlib.Path) -> Answers:
+    try:
+        content = yaml.safe_load(path.read_bytes())
+    except yaml.YAMLError:
+        content = None
+    if not isinstance(content, dict):
+        raise Failure(f"{path} is not a YAML dictionary.", "Accepted are lines such as `init_domain: example.org`.")
+    return {str(name).removeprefix("init_"): value for name, value in content.items()}
+
+
+def problems_of(key: str, given: Answers) -> list[str]:
+    defaults = read_file(installation.collection() / "roles/init/defaults/main.yml")
+    try:
+        answers.read({**defaults, **SAMPLES, **given})
+    except answers.InitError as refused:
+        return [
+            problem.replace(f"init_{key}", "It", 1) for problem in refused.args if problem.startswith(f"init_{key} ")
+        ]
+    return []
+
+
+def ask(key: str, question: str, default: str, given: Answers, hidden: bool = False) -> None:
+    while key not in given:
+        answer = click.prompt(question, default, hide_input=hidden, show_default=bool(default))
+        if problems := problems_of(key, {**given, key: answer}):
+            click.echo("\n".join(problems), err=True)
+        else:
+            given[key] = answer
+
+
+def suggestions(folder: pathlib.Path) -> dict[str, str]:
+    if not (folder / "Dockerfile").is_file():
+        return {}
+    ports = re.findall(r"(?im)^EXPOSE\s+([0-9]+)", (folder / "Dockerfile").read_text("utf-8", "replace"))
+    return {"image": "build:.", **({"port": ports[-1]} if ports else {})}
+
+
+def ask_missing(given: Answers, folder: pathlib.Path) -> None:
+    suggested = suggestions(folder)
+    for prompt in yaml.safe_load((installation.collection() / "playbooks/init.yml").read_bytes())[0]["vars_prompt"]:
+        key = prompt["name"].removeprefix("init_")
+        if key != "vip" or len(typed.words(given["hosts"])) > 1:
+            ask(key, prompt["prompt"], suggested.get(key, prompt["default"]), given)
+    question = "S3 bucket for a copy of the backups, such as https://s3.example.org/bucket (blank for none)"
+    ask("backup_url", question, "", given)
+    for key in answers.BACKUP_KEYS if "/" in str(given["backup_url"]) else ():
+        if not os.environ.get(f"PLATFORM_{key.upper()}"):
+            ask(key, key.replace("_", " ").capitalize(), "", given, hidden=True)
+
+
+@click.command()
+@click.option("--hosts", help="SSH logins, such as root@203.0.113.5, separated by commas.")
+@click.option("--domain", help="The public host name.")
+@click.option("--image", help="An image, or a directory with a Dockerfile.")
+@click.option("--port", help="The application's HTTP port.")
+@click.option("--services", help="Any of postgresql, mongodb, redis, neo4j, minio.")
+@click.option("--app", help="The application's name. Default: web.")
+@click.option(
+    "--answers",
+    "file",
+    type=click.Path(exists=True, dir_okay=False, path_type=pathlib.Path),
+    help="A YAML file with any variables of the role init.",
+)
+@common_options
+def init_command(file: pathlib.Path | None, **options: str | None) -> None:
+    """Write a project into this directory, or add an inventory to it. It replaces no file.
+
+    In a terminal it asks for what is missing. A root login is replaced by a user with sudo.
+
+    \b
+      corrente init
+      corrente init -e staging --hosts root@203.0.113.6 --domain staging.example.org
+    """
+    folder = find_root() or pathlib.Path.cwd()
+    options.update(environment=option("environment") or None, user=option("user") or None)
+    given = {**(read_file(file) if file else {}), **{key: value for key, value in options.items() if value is not None}}
+    if os.isatty(0):
+        ask_missing(given, folder)
+    # The playbook would ask for what is missing.
+    blank = dict.fromkeys(("hosts", "vip", "domain", "image", "services"), "")
+    given = {**blank, "port": 8080, **(suggestions(folder) if "image" not in given else {}), **given}
+    environment = {**os.environ, "ANSIBLE_STDOUT_CALLBACK": "novacorrente.platform.summary"}
+    for key in answers.BACKUP_KEYS:
+        if key in given:
+            environment[f"PLATFORM_{key.upper()}"] = str(given.pop(key))
+    variables = {f"init_{key}": value for key, value in given.items()}
+    variables["__init_by_command"] = True
+    click.echo("Asking the hosts, writing the project and building its images. The first build takes some minutes.")
+    environment.update(ANSIBLE_LOCALHOST_WARNING="false", ANSIBLE_INVENTORY_UNPARSED_WARNING="false")
+    if status := playbooks.start("init", [], variables, cwd=folder, env=environment):
+        raise Failure(
+            "The project is not complete. The cause is above.", "Fix it, and run `corrente init` again.", status
+        )

@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verb logs."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import datetime
+import json
+import subprocess
+import tempfile
+import time
+
+import click
+
+from corrente import processes, text
+from corrente.errors import Failure
+from corrente.layout import Tier, layout_of
+from corrente.log_lines import Line, Query, Source, merged
+from corrente.pod_logs import PodLogs
+from corrente.pods import Pods
+from corrente.project import Project, pass_project
+from corrente.remote import VIEW, Remote
+
+DEFAULT_TAIL = 100
+
+
+class HostLog:
+    """The other hosts' lines go on if this one fails."""
+
+    def __init__(self, remote: Remote, tier: Tier, query: Query, stack: contextlib.ExitStack) -> None:
+        self.remote, self.failed, self.closed = remote, False, False
+        self.errors = stack.enter_context(tempfile.TemporaryFile())  # noqa: SIM115
+        words = remote.words(VIEW, "logs", {"tier": tier.name, "units": tier.units, **dataclasses.asdict(query)})
+        streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": self.errors}
+        self.ssh = stack.enter_context(processes.started(words, cwd=remote.project.root, **streams))
+        stack.callback(setattr, self, "closed", True)
+
+    def lines(self) -> Source:
+        for raw in self.ssh.stdout or ():
+            if raw == b"null\n":
+                yield None
+            elif raw.endswith(b"]\n"):
+                nanoseconds, service, line = json.loads(raw)
+                yield Line(nanoseconds, f"{self.remote.host.name}/{service}", line)
+        if status := self.ssh.wait():
+            # Ctrl-C reaches ssh too, and that is no failure.
+            time.sleep(0.2)
+            if not self.closed:
+                self.failed = True
+                self.errors.seek(0)
+                self.remote.failure(VIEW, status, self.errors.read().decode(errors="replace")).show()
+
+
+def shown(line: Line, as_json: bool) -> str:
+    moment = datetime.datetime.fromtimestamp(line.nanoseconds // 10**9, datetime.UTC)
+    stamp = f"{moment:%Y-%m-%dT%H:%M:%S}.{line.nanoseconds // 10**6 % 1000:03}Z"
+    if as_json:
+        return json.dumps({"time": stamp, "origin": line.origin, "text": line.text})
+    return f"{click.style(stamp, dim=True)} {click.style(line.origin, fg='cyan')} {text.printable(line.text)}"
+
+
+@click.command()
+@click.argument("name", metavar="APP")
+@click.option("-f", "--follow", is_flag=True, help="Go on with new lines, also through a rollout.")
+@click.option("--since", metavar="TIME", type=lambda given: text.moment(given, time.time()), help="Such as 10m or 2h.")
+@click.option(
+    "-n", "--tail", type=click.IntRange(0), help="Lines of each container. Default: 100, or all with a filter."
+)
+@click.option("--grep", default="", help="Only lines that have this text.")
+@click.option("--host", metavar="HOST", help="Only this host or pod.")
+@click.option("--proxy", is_flag=True, help="Also the lines of the proxy beside the application.")
+@click.option("--json", "as_json", is_flag=True, help="One JSON object for each line.")
+@pass_project
+def logs_command(
+    project: Project,
+    name: str,
+    follow: bool,
+    since: float | None,
+    tail: int | None,
+    grep: str,
+    host: str | None,
+    proxy: bool,
+    as_json: bool,
+) -> None:
+    """Show the logs of all members of an application, a job or a tier, merged by time.
+
+    \b
+      corrente logs shop -f
+      corrente logs edge --since 10m --grep /checkout
+    """
+    layout = layout_of(project)
+    tier, hosts = layout.tier(name), []
+    if tail is None and since is None and not grep:
+        tail = DEFAULT_TAIL
+    query = Query(since or 0, tail, follow, grep, proxy or not tier.is_application)
+    with contextlib.ExitStack() as stack:
+        if tier.cluster:
+            sources = [PodLogs(Pods(project, tier), query, host, stack).lines()]
+        else:
+            hosts = [HostLog(Remote(project, member), tier, query, stack) for member in layout.members(name, host)]
+            sources = [each.lines() for each in hosts]
+        for line in merged(sources):
+            click.echo(shown(line, as_json))
+    if missing := [each.remote.host.name for each in hosts if each.failed]:
+        raise Failure(f"Lines of {', '.join(missing)} are missing.")

@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verb rollback."""
+
+from __future__ import annotations
+
+import json
+import os
+import pathlib
+import tempfile
+import typing as t
+
+import click
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
+from corrente import images, playbooks
+from corrente.edits import Entries
+from corrente.errors import Failure
+from corrente.inventory import Inventory
+from corrente.layout import layout_of
+from corrente.pods import Pods
+from corrente.project import Project, pass_project
+from corrente.remote import RUN, first_answer
+
+Release = t.Mapping[str, t.Any]
+Keys = tuple[str, ...]
+
+
+def release_of(project: Project, app: str) -> Release:
+    layout = layout_of(project)
+    if layout.application(app).cluster:
+        return Pods(project, layout.tier(app)).release()
+    hosts = layout.members(app)
+    return dict(first_answer(project, hosts, lambda one: one.ask(RUN, "release", root=one.host.root, app=app))[1])
+
+
+def differences(before: Release, after: Release) -> dict[Keys, t.Any]:
+    """The values that a rollback has brought back. None stands for a variable that it has removed."""
+    found: dict[Keys, t.Any] = {(key,): after[key] for key in after if key != "env" and before[key] != after[key]}
+    for name in sorted({*before["env"], *after["env"]}):
+        value = after["env"].get(name)
+        if value != before["env"].get(name):
+            found["env", name] = value and value.replace("${", "$${")
+    return found
+
+
+def can_lock(inventory: Inventory, app: str, image: str) -> bool:
+    """Whether the lock file can name the image without changing another application."""
+    name, wanted = images.locked_name(inventory, app), image_of(image)
+    if not name or any(images.locked_name(inventory, other) == name for other in set(inventory.applications()) - {app}):
+        return False
+    locked = image_of(inventory.value("platform_images")[name])
+    return (locked.registry, locked.name) == (wanted.registry, wanted.name)
+
+
+def write_back(inventory: Inventory, entries: Entries, app: str, changed: dict[Keys, t.Any]) -> None:
+    project, secrets = inventory.project, inventory.application(app, "secrets").get("secrets", {})
+    for keys, value in changed.items():
+        file, written = entries.path, entries.written(app, *keys) or ""
+        if keys == ("image",) and can_lock(inventory, app, value):
+            file = project.directory / LOCK_FILE
+            images.lock_image(inventory, images.locked_name(inventory, app), value)
+        elif keys == ("image",):
+            images.set_image(inventory, entries, app, value)
+            entries.unset(app, ["build"])
+        elif value is None:
+            entries.unset(app, keys)
+        elif keys[-1] in secrets or any(sign in written for sign in ("{{", "${", "$ANSIBLE_VAULT")):
+            # It may come from the vault, or differ between hosts.
+            continue
+        else:
+            entries.set(app, keys, value)
+        click.echo(f"Changed {app}.{'.'.join(keys)} in {os.path.relpath(file, project.root)}")
+    entries.save()
+
+
+def check_inventory(project: Project, name: str) -> None:
+    with tempfile.TemporaryDirectory() as folder:
+        file = pathlib.Path(folder, "plan.json")
+        advice = f"{name} is rolled back. Check with {project.command('plan')} that the inventory describes what runs."
+        playbooks.play(project, "plan", quiet=True, advice=advice, tier=name, plan_file=str(file))
+        plan = json.loads(file.read_bytes())
+    if plan["changes"]:
+        cause = f"{name} is rolled back, but the next deployment would change it again:\n{plan['text']}"
+        raise Failure(cause, f"Undo that in the inventory or its secrets, until {project.command('plan')} is empty.", 3)
+
+
+@click.command()
+@click.argument("name", metavar="APP")
+@pass_project
+def rollback_command(project: Project, name: str) -> None:
+    """Return an application or a tier to its last known good release.
+
+    An application's image, variables, replicas and limits are written to the inventory. If anything else still
+    differs, such as a secret, it is listed and the exit status is 3. Data and migrations are not rolled back.
+
+    \b
+      corrente rollback shop
+    """
+    is_application = layout_of(project).tier(name).is_application
+    before = release_of(project, name) if is_application else {}
+    playbooks.play(project, "rollback", tier=name, rollback_reminder=False)
+    try:
+        if is_application:
+            inventory = project.read()
+            write_back(inventory, Entries(inventory), name, differences(before, release_of(project, name)))
+    except Failure as failure:
+        failure.show()
+    check_inventory(project, name)
+    click.echo(f"The inventory describes what {name} runs. Commit it.")

@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Writes an application's image into the inventory."""
+
+from __future__ import annotations
+
+import re
+
+import yaml
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, write_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images
+from corrente.edits import Entries, Template
+from corrente.errors import Failure
+from corrente.inventory import Inventory
+
+
+def with_tag(image: str, tag: str) -> str:
+    if not re.fullmatch(r"\w[\w.-]{0,127}", tag, re.ASCII):
+        raise Failure(f"--tag is {tag!r}.", "Accepted is the tag of an image, such as 1.4.2.")
+    return re.sub(r"(:[^:/@]+)?(@.*)?$", "", image, count=1) + f":{tag}"
+
+
+def rewritten(written: str, resolved: str, image: str) -> str:
+    """Keeps a template that only has the image as its default, as `init` writes it for the workflows."""
+    if "{{" in written and resolved in written:
+        return Template(written.replace(resolved, image))
+    return image
+
+
+def set_image(inventory: Inventory, entries: Entries, app: str, image: str) -> None:
+    resolved = inventory.application(app, "image").get("image", "")
+    entries.set(app, ["image"], rewritten(entries.written(app, "image") or "", resolved, image))
+
+
+def locked_name(inventory: Inventory, app: str) -> str:
+    """The name of the application's image in the lock file, if it comes from there."""
+    image, references = inventory.application(app, "image").get("image"), inventory.value("platform_images", {})
+    return next((name for name in inventory.value("registry_locked", {}) if references.get(name) == image), "")
+
+
+def lock_image(inventory: Inventory, name: str, image: str) -> None:
+    """The hash of the files stays, so that `deploy` does not build the same files again."""
+    path, wanted = inventory.project.directory / images.LOCK_FILE, image_of(image)
+    locked = yaml.safe_load(path.read_bytes())["registry_locked"]
+    locked[name]["digest"] = wanted.digest
+    if "tag" in locked[name]:
+        locked[name]["tag"] = wanted.tag or ""
+    destination = images.Destination(inventory.value("platform_registry", ""), inventory.value("registry_push_to", ""))
+    text = images.text_of(images.variables_of(locked, destination))
+    write_file(str(path.resolve()), TreeFile(path.name, text.encode(), "0644"), None)
