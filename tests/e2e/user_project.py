@@ -73,13 +73,13 @@ class Project:
     def ca_file(self, environment: str = "prod") -> pathlib.Path:
         return self.inventory(environment) / ".platform/pki/ca.crt"
 
-    def ask(self, address: str, path: str, method: str = "GET", environment: str = "prod") -> tuple[int, str]:
+    def ask(self, address: str, path: str, method: str = "GET", environment: str = "prod", headers: t.Any = None) -> tuple[int, str]:
         """Status and body, over TLS that the project's CA vouches for. Status 0 stands for no answer."""
         trust = ssl.create_default_context(cafile=self.ca_file(environment))
         with contextlib.closing(http.client.HTTPConnection(DOMAIN)) as connection:
             try:
                 connection.sock = trust.wrap_socket(socket.create_connection((address, 443), 30), server_hostname=DOMAIN)
-                connection.request(method, path)
+                connection.request(method, path, headers=headers or {})
                 answer = connection.getresponse()
                 return answer.status, answer.read().decode(errors="replace")
             except (OSError, http.client.HTTPException) as error:
@@ -107,7 +107,8 @@ def project(log: str, count: int, way: str = "archive", names: t.Mapping[str, in
             login = {"ANSIBLE_PRIVATE_KEY_FILE": made["vars"]["ansible_ssh_private_key_file"], "ANSIBLE_SSH_CONTROL_PATH_DIR": f"{home}/cp"}
             machine = Machine(home, environment=login)
             shutil.rmtree(home / "collections", ignore_errors=True)
-            machine.install(way)
+            if way:
+                machine.install(way)
             yield Project(machine, [made["hosts"][name]["ansible_host"] for name in hosts], log)
         finally:
             if not kept:

@@ -64,18 +64,43 @@ class Machine:
     def init(self, **answers: t.Any) -> tuple[int, str]:
         return self.run("ansible-playbook", "novacorrente.platform.init", "-e", json.dumps({f"init_{name}": value for name, value in answers.items()}))
 
-    def install(self, way: str) -> None:
-        """From an `archive` or a `git` URL. The collections that it depends on come with the Python package ansible."""
-        source, self.collections = self.home / "source", self.home / "collections"
+    def commit(self, folder: pathlib.Path) -> None:
+        author = ["-c", "user.name=Test", "-c", "user.email=test@example.org"]
+        for words in (["init"], ["add", "--all"], [*author, "commit", "--allow-empty", "--message=All"]):
+            self.succeed("git", "-C", folder, *words)
+
+    def source(self) -> pathlib.Path:
+        """A copy of the checkout."""
+        source = self.home / "source"
         shutil.rmtree(source, ignore_errors=True)
         listed = subprocess.run(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"], cwd=REPOSITORY, capture_output=True, check=True)
         for name in filter(None, listed.stdout.decode().split("\0")):
             if os.path.lexists(REPOSITORY / name):
                 (source / name).parent.mkdir(parents=True, exist_ok=True)
                 shutil.copy(REPOSITORY / name, source / name, follow_symlinks=False)
+        return source
+
+    def install_command(self, way: str) -> pathlib.Path:
+        """The program corrente, from a `wheel` or a `git` URL, in an environment of its own."""
+        source, target = self.source(), self.home / way
+        places = {"UV_TOOL_DIR": str(target), "UV_TOOL_BIN_DIR": f"{target}-bin", "UV_SYSTEM_CERTS": "1"}
+        environment = {"UV_CACHE_DIR": str(REPOSITORY / ".cache" / "uv"), **os.environ, **places}
         if way == "git":
-            for words in (["init"], ["add", "--all"], ["-c", "user.name=Test", "-c", "user.email=test@example.org", "commit", "--message=All"]):
-                self.succeed("git", "-C", source, *words)
+            self.commit(source)
+            origin = f"git+file://{source}"
+        else:
+            subprocess.run([BIN / "uv", "build", "--quiet", source], env=environment, check=True, timeout=600)
+            origin = str(next(source.glob("dist/*.whl")))
+        install = ["tool", "install", "--quiet", "--reinstall-package=corrente", f"--python={sys.executable}", origin]
+        subprocess.run([BIN / "uv", *install], env=environment, check=True, timeout=900)
+        shutil.rmtree(source)
+        return pathlib.Path(places["UV_TOOL_BIN_DIR"], "corrente")
+
+    def install(self, way: str) -> None:
+        """From an `archive` or a `git` URL. The collections that it depends on come with the Python package ansible."""
+        source, self.collections = self.source(), self.home / "collections"
+        if way == "git":
+            self.commit(source)
             origin = f"git+file://{source}"
         else:
             self.succeed("ansible-galaxy", "collection", "build", "--force", source, "--output-path", self.home)
