@@ -1,0 +1,114 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Edits platform_apps in the inventory's file, and keeps the other bytes."""
+
+from __future__ import annotations
+
+import codecs
+import pathlib
+import stat
+import typing as t
+
+import click
+from ansible._internal._datatag._tags import Origin
+from ansible.parsing.vault import is_encrypted
+from ansible.plugins.vars import host_group_vars
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
+from corrente.errors import Failure
+from corrente.inventory import Inventory
+from corrente.yaml_splice import CannotEdit, Document, value_at
+from corrente.yaml_tree import Scalar, Template, is_null, tagged
+
+__all__ = ["Entries", "Template"]
+
+VARIABLE, DEFAULT_FILE = "platform_apps", "group_vars/all/apps.yml"
+MOVE = f"Change it by hand, or write its entries into {DEFAULT_FILE} as plain YAML."
+
+
+def file_of(inventory: Inventory) -> pathlib.Path:
+    for name, value in inventory.hostvars.raw_get(inventory.groups["all"][0]).items():
+        if name == VARIABLE:
+            origin = Origin.get_tag(value) or Origin.get_tag(name)
+            if origin and origin.path and pathlib.Path(origin.path).suffix in ("", ".yml", ".yaml"):
+                return pathlib.Path(origin.path)
+            raise Failure(f"{VARIABLE} does not come from a YAML file.", MOVE)
+    # A new directory group_vars/all would hide these files from Ansible.
+    for name in ("all", "all.yml", "all.yaml"):
+        path = inventory.project.directory / "group_vars" / name
+        if path.exists():
+            return path if path.is_file() else inventory.project.directory / DEFAULT_FILE
+    return inventory.project.directory / DEFAULT_FILE
+
+
+class Entries:
+    """Changes stay in memory until `save`. The Inventory keeps the old values, so read the project again."""
+
+    def __init__(self, inventory: Inventory) -> None:
+        self.path = file_of(inventory)
+        self.is_shared = not self.path.resolve().is_relative_to(inventory.project.directory.resolve())
+        self.original = self.stored = read_file(str(self.path))
+        content = self.original or b""
+        if is_encrypted(content) or ".sops." in self.path.name:
+            raise Failure(f"{self.path} has {VARIABLE}, and is encrypted.", MOVE)
+        self.encoding = "utf-8-sig" if content.startswith(codecs.BOM_UTF8) else "utf-8"
+        self.document = Document(content.decode(self.encoding))
+        in_hosts_file = value_at(self.document.value, ["all", "vars", VARIABLE]) is not None
+        self.prefix = ["all", "vars", VARIABLE] if in_hosts_file else [VARIABLE]
+        entries = value_at(self.document.value, self.prefix)
+        if not isinstance(entries, dict) and (not is_null(entries) or inventory.applications()):
+            raise Failure(f"{VARIABLE} in {self.path} is a template, or no dictionary for all hosts.", MOVE)
+
+    def written(self, app: str, *keys: str) -> str | None:
+        """A scalar's text before templating."""
+        found = value_at(self.document.value, [*self.prefix, app, *keys])
+        return found.text if isinstance(found, Scalar) and not is_null(found) else None
+
+    def names(self, app: str, *keys: str) -> list[str]:
+        """The keys of a dictionary."""
+        found = value_at(self.document.value, [*self.prefix, app, *keys])
+        return list(found) if isinstance(found, dict) else []
+
+    def set(self, app: str, keys: t.Sequence[str], value: t.Any) -> None:
+        """Ansible templates no text in ``value`` but a Template."""
+        self._change([app, *keys], tagged(value))
+
+    def unset(self, app: str, keys: t.Sequence[str]) -> None:
+        self._change([app, *keys], None)
+
+    def save(self) -> None:
+        content = self.document.text.encode(self.encoding)
+        if content != (self.stored or b""):
+            self._store(content)
+            if self.is_shared:
+                click.echo(f"Changed {self.path.resolve()}, which other inventories may read too.", err=True)
+
+    def restore(self) -> None:
+        """Puts back the bytes from before the first `save`."""
+        if self.stored != self.original:
+            self._store(self.original)
+        self.document = Document((self.original or b"").decode(self.encoding))
+
+    def _change(self, keys: list[str], value: t.Any) -> None:
+        try:
+            self.document = Document(self.document.changed([*self.prefix, *keys], value))
+        except CannotEdit as reason:
+            cause = f"{'.'.join([VARIABLE, *keys])} in {self.path} cannot be edited: {reason}."
+            raise Failure(cause, "Change it by hand.") from None
+
+    def _store(self, content: bytes | None) -> None:
+        path = self.path.resolve()
+        if read_file(str(path)) != self.stored:
+            raise Failure(f"{self.path} has changed meanwhile, and stays as it is.", "Check it with `git diff`.")
+        try:
+            if content is None:
+                path.unlink()
+            else:
+                mode = stat.S_IMODE(path.stat().st_mode) if path.exists() else 0o644
+                path.parent.mkdir(parents=True, exist_ok=True)
+                write_file(str(path), TreeFile(path.name, content, f"{mode:04o}"), None)
+        except OSError as error:
+            raise Failure(f"{self.path} cannot be written: {error.strerror}.", "Fix that, and try again.") from None
+        self.stored = content
+        # Ansible remembers for the whole process which files there are.
+        host_group_vars.FOUND.clear()
+        host_group_vars.NAK.clear()
