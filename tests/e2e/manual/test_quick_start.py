@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The README's first screen."""
+"""The README's first screen with the playbooks. tests/e2e/cli has the command."""
 
 from __future__ import annotations
 
@@ -17,7 +17,9 @@ pytestmark = pytest.mark.long
 
 def test_an_image_is_deployed_upgraded_and_rolled_back():
     text = pages.section("README.md")
-    demo, site, rollback = pages.commands(text)
+    demo, site = "make demo", "ansible-playbook site.yml -i inventories/prod"
+    assert f"`{demo}`" in text and f"`{site}`" in text
+    rollback = "ansible-playbook playbooks/rollback.yml -i inventories/prod -e tier=backend"
     (example,) = re.findall(r"(?s)```yaml\n(.*?)```", text)
     file = support.INVENTORY / "group_vars/all/apps.yml"
 
