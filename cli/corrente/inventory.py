@@ -9,7 +9,7 @@ import os
 import typing as t
 
 from ansible import constants
-from ansible.errors import AnsibleError
+from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing import vault
 from ansible.parsing.dataloader import DataLoader
@@ -19,6 +19,7 @@ from ansible.vars.manager import VariableManager
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import load, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import syntax_error
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from corrente import installation
 from corrente.errors import Failure
@@ -41,6 +42,8 @@ class Loader(DataLoader):
                 return {}
             advice = "Put it into the file that tools/vault-password names, or set PLATFORM_VAULT_PASSWORD_FILE."
             raise Failure(f"The password of {file_name} is missing or wrong.", advice) from None
+        except AnsibleParserError as error:
+            raise Failure(syntax_error(DataLoader(), [file_name]) or f"{file_name}: {error}", "Correct it.") from None
 
 
 @functools.cache
