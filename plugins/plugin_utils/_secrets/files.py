@@ -99,7 +99,9 @@ class VaultFile:
             if isinstance(value, list):
                 return "[" + ", ".join(map(written, value)) + "]"
             if whole:
-                return f"{'!unsafe ' if '{' in value else ''}{json.dumps(value, ensure_ascii=False)}"
+                # JSON would leave characters unescaped that YAML refuses, or takes for a line break.
+                quoted = yaml.safe_dump("".join(value), default_style='"', allow_unicode=True, width=float("inf")).rstrip("\n")
+                return f"!unsafe {quoted}" if "{" in value or value.startswith("#jinja2:") else quoted
             return f"!vault {json.dumps(vault.encrypt(value, secret, label).decode())}"
 
         text = spliced((opened if whole else content).decode(), {name: None if value is None else written(value) for name, value in changes.items()})

@@ -1,0 +1,188 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verb secrets."""
+
+from __future__ import annotations
+
+import os
+import re
+import sys
+
+import click
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import rotation
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secret_templates import names_in
+from corrente.errors import Failure
+from corrente.project import Project, common_options, pass_project
+from corrente.secret_store import Store, application_of, opened, users_of
+from corrente.user_text import decoded, printable
+
+app_option = click.option(
+    "-a", "--app", "apps", metavar="APP", multiple=True, help="Repeat it for several. Default: the only one."
+)
+# What rotate_secrets.yml keeps in the file of secrets beside them.
+ROTATION_STATE = (
+    rotation.SECOND,
+    rotation.SECOND_SEED,
+    "neo4j_previous_password",
+    "platform_logins",
+    "_secret_rotation",
+)
+
+
+def platform_secrets(store: Store) -> set[str]:
+    return all_secrets(all_roles(store.inventory.catalog)) | {*rotation.KNOWN, *rotation.REFUSED, *ROTATION_STATE}
+
+
+def refuse_rotated(project: Project, name: str) -> None:
+    own = name.removeprefix("vault_")
+    if own in rotation.KNOWN:
+        command = project.command(f"playbook rotate_secrets -e rotate_secrets={own}")
+        raise Failure(f"{name} is a secret of the platform, and its hosts use it.", f"Change it with {command}.")
+    if own in rotation.REFUSED or own in ROTATION_STATE:
+        reason = rotation.REFUSED.get(own, "the playbook rotate_secrets sets it")
+        raise Failure(f"This command does not change {name}: {reason}.")
+
+
+def applications_for(store: Store, name: str, apps: tuple[str, ...]) -> list[str]:
+    """Empty if ``name`` is a variable of the inventory."""
+    if apps:
+        return [application_of(store.inventory, app) for app in dict.fromkeys(apps)]
+    refuse_rotated(store.inventory.project, name)
+    if name.startswith("vault_") or name in store.stored or name in platform_secrets(store):
+        return []
+    return [application_of(store.inventory, None, "The name of a secret for your own templates begins with vault_.")]
+
+
+def read_value(name: str) -> str:
+    if os.isatty(0):
+        return str(click.prompt(f"Value of {name}", hide_input=True, confirmation_prompt=True, err=True))
+    value = decoded(sys.stdin.buffer.read(), "Standard input")
+    if line := re.fullmatch(r"([^\r\n]*)\r?\n", value):
+        value = line[1]
+    if not value:
+        raise Failure("Standard input is empty.", "Pipe the value in, or run this in a terminal.")
+    return value
+
+
+def set_variable(store: Store, name: str, value: str) -> None:
+    if name not in store.stored and name in store.inventory.hostvars.raw_get(store.inventory.groups["all"][0]):
+        advice = "Remove it there, or set the variable to which it refers."
+        raise Failure(f"Another file of the inventory defines {name}.", advice)
+    if isinstance(store.stored.get(name), (dict, list)):
+        raise Failure(f"{name} has several values.", f"Edit {store.file.path} with ansible-vault or sops.")
+    if store.would_template(value):
+        advice = "Set it with --app, or store it in base64 and use the filter b64decode."
+        raise Failure("Ansible would take this value in a SOPS file for a template.", advice)
+    if store.stored.get(name) != value:
+        store.file.update({name: value})
+
+
+def say_next(project: Project, apps: list[str]) -> None:
+    click.echo(f"Run {project.command(f'deploy {apps[0]}' if len(apps) == 1 else 'deploy')} to roll it out.")
+
+
+@click.group()
+@common_options
+def secrets_command() -> None:
+    """Set, remove and list the secrets in the inventory's vault or SOPS file. No value is ever shown.
+
+    \b
+      corrente secrets set SECRET_KEY --app shop
+      corrente secrets list
+    """
+
+
+# Click's own errors would quote a value that was given as an argument.
+@secrets_command.command("set", context_settings={"allow_extra_args": True, "ignore_unknown_options": True})
+@click.argument("name")
+@app_option
+@pass_project
+def set_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
+    """Store a secret, and give it to an application as the variable NAME.
+
+    The value comes from a hidden prompt or from standard input, where a single line loses its line break.
+    Without --app, a NAME that begins with vault_ is only stored, for your own templates.
+
+    \b
+      corrente secrets set SECRET_KEY --app shop --app worker
+      corrente secrets set SIGNING_KEY < key.pem
+    """
+    if "=" in name or click.get_current_context().args:
+        cause = "Only a name and the options in --help are accepted. A value would stay in the shell's history."
+        raise Failure(cause, f"Run {project.command('secrets set NAME')}, and type the value or pipe it in.")
+    if not (name.isascii() and name.isidentifier()):
+        raise Failure(f"{name!r} is no name.", "Accepted are letters, digits and underscores, with no digit first.")
+    with opened(project) as store:
+        chosen = applications_for(store, name, apps)
+    value = read_value(name)
+    with opened(project) as store:
+        for app in chosen:
+            store.set_secret(app, name, value)
+        if chosen:
+            store.save()
+        else:
+            set_variable(store, name, value)
+        users, affected = users_of(store.inventory), set(chosen)
+        for variable in store.changes or [name]:
+            affected.update(users.get(variable, ()))
+    click.echo(
+        f"Stored {name} in {os.path.relpath(store.file.path)}, for {', '.join(sorted(affected)) or 'the inventory'}."
+    )
+    say_next(project, chosen if affected == set(chosen) else [])
+
+
+@secrets_command.command("unset")
+@click.argument("name")
+@app_option
+@pass_project
+def unset_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
+    """Remove a secret from an application. Its value is deleted unless something else refers to it.
+
+    \b
+      corrente secrets unset OLD_TOKEN --app shop
+    """
+    listing = f"Run {project.command('secrets list')}."
+    with opened(project) as store:
+        chosen = applications_for(store, name, apps)
+        released = set() if chosen else {name}
+        for app in chosen:
+            if name not in store.entries.names(app, "secrets"):
+                raise Failure(f"{app} has no secret {name!r}.", listing)
+            named = names_in(store.entries.written(app, "secrets", name) or "") & set(store.stored)
+            released.update(each for each in named if each.removeprefix("vault_") not in platform_secrets(store))
+            store.entries.unset(app, ["secrets", name])
+        if chosen:
+            store.save()
+        elif name not in store.stored:
+            raise Failure(f"There is no secret {name!r}.", listing)
+        users = users_of(project.read())
+        if not chosen and name in users:
+            raise Failure(f"{name} is used by {', '.join(sorted(users[name]))}.", "Remove it there first.")
+        if unused := released - set(users):
+            store.file.update(dict.fromkeys(unused))
+    click.echo(f"Removed {name} from {', '.join(chosen) or 'the inventory'}.")
+    say_next(project, chosen)
+
+
+@secrets_command.command("list")
+@click.option("-a", "--app", metavar="APP", help="Show the names under which this application gets its secrets.")
+@pass_project
+def list_command(project: Project, app: str | None) -> None:
+    """List the names of the secrets, and what uses each.
+
+    \b
+      corrente secrets list
+      corrente secrets list --app shop
+    """
+    with opened(project) as store:
+        if app is not None:
+            rows = dict.fromkeys(store.inventory.application(app, "secrets").get("secrets", ()), "")
+        else:
+            users, own, rows = users_of(store.inventory), platform_secrets(store), {}
+            for name in store.stored:
+                used = ", ".join(sorted(users.get(name, ()))) or "-"
+                rows[name] = "the platform" if name.removeprefix("vault_") in own else used
+    width = max(map(len, rows), default=0)
+    for name in sorted(rows):
+        click.echo(printable(f"{name:{width}}  {rows[name]}").rstrip())

@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Translates a service's variables, and rewrites those that name another service. Pure."""
+
+from __future__ import annotations
+
+import re
+
+from corrente import variables
+from corrente.compose import stores
+from corrente.compose.container import note_addresses
+from corrente.compose.model import Service, Stack, Target
+from corrente.compose.network import LOCAL
+
+ADDRESS = re.compile(
+    r"(?:(?P<scheme>[\w+:-]+)://(?P<login>(?:(?!://)\S)*@)?)?(?P<host>[\w.-]+)(?::(?P<port>\d+))?"
+    r"(?P<path>/[^?\s,;]*)?(?P<query>\?\S*)?"
+)
+# What the end of a variable's name says about its value.
+ROLE = re.compile(
+    r"(?P<prefix>.*?)[_.]*(?:ROOT_)?(?:(?P<host>HOST(?:NAME)?|SERVER|ADDR(?:ESS)?|ENDPOINT(?:_URL)?|UR[LI])|(?P<port>PORT)"
+    r"|(?P<password>PASS(?:WORD|WD)?|PWD|SECRET(?:_ACCESS)?_KEY)|(?P<username>USER(?:_?NAME)?|ACCESS_KEY(?:_ID)?)"
+    r"|(?P<database>DB|DATABASE|(?<=_)DBNAME|NAME)|(?P<region>REGION))"
+)
+
+
+def role_of(name: str) -> tuple[str, str]:
+    """DB_PASSWORD gives DB and password."""
+    match = ROLE.fullmatch(name.upper())
+    return (match["prefix"], str(match.lastgroup)) if match else (name, "")
+
+
+def new_address(address: re.Match[str], other: Service) -> str:
+    """Empty if the platform has nothing in its place."""
+    scheme, tail = address["scheme"], variables.for_env((address["path"] or "") + (address["query"] or ""))
+    host, port, url = (stores.reference(other, value) for value in ("host", "port", "url"))
+    if not other.kind:
+        is_http = scheme in (None, "http", "ws") and "port" in other.entry
+        if not is_http or address["login"] or address["port"] not in (None, str(other.entry["port"])):
+            return ""
+    if not scheme and address["port"]:
+        found = f"{host}:{port}" if host else stores.reference(other, "endpoint")
+        return found and found + tail
+    if not scheme:
+        return "" if tail else host
+    if other.kind in ("", "s3"):
+        return "" if address["login"] else f"ws://{host}:{port}{tail}" if scheme == "ws" else url + tail
+    if other.kind != "postgresql" or scheme in ("postgres", "postgresql"):
+        return url
+    if scheme.startswith("jdbc:"):
+        return "${postgresql.jdbc_url}"
+    user, password, database = (stores.reference(other, value) for value in (*stores.LOGIN, "database"))
+    return f"{scheme}://{user}:{password}@{host}:{port}/{database}"
+
+
+def rewrite_addresses(service: Service, stack: Stack) -> tuple[dict[str, str], dict[str, Service]]:
+    """The new values by name, and the services by the prefix of the variable that has named them."""
+    rewritten, prefixes = {}, {}
+    for name, value in service.environment.items():
+        address, (prefix, role) = ADDRESS.fullmatch(value), role_of(name)
+        other = stack.named(address["host"]) if address else None
+        if not address or not other or not (address["scheme"] or address["port"] or role == "host"):
+            continue
+        new = new_address(address, other) if other is not service else ""
+        database = (address["path"] or "").strip("/")
+        if not new or not stores.use(service, other, database):
+            service.note(f"{name} names the service {other.name}, and is not rewritten.")
+            continue
+        rewritten[name] = new
+        # HOST, PORT and SECRET_KEY are the application's own.
+        if prefix:
+            prefixes[prefix] = other
+        if other.kind in ("", "s3") or not address["scheme"]:
+            if stack.is_secret("", database + (address["query"] or "")):
+                rewritten[name] = variables.Secret(new)
+        elif address["query"]:
+            service.note(f"The options after ? in {name} are left out.")
+        if other.kind == "redis" and database not in ("", "0"):
+            service.note(f"{name} had a numbered database. The application has one: clearing a cache clears its queue.")
+    return rewritten, prefixes
+
+
+def owner_of(name: str, value: str, service: Service, prefixes: dict[str, Service]) -> Service | None:
+    """The service whose port, login or database a variable has."""
+    prefix, role = role_of(name)
+    for sibling, text in service.environment.items():
+        if role_of(sibling) == (prefix, "host") and text and prefix not in prefixes:
+            return None
+    if prefix in prefixes:
+        return prefixes[prefix]
+    stores_used = [other for other in service.used.values() if other.kind]
+    found = [other for other in stores_used if re.fullmatch(stores.KINDS[other.kind].prefixes, prefix)]
+    if not found and re.search("DB|DATA|SQL|AWS|S3|STORAGE", prefix):
+        for other in stores_used:
+            if any(role_of(own)[1] == role and text == value for own, text in other.environment.items()):
+                found.append(other)
+    return found[0] if len(found) == 1 else None
+
+
+def put_variable(name: str, value: str, service: Service, stack: Stack) -> None:
+    if not any(note.startswith(f"{name} names") for note in service.notes):
+        note_addresses(value, name, service, stack)
+    if re.search(rf"(://|@){LOCAL}|host\.docker\.internal", value):
+        service.note(f"{name} names this machine. Browsers need a public URL, such as https://${{platform.domain}}.")
+    if not stack.is_secret(name, value):
+        service.put("env", name, variables.for_env(value))
+    elif name.isidentifier():
+        service.put("secrets", name, variables.Secret(value))
+    else:
+        service.note(f"{name} is left out: it looks secret, and a secret's name has only letters, digits and _.")
+
+
+def environment(service: Service, stack: Stack, _target: Target) -> None:
+    rewritten, prefixes = rewrite_addresses(service, stack)
+    addressed = [other for name, other in service.used.items() if f"${{{name}." in " ".join(rewritten.values())]
+    for name in service.depends_on:
+        other = stack.named(name)
+        if other and other not in addressed and (other.kind or "port" in other.entry) and stores.use(service, other):
+            service.note(
+                f"No variable has the address of {name}. If it connects, use {stores.reference(other, 'url')}."
+            )
+    for name, value in service.environment.items():
+        role, other = role_of(name)[1], owner_of(name, value, service, prefixes)
+        new = (
+            stores.reference(other, role) if other and role != "host" and not value.startswith("/run/secrets/") else ""
+        )
+        if name not in rewritten and other and new and stores.use(service, other, value if role == "database" else ""):
+            rewritten[name] = new
+        if name in rewritten:
+            service.put("secrets" if isinstance(rewritten[name], variables.Secret) else "env", name, rewritten[name])
+        else:
+            put_variable(name, value, service, stack)
+    note_missing(service, addressed, " ".join([*rewritten.values(), *service.entry.get("secret_files", {}).values()]))
+
+
+def note_missing(service: Service, addressed: list[Service], written: str) -> None:
+    """What a connection needs now, and no variable has."""
+    for other in addressed:
+        if other.app and not re.search(rf"\{{{other.app}\.(url|port)", written):
+            service.note(f"{other.name} has another port now. Give the application {stores.reference(other, 'port')}.")
+        in_url = other.kind not in ("s3", "neo4j") and re.search(rf"\{{{other.kind}\.\w*url", written)
+        missing = [each for value in stores.LOGIN if (each := stores.reference(other, value)) not in written]
+        if missing and not in_url:
+            service.note(f"{other.name} now needs a login. Give the application {' and '.join(missing)}.")

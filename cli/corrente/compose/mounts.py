@@ -1,0 +1,162 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Translates a service's volumes, bind mounts, secrets and configs."""
+
+from __future__ import annotations
+
+import os
+import pathlib
+import re
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.volumes import name_for
+from corrente.compose import stores
+from corrente.compose.container import note_addresses
+from corrente.compose.model import Service, Stack, Target, is_true, listed
+from corrente.errors import Failure
+from corrente.user_text import read_text
+from corrente.variables import Secret
+from corrente.yaml_tree import Template
+
+CODE = {".py", ".js", ".jsx", ".ts", ".tsx", ".vue", ".rb", ".php", ".go", ".rs", ".java", ".cs", ".ex"}
+MANIFEST = re.compile(r"package(-lock)?\.json|.*\.lock|Gemfile|requirements.*\.txt")
+OF_THE_HOST = re.compile(r"/(dev|etc|lib|proc|run|sys|usr|var/run|var/lib/docker)(/|$)|/$")
+MOST_FILES = 20
+SECRETS = "/run/secrets/"
+
+
+class Mount(t.NamedTuple):
+    kind: str
+    source: str
+    path: str
+    read_only: bool = False
+
+
+def mount_of(given: t.Any, service: Service) -> Mount:
+    if isinstance(given, dict):
+        if (given.get("volume") or {}).get("subpath"):
+            service.note(f"The subpath of {given['target']} is left out, so the whole volume is mounted.")
+        return Mount(given["type"], given.get("source") or "", given["target"], is_true(given.get("read_only")))
+    if ":" not in given:
+        return Mount("volume", "", given)
+    source, path, *options = re.split(r"(?<!^[A-Z]):", given)
+    kind = "volume" if re.fullmatch(r"\w[\w.-]*", source) else "bind"
+    return Mount(kind, source, path, "ro" in ",".join(options).split(","))
+
+
+def add_file(source: pathlib.Path, path: str, service: Service, stack: Stack, target: Target) -> None:
+    try:
+        text = read_text(source)
+    except Failure:
+        service.note(f"{path} is left out, because its file is missing or no text. Copy it into the image.")
+        return
+    note_addresses(text, path, service, stack)
+    relative = os.path.relpath(source, target.root)
+    content: str = Secret(text)
+    if stack.is_secret("", text) or not re.fullmatch(r"(?!\.\./)[\w./ -]+", relative):
+        service.note(f"{path} is an encrypted copy of {relative}, and does not follow its changes.")
+    else:
+        content = Template(f"{{{{ lookup('file', inventory_dir ~ '/../../{relative}', rstrip=false) }}}}")
+    service.put("files", path, {"content": content, "executable": True} if os.access(source, os.X_OK) else content)
+
+
+def add_volume(mount: Mount, service: Service, stack: Stack) -> None:
+    """The first application that mounts a source owns its volume."""
+    source = os.path.normpath(stack.directory / mount.source) if mount.kind == "bind" else mount.source
+    name = re.sub(r"[^A-Za-z0-9_.-]+", "-", os.path.basename(source))[:60].strip(".-") or name_for(mount.path)
+    while name in [taken for _owner, taken in stack.volumes.values()]:
+        name += "_"
+    owner, name = stack.volumes.setdefault(source, (service.app, name)) if source else (service.app, name)
+    if name in service.entry.get("volumes", {}):
+        service.note(f"{mount.path} is left out: an application can mount the volume {name} only once.")
+        return
+    options: dict[str, t.Any] = {"read_only": True} if mount.read_only else {}
+    if owner != service.app:
+        options["from"] = owner
+    else:
+        service.note(f"{mount.path} is the new volume {name}. Its present files are not copied.")
+        service.note("Two releases use a volume during a rollout. If it locks its files, add `strategy: stop_first`.")
+    if declared := stack.sections["volumes"].get(mount.source):
+        service.note(f"Not translated, of the volume {name}: {', '.join(declared)}.")
+    service.put("volumes", name, {"path": mount.path, **options} if options else mount.path)
+
+
+def is_source_code(source: pathlib.Path, service: Service, target: Target) -> bool:
+    """A volume in its place would hide the code of each later release."""
+    build = service.entry.get("build")
+    if not build:
+        return False
+    context = (target.root / (build["context"] if isinstance(build, dict) else build)).resolve()
+    if context.is_relative_to(source):
+        return True
+    if not source.is_relative_to(context):
+        return False
+    return bool(MANIFEST.fullmatch(source.name)) or any(file.suffix in CODE for file in source.rglob("*"))
+
+
+def add_bind(mount: Mount, service: Service, stack: Stack, target: Target) -> None:
+    source = (stack.directory / mount.source).resolve()
+    is_own = mount.source.startswith(".") or source.is_relative_to(stack.directory.resolve())
+    shown = f"The mount of {mount.source} at {mount.path} is left out"
+    if not is_own and (mount.read_only or OF_THE_HOST.match(mount.source) or source.suffix):
+        service.note(f"{shown}: an application has no access to the host's files.")
+    elif not is_own:
+        add_volume(mount, service, stack)
+    elif is_source_code(source, service, target):
+        service.note(f"{shown}: the image has the code. Add a volume for any data that is written there.")
+    elif source.is_file() or (source.suffix and not source.exists()):
+        add_file(source, mount.path, service, stack, target)
+        if not mount.read_only:
+            service.note(f"What the application writes to {mount.path} needs a volume: files are read-only.")
+    elif mount.read_only or mount.path.startswith(("/etc/", "/usr/share/nginx/")):
+        files = sorted(file for file in source.rglob("*") if file.is_file())
+        if not 0 < len(files) <= MOST_FILES:
+            service.note(f"{shown}. Copy its files into the image.")
+            return
+        for file in files:
+            add_file(file, os.path.join(mount.path, file.relative_to(source)), service, stack, target)
+    else:
+        add_volume(mount, service, stack)
+
+
+def volumes(service: Service, stack: Stack, target: Target) -> None:
+    mounts = [mount_of(given, service) for given in listed(service.take("volumes"))]
+    mounts += [Mount("tmpfs", "", given.partition(":")[0]) for given in listed(service.take("tmpfs"))]
+    for mount in {os.path.normpath(each.path): each for each in mounts}.values():
+        if mount.kind == "tmpfs":
+            if mount.path != "/tmp":
+                service.entry.setdefault("writable", []).append(mount.path)
+        elif mount.kind not in ("volume", "bind") or "node_modules" in mount.path or not mount.path.startswith("/"):
+            service.note(f"The mount at {mount.path} is left out, so the image's files are used.")
+        elif mount.kind == "bind":
+            add_bind(mount, service, stack, target)
+        else:
+            add_volume(mount, service, stack)
+
+
+def content_of(section: str, name: str, service: Service, stack: Stack) -> str | None:
+    for other in stack.services:
+        for variable, value in other.environment.items() if other.kind else ():
+            if variable.endswith("PASSWORD_FILE") and value == SECRETS + name and stores.use(service, other):
+                return stores.reference(other, "password")
+    declared = stack.sections[section][name] or {}
+    if declared.get("file"):
+        return Secret(read_text(stack.directory / declared["file"]))
+    content = declared.get("content", stack.values.get(declared.get("environment", "")))
+    return None if content is None else Secret(content)
+
+
+def secrets_and_configs(service: Service, stack: Stack, target: Target) -> None:
+    for section, directory in (("secrets", SECRETS), ("configs", "/")):
+        for given in listed(service.take(section)):
+            options = given if isinstance(given, dict) else {"source": given}
+            name = options["source"]
+            path = os.path.join(directory, options.get("target") or name)
+            if others := sorted(set(options) - {"source", "target"}):
+                service.note(f"Not translated, of {path}: {', '.join(others)}.")
+            if section == "configs" and (file := (stack.sections[section][name] or {}).get("file")):
+                add_file(stack.directory / file, path, service, stack, target)
+            elif (content := content_of(section, name, service, stack)) is None:
+                service.note(f"{path} is left out, because it is external or not set. Add it to secret_files or files.")
+            else:
+                key = "secret_files" if path.startswith(SECRETS) else "files"
+                service.put(key, path.removeprefix(SECRETS), content)

@@ -1,0 +1,150 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads a Compose file with its variables, env files and `extends`."""
+
+from __future__ import annotations
+
+import copy
+import pathlib
+import typing as t
+
+import yaml
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
+from corrente import variables, yaml_tree
+from corrente.compose.interpolation import Interpolation
+from corrente.compose.model import Service, Stack, is_true, listed, mapping, reading
+from corrente.errors import Failure
+from corrente.user_text import read_text
+
+SECTIONS = ("volumes", "secrets", "configs")
+MERGE_FIRST = "Merge the files with `docker compose config --no-interpolate > merged.yml`, and import that."
+# A shorter one would be found in any text.
+SHORTEST_SECRET = 4
+
+
+def texts(value: t.Any) -> t.Any:
+    """Scalars keep their spelling: PyYAML would read the ports 22:22 as a number."""
+    if isinstance(value, dict):
+        return {key: texts(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return [texts(item) for item in value]
+    return None if yaml_tree.is_null(value) else value.text
+
+
+def document_of(path: pathlib.Path) -> dict[str, t.Any]:
+    text = read_text(path)
+    try:
+        # It refuses a second document.
+        yaml.compose(text, Loader=LOADER)
+        root = yaml_tree.parse(text)
+        document = texts(yaml_tree.meaning(root)) if root else None
+    except (yaml.YAMLError, AttributeError, TypeError) as error:
+        # Its own message may quote a secret.
+        mark = getattr(error, "problem_mark", None)
+        cause = f"{path} is not valid YAML{f' in line {mark.line + 1}' if mark else ''}."
+        raise Failure(cause, "Check it with `docker compose config`.") from None
+    for node in root.walk() if root else ():
+        place = f"line {node.event.start_mark.line + 1} of {path}"
+        if node.is_mapping and len(node.pairs()) * 2 != len(node.children):
+            raise Failure(f"The dictionary that begins in {place} has a key twice.", "Remove one of them.")
+        if getattr(node.event, "tag", "") in ("!reset", "!override"):
+            raise Failure(f"There is {node.event.tag} in {place}.", MERGE_FIRST)
+    if isinstance(document, dict) and document.get("include"):
+        raise Failure(f"{path} includes other files.", MERGE_FIRST)
+    if not isinstance(document, dict) or not document.get("services") or not isinstance(document["services"], dict):
+        raise Failure(f"{path} has no services.", "Accepted is a Compose file with the key `services`.")
+    return document
+
+
+def overlaid(base: t.Any, own: t.Any, key: str = "") -> t.Any:
+    if key in ("environment", "labels", "args", "depends_on"):
+        return mapping(base) | mapping(own)
+    if key == "build":
+        base, own = ({"context": each} if isinstance(each, str) else each for each in (base, own))
+    if isinstance(base, dict) and isinstance(own, dict):
+        return base | {name: overlaid(base.get(name), value, name) for name, value in own.items()}
+    if key == "env_file" or (isinstance(own, list) and key not in ("command", "entrypoint", "test")):
+        return [item for item in listed(base) if item not in listed(own)] + listed(own)
+    return own
+
+
+def extended(name: str, services: dict[str, t.Any], seen: tuple[str, ...] = ()) -> dict[str, t.Any]:
+    own: dict[str, t.Any] = copy.deepcopy(services[name])
+    base = own.pop("extends", None)
+    if isinstance(base, dict):
+        if base.get("file"):
+            raise Failure(f"The service {name!r} extends one in another file.", MERGE_FIRST)
+        base = base["service"]
+    if base and (base in seen or base not in services):
+        raise Failure(f"The service {name!r} extends {base!r}, which is missing or extends it.", "Correct `extends`.")
+    return dict(overlaid(extended(base, services, (*seen, name)), own)) if base else own
+
+
+def read_environment(service: Service, directory: pathlib.Path, interpolation: Interpolation) -> None:
+    for item in listed(service.take("env_file")):
+        options = item if isinstance(item, dict) else {"path": item}
+        path = directory / options["path"]
+        if not path.exists() and not is_true(options.get("required", "true")):
+            service.note(f"The optional file {options['path']} does not exist.")
+        elif options.get("format") == "raw":
+            lines = [line.lstrip() for line in read_text(path).splitlines() if "=" in line]
+            service.environment.update(mapping([line for line in lines if not line.startswith("#")]))
+        else:
+            service.environment.update(interpolation.env_file(read_text(path), path.name))
+    for name, value in mapping(service.take("environment")).items():
+        if isinstance(value, (dict, list)):
+            raise TypeError(name)
+        if value is None and name not in interpolation.values:
+            service.environment.pop(name, None)
+            service.note(f"{name} has no value, and is left out.")
+        else:
+            service.environment[name] = interpolation.values[name] if value is None else value
+
+
+def service_of(name: str, keys: dict[str, t.Any]) -> Service:
+    service = Service(name, keys)
+    service.image = (service.take("image") or "").strip()
+    service.depends_on = {other: dict(options or {}) for other, options in mapping(service.take("depends_on")).items()}
+    service.host_names = {name, keys.get("container_name") or name, keys.get("hostname") or name}
+    for network in mapping(keys.get("networks")).values():
+        service.host_names.update(listed((network or {}).get("aliases")))
+    return service
+
+
+def read_links(service: Service, stack: Stack) -> None:
+    for link in listed(service.take("links")):
+        name, _colon, alias = link.partition(":")
+        service.depends_on.setdefault(name, {})
+        if alias and (other := stack.named(name)):
+            other.host_names.add(alias)
+
+
+def read(path: pathlib.Path, env_file: pathlib.Path | None, shell: t.Mapping[str, str]) -> Stack:
+    """As in Compose, the ``shell``'s variables count before those of the .env file."""
+    document, interpolation = document_of(path), Interpolation(dict(shell))
+    file = env_file or path.parent / ".env"
+    if env_file or file.is_file():
+        interpolation.values = interpolation.env_file(read_text(file), file.name) | dict(shell)
+    sections = {key: interpolation.tree(document.pop(key, None) or {}, key) for key in (*SECTIONS, "services")}
+    stack = Stack(path.parent, [], sections, interpolation.values, set(), [])
+    for name in sections["services"]:
+        with reading(name, "keys"):
+            stack.services.append(service_of(name, extended(name, sections["services"])))
+    for service in stack.services:
+        with reading(service.name, "environment or links"):
+            read_environment(service, path.parent, interpolation)
+            read_links(service, stack)
+        for name, value in [*service.environment.items(), *interpolation.used]:
+            # A password such as `postgres` is also a host, a user and a part of other settings.
+            is_name = any(value in (each.name, each.product) for each in stack.services)
+            if len(value) >= SHORTEST_SECRET and not is_name and name != "PWD" and variables.looks_secret(name, value):
+                stack.secret_values.add(value)
+    for place in sorted(interpolation.unset):
+        stack.notes.append(f"{place} names a variable that is not set. It counts as empty, as in Compose.")
+    if inherited := sorted({name for name, _value in interpolation.used if name in shell}):
+        stack.notes.append(f"Taken from your shell: {', '.join(inherited)}.")
+    if others := [key for key in document if key not in ("version", "name") and not key.startswith("x-")]:
+        stack.notes.append(f"Not translated: {', '.join(others)}.")
+    for override in path.parent.glob(f"{path.stem}.override.y*ml"):
+        stack.notes.append(f"{override.name} is not read. If production needs it: {MERGE_FIRST}")
+    return stack

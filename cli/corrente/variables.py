@@ -1,0 +1,39 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which of an application's variables look secret, and how a value is written so that it arrives unchanged. Pure."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import references
+
+SECRET_NAME = re.compile(
+    r"SECRET|PASSW|PASSPHRASE|TOKEN|CREDENTIAL|PRIVATE|WEBHOOK|(KEYS?|PASS|PWD|SALT|PEPPER|DSN|AUTH|_PW)(?![A-Z])", re.I
+)
+SETTING_NAME = re.compile(r"_(FILE|PATH|DIR|ENABLED|SECONDS|MINUTES|DAYS|TTL|LENGTH)$", re.I)
+SECRET_VALUE = re.compile(
+    r"://\S+@|:\S+@tcp\(|PRIVATE KEY|(pass(word)?|pwd|secret|token|key|sig)\"?\s*[=:]\s*[^\s$]|\bBearer \S", re.I
+)
+TOKEN = re.compile(r"[A-Za-z0-9+]{20,}|[0-9a-f]{8}-[0-9a-f-]{27}")
+
+
+class Secret(str):
+    """A text that belongs into the file of secrets."""
+
+
+def looks_secret(name: str, value: str) -> bool:
+    if value.lower() in ("", "true", "false"):
+        return False
+    if SECRET_VALUE.search(value) or (SECRET_NAME.search(name) and not SETTING_NAME.search(name)):
+        return True
+    return any(not token.isalpha() for token in TOKEN.findall(value))
+
+
+def for_env(value: str) -> str:
+    return references.REFERENCE.sub(r"$\g<0>", value)
+
+
+def for_secrets(value: str, known: t.Container[str]) -> str:
+    """``known`` are the references that the application may use. Only those are filled in."""
+    return references.NAMED.sub(lambda match: f"${match[0]}" if match[2] in known else match[0], value)
