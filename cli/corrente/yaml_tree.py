@@ -60,7 +60,8 @@ def parse(text: str) -> Node | None:
     """Raises YAMLError."""
     anchors: dict[str, Node] = {}
     opened = [Node(None, 0, 0)]
-    for event in yaml.parse(text, Loader=LOADER):
+    events: t.Iterable[t.Any] = yaml.parse(text, Loader=LOADER)
+    for event in events:
         start, end = event.start_mark.index, event.end_mark.index
         if isinstance(event, yaml.CollectionEndEvent):
             node = opened.pop()

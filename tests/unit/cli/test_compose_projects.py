@@ -27,7 +27,7 @@ def test_four_styles_pass_validation(tmp_path):
     tags = {source.removeprefix("docker.io/"): source for source in DEFAULT_SOURCES.values() if source != "build:"}
     with image_registry.docker_hub(tmp_path, tags):
         network = {"hosts": "192.0.2.5,192.0.2.6,192.0.2.7", "vip": "192.0.2.100", "operations_networks": "192.0.2.99", "domain": "shop.example.org"}
-        code, shown = machine.init(**network, image="team/shop:1", user="deploy", services="postgresql,mongodb,redis,neo4j,minio")
+        code, shown = machine.init(**network, app="shop", image="team/shop:1", user="deploy", services="postgresql,mongodb,redis,neo4j,minio")
         assert code == 0, shown
         apps = machine.project / "inventories/prod/group_vars/all/apps.yml"
         before = apps.read_text()
