@@ -22,8 +22,9 @@ options:
       - V(settings) gives its keys with their defaults, without C(env) and the secrets.
       - V(release) gives C(images), C(from_image) and C(files), the Compose files and secrets by path. The image's tag is resolved to a digest once per run.
       - V(logins) gives the text of the edge's password file for it.
+      - V(maintenance_token) gives the secret with which a request passes its maintenance page.
     type: str
-    choices: [settings, release, logins]
+    choices: [settings, release, logins, maintenance_token]
     default: settings
 """
 
@@ -53,5 +54,10 @@ class LookupModule(LookupBase):
     def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[t.Any]:
         self.set_options(direct=kwargs)
         applications = Applications(variables or {}, self._templar)
-        readers = {"settings": applications.settings_for_role, "release": applications.release, "logins": applications.logins}
+        readers = {
+            "settings": applications.settings_for_role,
+            "release": applications.release,
+            "logins": applications.logins,
+            "maintenance_token": applications.maintenance_token,
+        }
         return [readers[self.get_option("part")](str(name)) for name in terms]

@@ -37,6 +37,7 @@ PREFIX = "edge-test"
 OPTIONS = ["--network=host"]
 DOMAIN = "example.org"
 RELEASE = REPOSITORY / "roles/edge/templates/release"
+TOKENS = "live/private/maintenance.map"
 PORTS = (8080, 8081, 8404, 8405, 8443, 8480, 8843, 8880)
 APPS = {
     "shop": {"port": 80, "routes": ["/shop"]},
@@ -129,6 +130,7 @@ def release_files(apps: t.Mapping[str, t.Any] = APPS, **variables: t.Any) -> dic
     }
     paths = [path for path in sorted(RELEASE.rglob("*")) if path.is_file() and not re.search("keepalived|secrets|reload", str(path.relative_to(RELEASE)))]
     texts = {str(path.relative_to(RELEASE)): path.read_text(encoding="utf-8") for path in paths}
+    texts[f"{TOKENS}.j2"] = (RELEASE.parent / f"{TOKENS}.j2").read_text(encoding="utf-8")
     files = {name.removesuffix(".j2"): (evaluate("edge", text, **given) or "") if name.endswith(".j2") else text for name, text in texts.items()}
     extra = {name.removeprefix("release/"): text for name, text in evaluate("edge", "{{ __edge_files }}", **given).items()}
     return {**{name: text for name, text in files.items() if text.strip()}, **extra}
@@ -170,7 +172,7 @@ class Edge:
         """Put the configuration where the module release does."""
         copy = self.home / "loaded" / uuid.uuid4().hex
         for name, text in files.items():
-            path = copy / name.removeprefix("config/")
+            path = self.home / name if name.startswith("live/") else copy / name.removeprefix("config/")
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text if "/crs/" in name else self.on_loopback(text, self.backend), encoding="utf-8", errors="surrogateescape")
         (copy.parent / "next").symlink_to(copy.name)

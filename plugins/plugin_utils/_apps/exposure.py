@@ -33,6 +33,7 @@ def backend_of(app: App, name: str) -> dict[str, t.Any]:
         "grpc": app["protocol"] == "grpc",
         "sticky": app["sticky"],
         "assets": app["assets"],
+        "maintenance": app["maintenance"],
         "streams": [{"port": public, "alpn": f"tcp-{own}"} for public, own in sorted(app["tcp_ports"].items())],
     }
 

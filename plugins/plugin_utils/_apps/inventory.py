@@ -25,6 +25,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addres
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import registry_logins, source_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge import maintenance
 
 REGISTRY_VARIABLES = (
     "platform_registry",
@@ -109,6 +110,9 @@ class Applications:
         seed = self.inventory.value("platform_app_secret", "")
         seeds = (seed, self.inventory.value("platform_second_app_secret", "") or seed)
         return [services.fields_of(name, {}, self.catalog[name]["offers"], {"addresses": {}}, each, "")["password"] for each in seeds]
+
+    def maintenance_token(self, name: str) -> str:
+        return maintenance.token(str(self.inventory.value("platform_app_secret", "") or ""), name)
 
     def logins(self, name: str) -> str:
         """The password file of nginx. It is checked for each request, so the hash is a fast one."""

@@ -49,6 +49,10 @@ def misfits(
         if gateway and any(route["redirect"] or route["strip"] or route["login"] for route in app["routes"]):
             accepted = "routes with host and path only, or a cluster without a gateway"
             yield AppProblem(name, "routes", None, "has redirect, strip or login, which need the platform's edge", accepted, "APP_ROUTE")
+        unrouted = all(route["redirect"] for route in app["routes"]) and "routes" not in app["unread"]
+        if app["maintenance"] and (gateway or unrouted):
+            accepted = "maintenance with routes that reach the application, and without a cluster's gateway"
+            yield AppProblem(name, "maintenance", None, "needs a route at the platform's edge", accepted, "APP_ROUTE")
         # One that cannot be read, or has no hosts, has a problem of its own.
         uses = {service: given for service, given in app["uses"].items() if service in providers or service not in faulty}
         yield from services.problems({**app, "uses": uses}, providers)

@@ -159,6 +159,7 @@ BACKEND: Spec = {
     "grpc": flag("Requests are gRPC calls, passed on in HTTP/2."),
     "sticky": text("A visitor stays on one member, recognised by a `cookie` or by the `address`.", choices=["", "cookie", "address"]),
     "assets": flag("A member answers 425 for a script or style sheet that it lacks, and the edge asks another one."),
+    "maintenance": flag("The edge answers its routes with a maintenance page, except for operators and the probe."),
     "streams": rows("TCP connections that the edge passes to the members, on the port of their requests.", STREAM),
 }
 

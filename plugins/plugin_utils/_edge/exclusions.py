@@ -30,6 +30,8 @@ APPLICATION = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")
 SEGMENT = re.compile(r"(?!\.+$)[A-Za-z0-9._~-]{1,100}")
 # A number, a UUID or a hash: the next request has another one.
 IDENTIFIER = re.compile(r"[0-9]+|[0-9a-fA-F-]{16,}")
+# Rules that have matched a request, each with its target or an empty text.
+Matches = list[tuple[int, str]]
 
 
 @dataclasses.dataclass
@@ -74,29 +76,42 @@ def was_accepted(request: t.Mapping[str, t.Any]) -> bool:
     return request["status"] in range(200, 400) and bool(APPLICATION.fullmatch(str(request.get("application"))))
 
 
-def proposals(lines: t.Iterable[str]) -> list[Proposal]:
-    """One for each application, path and target, from the requests that were accepted and that the mode `block` would have refused."""
-    matches: dict[str, list[tuple[int, str]]] = collections.defaultdict(list)
+def read_log(lines: t.Iterable[str]) -> tuple[list[dict[str, t.Any]], dict[str, Matches]]:
+    """The requests, and the matches by a request's ID."""
+    matches: dict[str, Matches] = collections.defaultdict(list)
     requests = []
     for event in events(lines):
         if event.get("waf") == "match" and isinstance(event.get("rule"), int):
             target = str(event.get("target"))
             matches[event["request_id"]].append((event["rule"], target if re.fullmatch(TARGET, target) else ""))
-        elif "status" in event and was_accepted(event):
+        elif "status" in event:
             requests.append(event)
+    return requests, matches
+
+
+def rules_by_target(matched: Matches, blocking: t.Container[int]) -> dict[str, set[int]]:
+    """What has to be excluded for a request to pass. The rules in ``blocking`` need no verdict."""
+    scored = any(rule == VERDICT for rule, _target in matched)
+    # A rule that matches several fields is logged with only one of them. So each field gets the rules of the others too.
+    shared = {rule for rule, target in matched if target and rule in SCORING}
+    found: dict[str, set[int]] = {}
+    for rule, target in matched:
+        if rule in blocking or (scored and rule in SCORING):
+            found.setdefault(target, set()).update(shared if target else (), [rule])
+    return found
+
+
+def proposals(lines: t.Iterable[str]) -> list[Proposal]:
+    """One for each application, path and target, from the requests that were accepted and that the mode `block` would have refused."""
+    requests, matches = read_log(lines)
     found: dict[tuple[str, str, str], Proposal] = {}
-    for request in requests:
-        matched = matches[request["request_id"]]
-        scored = any(rule == VERDICT for rule, _target in matched)
-        # A rule that matches several fields is logged with only one of them. So each field gets the rules of the others too.
-        shared = {rule for rule, target in matched if target and rule in SCORING}
-        for rule, target in matched:
-            if rule in UNPARSED or (scored and rule in SCORING):
-                key = (request["application"], stable_path(str(request.get("path"))), target)
-                proposal = found.setdefault(key, Proposal(*key))
-                proposal.rules.update(shared if target else (), [rule])
-                proposal.requests.add(request["request_id"])
-                proposal.clients.add(str(request.get("client")))
+    for request in filter(was_accepted, requests):
+        for target, rules in rules_by_target(matches[request["request_id"]], UNPARSED).items():
+            key = (request["application"], stable_path(str(request.get("path"))), target)
+            proposal = found.setdefault(key, Proposal(*key))
+            proposal.rules.update(rules)
+            proposal.requests.add(request["request_id"])
+            proposal.clients.add(str(request.get("client")))
     return [found[key] for key in sorted(found)]
 
 

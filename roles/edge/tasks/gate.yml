@@ -29,8 +29,8 @@
     phase: preflight
     wait: false
     required: false
-  loop: "{{ __platform_catalog.values() | map(attribute='backend') | select | map(attribute='through') | select | list
-    if rollout_step | default('') == 'gate before' else [] }}"
+  loop: "{{ __platform_catalog.values() | map(attribute='backend') | select | rejectattr('maintenance')
+    | map(attribute='through') | select | list if rollout_step | default('') == 'gate before' else [] }}"
   register: edge_asked
 
 # The task above is skipped later, and its answer with it.

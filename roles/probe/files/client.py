@@ -46,6 +46,7 @@ CONNECTIONS = 16  # that the requests for one application may have; the edge lim
 RENEWAL = 60.0  # seconds between two logins at most, as users log in all the time
 AGENT = "novacorrente-probe"  # the proxy of an application counts these requests apart from those of visitors
 APPLICATION = "X-Platform-App"  # the header in which that proxy names its application
+MAINTENANCE = "X-Platform-Maintenance"  # has the token that passes a maintenance page, and marks that page
 # Refusals that only say that not all members have a new password yet, or that too many log in from here.
 UNTOLD = ("HTTP 401", "HTTP 429")
 
@@ -59,7 +60,7 @@ class Refused(Exception):
 
 
 class NotAsked(Exception):
-    """A request that was not sent, as its route still leads to another application."""
+    """A request that was not sent, as its route still leads to another application or to a maintenance page."""
 
 
 def failure(exc: BaseException) -> str:
@@ -108,7 +109,7 @@ class EdgeContext(ssl.SSLContext):
         return super().wrap_bio(*arguments, **{**options, "server_hostname": self.name})
 
 
-def http(session: aiohttp.ClientSession, url: str, requests: list[Config]) -> Request:
+def http(session: aiohttp.ClientSession, url: str, requests: list[Config], tokens: Config | None = None) -> Request:
     """GET of an application's paths in turn, and of the scripts and style sheets that they name.
 
     TLS asks for the platform's own name, since the certificate may not have a new host name yet.
@@ -133,11 +134,17 @@ def http(session: aiohttp.ClientSession, url: str, requests: list[Config]) -> Re
         if time.monotonic() < unrouted.get(page, 0.0):
             raise NotAsked
         headers = {"User-Agent": AGENT, **({"Host": request["host"]} if request["host"] else {})}
+        # In every run, since the edge may still have a page that the inventory has turned off.
+        if tokens:
+            headers[MAINTENANCE] = tokens[request["tier"]]
         # A redirect may lead away from the platform.
         async with session.get(url + request["path"], headers=headers, allow_redirects=False) as answer:
             body = b""
             async for part in answer.content.iter_any():
                 body += part[: assets.LONGEST_PAGE - len(body)]
+            # The edge has another token while platform_app_secret changes.
+            if answer.status == 503 and MAINTENANCE in answer.headers:
+                raise NotAsked
             other = answer.headers.get(APPLICATION, "")
             if other and other != request.get("tier", other):
                 unrouted[page] = time.monotonic() + PAUSE
@@ -182,7 +189,8 @@ class Web:
 
         # The edge allows a client 100 to the API. Those to S3 go another way: where it hangs, the API is not to wait for them.
         self.session, self.store = session(90), session(0, context)
-        self.applications = {kind: http(session(CONNECTIONS), config["url"], rows) for kind, rows in config.get("http", {}).items()}
+        tokens = config.get("maintenance_tokens")
+        self.applications = {kind: http(session(CONNECTIONS), config["url"], rows, tokens) for kind, rows in config.get("http", {}).items()}
         self.headers: dict[str, str] = {}
         self.refusal = "no token"  # why there are no headers yet
         self.reads: dict[str, str] = {}  # URLs that were answered once

@@ -10,6 +10,9 @@ __probe_client:
   ca: "{{ platform_ca_certificate }}"
   patience: "{{ probe_patience | int }}"
   max_seconds: "{{ probe_max_seconds | int }}"
+  maintenance_tokens: >-
+    {{ dict(__probe_routed | zip(query('novacorrente.platform.app', *__probe_routed, part='maintenance_token'))) }}
+__probe_routed: "{{ __probe_plan.http.values() | flatten | map(attribute='tier') | unique }}"
 
 # How the client reaches each system. The role of a tier says so in templates/probe.yml.j2.
 __probe_systems: "{{ query('ansible.builtin.template', *(__probe_plan.roles | map('regex_replace', '$', '/templates/probe.yml.j2')))
