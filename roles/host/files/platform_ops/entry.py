@@ -14,6 +14,7 @@ from platform_ops.session import Refusal, end_with_connection
 # The module of each verb, which is a function there. It returns an exit status, or an answer that is printed as JSON.
 # Viewers run VIEW as root with any request. Its verbs must change nothing, take no path, and show no secret.
 VIEW = {
+    "blocked": "blocked",
     "logs": "logs",
     "members": "members",
 }
