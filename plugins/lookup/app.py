@@ -22,9 +22,14 @@ options:
       - V(settings) gives its keys with their defaults, without C(env) and the secrets.
       - V(release) gives C(images), C(from_image) and C(files), the Compose files and secrets by path. The image's tag is resolved to a digest once per run.
       - V(logins) gives the text of the edge's password file for it.
+      - V(database) gives C(service) and C(hosts) of the database that takes a dump, and V(database_login) its account there, with the password.
     type: str
-    choices: [settings, release, logins]
+    choices: [settings, release, logins, database, database_login]
     default: settings
+  service:
+    description: The service of V(database) and V(database_login), if the application has several.
+    type: str
+    default: ""
 """
 
 EXAMPLES = r"""
@@ -44,6 +49,7 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import databases
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
 
 
@@ -53,5 +59,15 @@ class LookupModule(LookupBase):
     def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[t.Any]:
         self.set_options(direct=kwargs)
         applications = Applications(variables or {}, self._templar)
-        readers = {"settings": applications.settings_for_role, "release": applications.release, "logins": applications.logins}
+
+        def database(name: str) -> dict[str, t.Any]:
+            return databases.target_of(applications, name, self.get_option("service"), databases.WITH_DUMPS)
+
+        readers: dict[str, t.Callable[[str], t.Any]] = {
+            "settings": applications.settings_for_role,
+            "release": applications.release,
+            "logins": applications.logins,
+            "database": database,
+            "database_login": lambda name: databases.login_of(applications, name, database(name)["service"]),
+        }
         return [readers[self.get_option("part")](str(name)) for name in terms]

@@ -40,6 +40,12 @@ __awx_questions:
   restore_end: {title: Remove, help: "With true, the restored servers are removed now.", choices: *boolean, default: "false"}
   restore_confirm: &confirm {title: Confirmation, help: This cannot be undone. Type the inventory's platform_name., required: true}
   contract_confirm: *confirm
+  db_import_app: {title: Application, help: The application whose database is replaced., required: true}
+  db_import_service: {title: Service, help: postgresql or mongodb. Blank if the application uses only one.}
+  db_import_host: {title: Host, help: The member of the database that has the dump. Blank for the first by name.}
+  db_import_file: {title: Dump, help: The absolute path of the dump on that host., required: true}
+  db_import_from: {title: Database in the dump, help: Only for an archive of MongoDB that has several.}
+  db_import_confirm: {title: Confirmation, help: This replaces live data. Type the inventory's platform_name., required: true}
   stop_confirm: {title: Confirmation, help: This is an outage. Type the inventory's platform_name., required: true}
   stop_tier: {title: Tiers, help: "Tiers or applications to stop, separated by commas, or all.", required: true}
   remove_host: {title: Host, help: A host that is in the inventory and in none of its groups., required: true}
@@ -109,6 +115,9 @@ __awx_templates:
   restore:
     description: Replace the platform's data by those of a backup.
     survey: [restore_tier, restore_to, restore_only, restore_safety_copy, restore_confirm]
+  db_import:
+    description: Replace an application's database by a dump that is on a host.
+    survey: [db_import_app, db_import_service, db_import_host, db_import_file, db_import_from, db_import_confirm]
   # An empty restore_tier would override the playbook's own list of all tiers.
   disaster_recovery:
     description: Rebuild the platform on empty hosts and restore all data.

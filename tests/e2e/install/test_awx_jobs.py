@@ -47,6 +47,7 @@ JOBS: list[tuple[str, dict[str, object]]] = [
 # This platform has no example application, no host to spare and no database of advisories. So these refuse, and say why.
 WITHOUT_SUBJECT: dict[str, tuple[dict[str, object], str]] = {
     "contract": ({"contract_confirm": NAME}, "example API"),
+    "db_import": ({"db_import_app": "web", "db_import_file": "/var/tmp/web.dump", "db_import_confirm": NAME}, "has no file"),
     "neo4j_rebuild": ({"neo4j_rebuild_member": "node1"}, "Nothing was changed"),
     "postgresql_upgrade": ({"postgresql_upgrade_to": "18"}, "has no PostgreSQL"),
     "remove_host": ({"remove_host": "node1"}, "still in the groups"),

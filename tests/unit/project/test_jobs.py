@@ -20,6 +20,7 @@ ANSWERS = {
     "repair_lock": {"repair_lock": "20260101T000000-abcd"},
     "restore": {"restore_tier": "redis", "restore_to": "newest", "restore_confirm": NAME},
     "restore_beside": {"restore_tier": "redis"},
+    "db_import": {"db_import_app": "web", "db_import_file": "/var/tmp/web.dump", "db_import_confirm": NAME},
     "disaster_recovery": {"restore_confirm": NAME},
     "contract": {"contract_confirm": NAME},
     "mongodb_finalize": {"mongodb_finalize_confirm": NAME},

@@ -1,0 +1,180 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`corrente db`: an application's database, with the application's own account."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import pathlib
+import signal
+import sys
+import tempfile
+import typing as t
+
+import click
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.databases import WITH_DUMPS, WITH_SHELL
+from corrente import playbooks
+from corrente.confirmation import confirm
+from corrente.database import database_of, line
+from corrente.errors import Failure
+from corrente.project import Project, common_options, pass_project
+from corrente.remote import has_terminal
+
+BLOCK = 1 << 20
+
+
+class WithArguments(click.Command):
+    """Click would take the first word after `--` for the service."""
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        end = args.index("--") if "--" in args else len(args)
+        rest = super().parse_args(ctx, args[:end])
+        ctx.params["arguments"] = args[end + 1 :]
+        return rest
+
+    def collect_usage_pieces(self, ctx: click.Context) -> list[str]:
+        return [*super().collect_usage_pieces(ctx), "[-- ARGS]"]
+
+
+def about_a_database(function: t.Callable[..., None]) -> t.Callable[..., None]:
+    host = click.option("--host", help="The member on which the client runs. Default: the first that answers.")
+    return click.argument("app")(click.argument("service", default="")(host(pass_project(function))))
+
+
+@click.group()
+@common_options
+def db_command() -> None:
+    """Open, dump or import an application's database. SERVICE is needed if it has several.
+
+    \b
+      corrente db shell shop
+      corrente -e prod db dump shop -o shop.dump
+      corrente -e staging db import shop -f shop.dump
+    """
+
+
+@db_command.command(cls=WithArguments)
+@about_a_database
+def shell(project: Project, app: str, service: str, host: str | None, arguments: list[str]) -> None:
+    """Open psql, mongosh, redis-cli or cypher-shell on the primary. ARGS go to that program.
+
+    \b
+      corrente db shell shop
+      corrente db shell shop postgresql < report.sql
+      corrente db shell shop redis -- GET visits
+    """
+    database, terminal = database_of(project, app, service, WITH_SHELL, host), has_terminal()
+    with database.held("db_open", [line(database.login), line(arguments)], terminal=terminal) as (container, _stream):
+        sys.exit(database.remote.attach("db_shell", terminal, container=container))
+
+
+@contextlib.contextmanager
+def whole_file(path: pathlib.Path) -> t.Iterator[t.IO[bytes]]:
+    """A file gets its name after the block. A pipe or a device is written as it is."""
+    if path.exists() and not path.is_file():
+        with path.open("wb") as stream:
+            yield stream
+        return
+    path = path.resolve()
+    handle, partial = tempfile.mkstemp(".partial", f".{path.name}.", path.parent)
+    try:
+        with open(handle, "wb") as stream:
+            yield stream
+            stream.flush()
+            os.fsync(handle)
+        os.replace(partial, path)
+    finally:
+        pathlib.Path(partial).unlink(missing_ok=True)
+
+
+@db_command.command()
+@click.option("-o", "--output", type=click.Path(dir_okay=False), default="-", help="Default: standard output.")
+@click.option("--plain", is_flag=True, help="SQL for PostgreSQL, and an archive without gzip for MongoDB.")
+@about_a_database
+def dump(project: Project, app: str, service: str, host: str | None, output: str, plain: bool) -> None:
+    """Write a dump: pg_dump's custom format, or an archive of mongodump with gzip.
+
+    \b
+      corrente db dump shop -o shop.dump
+      corrente db dump shop postgresql --plain | less
+    """
+    path = pathlib.Path(output).absolute()
+    database = database_of(project, app, service, WITH_DUMPS, host)
+    if output == "-" and os.isatty(1):
+        raise Failure("A dump is not written to a terminal.", f"Add `-o {app}.dump`, or use a pipe.")
+    try:
+        with contextlib.nullcontext(sys.stdout.buffer) if output == "-" else whole_file(path) as stream:
+            database.dump(stream, plain)
+    except BrokenPipeError:
+        raise  # Click ends quietly, as after `| head`.
+    except OSError as error:
+        cause = f"The dump cannot be written to {output!r}: {error.strerror}."
+        raise Failure(cause, "Choose another place with -o.") from None
+
+
+def framed(stream: t.IO[bytes]) -> t.Iterator[bytes]:
+    """As the verb db_receive reads it."""
+    block = stream.read(BLOCK)
+    if not block:
+        raise Failure("The dump is empty. The data is as it was.", "Check the command that has made it.")
+    while block:
+        yield line(len(block)) + block
+        block = stream.read(BLOCK)
+    yield line(0)
+
+
+def play_import(project: Project, held: t.IO[bytes], variables: dict[str, str]) -> None:
+    """Ctrl-C takes the dump away and lets the playbook go on, so that it cleans up and releases the lock."""
+    signals = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+    handlers = {number: signal.getsignal(number) for number in signals if signal.getsignal(number) != signal.SIG_IGN}
+
+    def cancel(number: int, _frame: object) -> None:
+        signal.signal(number, handlers[signal.Signals(number)])
+        with contextlib.suppress(OSError):
+            held.close()
+            click.echo("Cancelling the import, unless it has begun to replace the data. Please wait.", err=True)
+
+    for number in handlers:
+        signal.signal(number, cancel)
+    if project.user:
+        variables = {**variables, "ansible_user": project.user}
+    words = ["--inventory", f"inventories/{project.environment}"]
+    if status := playbooks.start("db_import", words, variables, cwd=project.root, start_new_session=True):
+        if held.closed:
+            raise click.Abort
+        raise Failure("The playbook db_import has failed. The cause is above.", status=status)
+
+
+@db_command.command("import")
+@click.option("-f", "--file", type=click.File("rb"), help="The dump. Default: standard input.")
+@click.option("--host-file", metavar="PATH", default="", help="A dump that is on the member already.")
+@click.option("--from-database", metavar="NAME", default="", help="For an archive of MongoDB that has several.")
+@click.option("-y", "--yes", is_flag=True, help="Do not ask.")
+@about_a_database
+def import_dump(project: Project, app: str, service: str, host: str | None, **options: t.Any) -> None:
+    """Replace the database with a dump. The live data is backed up first, and a bad dump changes nothing.
+
+    \b
+      corrente db import shop -f shop.dump
+      corrente -e prod db dump shop | corrente -e staging db import shop --yes
+    """
+    database = database_of(project, app, service, WITH_DUMPS, host)
+    login, path, stream = database.login, options["host_file"], options["file"] or sys.stdin.buffer
+    if path and (options["file"] or not os.path.isabs(path)):
+        raise Failure(f"--host-file is {path!r}.", "Accepted is an absolute path, and no --file beside it.")
+    if not path and stream.isatty():
+        raise Failure("There is no dump to import.", "Add `-f FILE`, or use a pipe.")
+    if not options["yes"]:
+        what = f"the {login['service']} database {login['database']} of {project.environment}"
+        confirm(f"This replaces all data in {what}.", database.platform)
+    with database.held("db_receive", [] if path else framed(stream), tier=login["tier"], path=path) as (name, held):
+        variables = {
+            "db_import_app": app,
+            "db_import_service": login["service"],
+            "db_import_host": database.remote.host.name,
+            "db_import_file": name,
+            "db_import_from": options["from_database"],
+            "db_import_confirm": database.platform,
+        }
+        play_import(project, held, variables)

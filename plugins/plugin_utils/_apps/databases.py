@@ -1,0 +1,74 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An application's login to one of its databases, for `corrente db` and playbooks/db_import.yml.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.errors import AnsibleError
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, services, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
+
+# What roles/host/files/platform_ops can do.
+WITH_DUMPS = ("postgresql", "mongodb")
+WITH_SHELL = (*WITH_DUMPS, "redis", "neo4j")
+
+
+class NoDatabase(AnsibleError):
+    """Its message says what is accepted."""
+
+
+def chosen(app: str, wanted: str, own: t.Collection[str], managed: t.Collection[str], able: t.Sequence[str]) -> str:
+    """The service. It needs no name if the application has only one that is ``able``."""
+    if wanted and wanted not in able:
+        raise NoDatabase(f"The service is {wanted!r}. Accepted is one of {', '.join(able)}.")
+    used = [name for name in able if name in own or name in managed]
+    if not used:
+        raise NoDatabase(f"{app} uses none of {', '.join(able)}. See platform_apps.{app}.uses.")
+    if wanted and wanted not in used:
+        raise NoDatabase(f"{app} does not use {wanted}. Accepted is one of {', '.join(used)}.")
+    if not wanted and len(used) > 1:
+        raise NoDatabase(f"{app} uses {', '.join(used)}. Name one of them as the service.")
+    service = wanted or used[0]
+    if service in managed:
+        raise NoDatabase(
+            f"The {service} of {app} is a managed service outside the platform. "
+            f"Use your provider's tools, or your own client with platform_apps.{app}.uses.{service}.url."
+        )
+    return service
+
+
+def target_of(applications: Applications, app: str, wanted: str, able: t.Sequence[str]) -> dict[str, t.Any]:
+    """The service, and the hosts that have it. It has no secret. Raises NoDatabase."""
+    inventory = applications.inventory
+    entries = inventory.applications()
+    if app not in entries:
+        raise NoDatabase(f"There is no application {app!r}. platform_apps has: {', '.join(entries) or 'none'}.")
+    own = applications.read(app, spec.SHAPING)["uses"]
+    given = inventory.outer(inventory.outer(entries[app]).get("uses"))
+    managed = [name for name in given if external.is_external(name, given[name])] if isinstance(given, t.Mapping) else []
+    service = chosen(app, wanted, own, managed, able)
+    return {"service": service, "hosts": sorted(applications.providers[service]["hosts"])}
+
+
+def login_of(applications: Applications, app: str, service: str) -> dict[str, t.Any]:
+    """The fields of platform_ops.db_client.Login."""
+    provider = applications.providers[service]
+    fields = applications.fields(app, service, applications.read(app, spec.SHAPING)["uses"][service])
+    return {
+        "app": app,
+        "service": service,
+        "tier": provider["name"],
+        "addresses": list(fields["addresses"].values()),
+        "port": int(fields["port"]),
+        "database": services.fill(provider["offers"]["values"]["database"], fields),
+        "username": fields["username"],
+        "password": fields["password"],
+        "options": {key: fields[key] for key in (*provider["offers"]["variables"], *provider["offers"]["choices"])},
+    }
