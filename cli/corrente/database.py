@@ -6,7 +6,6 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import json
-import shutil
 import subprocess
 import tempfile
 import typing as t
@@ -18,6 +17,8 @@ from corrente.errors import Failure
 from corrente.layout import Host, layout_of
 from corrente.project import Project
 from corrente.remote import RUN, Remote, Unreachable
+
+BLOCK = 1 << 20
 
 
 def line(value: t.Any) -> bytes:
@@ -61,12 +62,16 @@ class Database:
             given, data, errors = t.cast(list[t.IO[bytes]], [process.stdin, process.stdout, process.stderr])
             with contextlib.suppress(BrokenPipeError), given:
                 given.write(line(self.login))
-            # SSH would end with status 0 after a write that has failed.
-            shutil.copyfileobj(data, output)
-            output.flush()
+            # The end is held back: a mongodump that fails still closes its archive, and a pipe has no exit status.
+            last = b""
+            while block := data.read(BLOCK):
+                output.write(last)
+                last = block
             said = errors.read().decode(errors="replace")
             if status := process.wait():
                 raise self.remote.failure(RUN, status, said)
+            output.write(last)
+            output.flush()
 
 
 def answering(project: Project, hosts: t.Iterable[Host], tier: str = "") -> Remote:

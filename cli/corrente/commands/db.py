@@ -16,12 +16,10 @@ import click
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.databases import WITH_DUMPS, WITH_SHELL
 from corrente import playbooks
 from corrente.confirmation import confirm
-from corrente.database import database_of, line
+from corrente.database import BLOCK, database_of, line
 from corrente.errors import Failure
 from corrente.project import Project, common_options, pass_project
 from corrente.remote import has_terminal
-
-BLOCK = 1 << 20
 
 
 class WithArguments(click.Command):

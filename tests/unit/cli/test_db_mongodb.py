@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`corrente db` against a real MongoDB, with the rights that the role gives."""
 
-import datetime
 import gzip
 import json
 import pathlib
@@ -40,8 +39,6 @@ def site(tmp_path_factory):
         shop.command("collMod", "items", validator={"n": {"$gt": 5}})
         shop.create_collection("é.empty", capped=True, size=4096)
         shop.create_collection("a*view", viewOn="items", pipeline=[{"$match": {"n": 3}}])
-        shop.create_collection("series", timeseries={"timeField": "at"})
-        shop.series.insert_one({"at": datetime.datetime.now(datetime.UTC)})
         shop["system.js"].insert_one({"_id": "one", "value": bson.Code("function () { return 1 }")})
         site.dump = site.verb("db_dump", "shop", "mongodb", plain=True).stdout
         yield site
@@ -90,6 +87,14 @@ def test_a_bad_dump_changes_nothing(site, before, damage, message):
     said = site.load("blog", "mongodb", damage(site.dump), status=1).stderr
     assert message in said and b"as it was" in said
     assert content(site.mongo.blog) == before
+
+
+def test_data_that_cannot_be_backed_up_is_not_replaced(site):
+    site.mongo.blog.create_collection("series", timeseries={"timeField": "at"})
+    before = content(site.mongo.blog)
+    assert b"time series" in site.load("blog", "mongodb", site.dump, status=1).stderr
+    assert content(site.mongo.blog) == before
+    site.mongo.blog.series.drop()
 
 
 def test_the_dump_of_an_empty_database_can_be_imported(site):

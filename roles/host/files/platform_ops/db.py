@@ -112,21 +112,19 @@ def watched(path: str, directory: pathlib.Path) -> t.Iterator[None]:
 
 def replace(database: t.Any, path: str, source: str, directory: pathlib.Path) -> pathlib.Path:
     """Returns the backup. It is made last, so that it lacks as few writes as possible."""
-    with contextlib.ExitStack() as stack:
-        try:
-            database.tidy()
-            with watched(path, database.client.member.root / "data"):
-                dump = stack.enter_context(db_files.unpacked(path, directory))
-                database.stage(dump, source)
-                backup = db_files.keep(directory, database.SUFFIX, database.dump)
-        except (Refusal, OSError, database.ERRORS) as error:
-            raise Refusal(f"{error}\n{UNCHANGED}") from None
-        ignore_signals()
-        try:
-            database.exchange(dump)
-        except (Refusal, OSError, KeyError, database.ERRORS) as error:
-            advice = f"Data may have been replaced. Import again, or roll back by importing {backup} on this host."
-            raise Refusal(f"The exchange failed: {error}\n{advice}") from None
+    try:
+        database.tidy()
+        with watched(path, database.client.member.root / "data"), db_files.unpacked(path, directory) as dump:
+            database.stage(dump, source)
+            backup = db_files.keep(directory, database.SUFFIX, database.dump)
+    except (Refusal, OSError, database.ERRORS) as error:
+        raise Refusal(f"{error}\n{UNCHANGED}") from None
+    ignore_signals()
+    try:
+        database.exchange()
+    except (Refusal, OSError, KeyError, database.ERRORS) as error:
+        advice = f"Data may have been replaced. Import again, or roll back by importing {backup} on this host."
+        raise Refusal(f"The exchange failed: {error}\n{advice}") from None
     return backup
 
 

@@ -34,23 +34,24 @@ def block(stream: t.IO[bytes], only_first: bool) -> list[dict[str, t.Any]]:
     return found
 
 
-def collections_in(stream: t.IO[bytes]) -> set[tuple[str, str]]:
-    """Each with its database. Raises Refusal unless the archive is whole."""
+def collections_in(stream: t.IO[bytes]) -> dict[tuple[str, str], str]:
+    """The type of each, by its database and name. Raises Refusal unless the archive is whole."""
     length = stream.seek(0, os.SEEK_END)
     stream.seek(0)
     if stream.read(4) != MAGIC:
         raise Refusal("This is not a dump of MongoDB. Accepted is what `mongodump --archive` writes, also with gzip.")
     try:
-        listed = {(each["db"], each["collection"]) for each in block(stream, only_first=False)[1:]}
-        ended = set()
+        listed, ended = {}, set()
+        for each in block(stream, only_first=False)[1:]:
+            if each["db"] not in SYSTEM and not each["collection"].startswith("$"):
+                listed[each["db"], each["collection"]] = each.get("type", "")
         while stream.tell() < length:
             header = block(stream, only_first=True)[0]
             if header["EOF"]:
                 ended.add((header["db"], header["collection"].removeprefix("system.buckets.")))
     except (bson.errors.BSONError, LookupError):
         raise Refusal(DAMAGED) from None
-    listed = {each for each in listed if each[0] not in SYSTEM and not each[1].startswith("$")}
-    if listed - ended:
+    if listed.keys() - ended:
         raise Refusal(DAMAGED)
     return listed
 
@@ -62,7 +63,4 @@ def source_of(databases: t.Collection[str], target: str, wanted: str) -> str:
         return target
     if not wanted and len(databases) == 1:
         return next(iter(databases))
-    raise Refusal(
-        f"The dump has no database {wanted or target!r}. "
-        f"Accepted for --from-database (db_import_from) is one of {sorted(databases)}."
-    )
+    raise Refusal(f"The dump has no database {wanted or target!r}. Accepted for --from-database (db_import_from) is one of {sorted(databases)}.")

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import json
-import re
 import secrets
 import typing as t
 import urllib.parse
@@ -21,9 +20,9 @@ CONFIG = "/tmp/login.yml"
 SCRIPTS = "system.js"
 
 
-def literal(name: str) -> str:
-    """For a pattern of mongorestore."""
-    return re.sub(r"([\\*])", r"\\\1", name)
+def refuse_time_series(kinds: t.Mapping[str, str]) -> None:
+    if names := sorted(name for name, kind in kinds.items() if kind == "timeseries"):
+        raise Refusal(f"An application's account may not dump or restore the time series {names}. Run mongodump and mongorestore as the user admin.")
 
 
 class Database:
@@ -32,7 +31,7 @@ class Database:
 
     def __init__(self, client: Client) -> None:
         self.client, self.login = client, client.login
-        self.prefix, self.source = f"{STAGING}{secrets.token_hex(3)}.", ""
+        self.prefix = f"{STAGING}{secrets.token_hex(3)}."
         self.names: set[str] = set()
         server: pymongo.MongoClient[t.Any] = pymongo.MongoClient(self.url(str(client.member.ca_file)), w="majority")
         self.database = server[self.login.database]
@@ -54,6 +53,7 @@ class Database:
         return [*words, *arguments], {"MONGODB_URL": self.url(CA_FILE, self.login.database)}
 
     def dump(self, output: t.IO[bytes], plain: bool = False) -> None:
+        refuse_time_series({name: found["type"] for name, found in self.collections().items()})
         self.client.demand("mongodump")
         words = ["mongodump", f"--config={CONFIG}", f"--db={self.login.database}", "--archive"]
         words.append(f"--excludeCollectionsWithPrefix={STAGING}")
@@ -68,33 +68,33 @@ class Database:
             if name.startswith(STAGING):
                 self.database.drop_collection(name)
 
-    def load(self, dump: t.IO[bytes], patterns: list[str], prefix: str) -> None:
-        source = literal(self.source)
-        words = ["mongorestore", f"--config={CONFIG}", "--archive", "--stopOnError", "--bypassDocumentValidation"]
-        words += [f"--nsInclude={source}.{pattern}" for pattern in patterns]
-        words += [f"--nsFrom={source}.*", f"--nsTo={self.login.database}.{prefix}*"]
-        self.client.feed(words, db_files.blocks(db_files.buffered(dump)))
-
-    def stage(self, dump: t.IO[bytes], source: str) -> None:
+    def stage(self, dump: t.IO[bytes], wanted: str) -> None:
         listed = db_archive.collections_in(db_files.buffered(dump))
-        self.source = db_archive.source_of({database for database, _name in listed}, self.login.database, source)
-        self.names = {name for database, name in listed if database == self.source}
+        source = db_archive.source_of({database for database, _name in listed}, self.login.database, wanted)
+        kinds = {name: kind for (database, name), kind in listed.items() if database == source}
+        refuse_time_series(kinds)
+        self.names = set(kinds)
         self.client.demand("mongorestore")
+        pattern = source.replace("*", r"\*") + ".*"
+        words = ["mongorestore", f"--config={CONFIG}", "--archive", "--stopOnError", "--bypassDocumentValidation"]
+        words += [f"--nsInclude={pattern}", f"--nsFrom={pattern}", f"--nsTo={self.login.database}.{self.prefix}*"]
         if self.names:
-            self.load(dump, ["*"], self.prefix)
+            self.client.feed(words, db_files.blocks(db_files.buffered(dump)))
         present = self.collections()
         if missing := sorted(name for name in self.names if self.prefix + name not in present):
             raise Refusal(f"mongorestore has left out {missing}.")
 
-    def exchange(self, dump: t.IO[bytes]) -> None:
-        """Views, time series and scripts cannot be renamed, so they are loaded a second time."""
+    def exchange(self) -> None:
+        """Views and scripts cannot be renamed, so they are created again."""
         present, database = self.collections(), self.database
-        renamed = {name for name in self.names - {SCRIPTS} if present[self.prefix + name]["type"] == "collection"}
+        staged = {name: present[self.prefix + name] for name in self.names}
+        renamed = {name for name in self.names - {SCRIPTS} if staged[name]["type"] == "collection"}
         for name, found in present.items():
             if not name.startswith(STAGING) and (name not in renamed or found["type"] != "collection"):
                 database.drop_collection(name)
         for name in sorted(renamed):
             database[self.prefix + name].rename(name, dropTarget=True)
-        if others := self.names - renamed:
-            self.tidy()
-            self.load(dump, [literal(name) for name in sorted(others)], "")
+        for name in sorted(self.names - renamed):
+            database.create_collection(name, **staged[name]["options"])
+        for script in database[self.prefix + SCRIPTS].find():
+            database[SCRIPTS].insert_one(script)

@@ -109,16 +109,13 @@ class Database:
         start = os.pread(dump.fileno(), 4096, 0)
         is_custom = start.startswith(b"PGDMP")
         if not is_custom and db_sql.HEADER not in start.splitlines():
-            raise Refusal(
-                "This is not a dump of PostgreSQL. Accepted are pg_dump's custom and plain formats. "
-                "Give other SQL to `corrente db shell`."
-            )
+            raise Refusal("This is not a dump of PostgreSQL. Accepted are pg_dump's custom and plain formats. Give other SQL to `corrente db shell`.")
         self.create()
         lines = self.statements_of(dump) if is_custom else db_files.buffered(dump)
         # Without the details, which would put rows into a job's log.
-        options = ["--quiet", "--set=ON_ERROR_STOP=1", "--set=VERBOSITY=terse", "--file=-", "--command=ANALYZE"]
-        # It fails in a transaction, which the dump would have left open and the server would roll back.
-        options.append("--command=DISCARD ALL")
+        options = ["--quiet", "--set=ON_ERROR_STOP=1", "--set=VERBOSITY=terse", "--file=-"]
+        # DISCARD fails in a transaction, which the dump would have left open and the server would roll back.
+        options += ["--command=DISCARD ALL", "--command=ANALYZE"]
         try:
             self.client.feed(self.command("psql", self.new, *options), db_sql.portable(lines))
         except Refusal as error:
@@ -128,7 +125,7 @@ class Database:
             raise Refusal(f"{error}\nAdd the extension to {place}, and run `corrente deploy`.") from None
         self.as_member(SETTINGS, live=self.login.database, new=self.new)
 
-    def exchange(self, _dump: t.IO[bytes]) -> None:
+    def exchange(self) -> None:
         """One transaction. It keeps new connections out, and the open ones are ended while it waits."""
         live, former = quoted(self.login.database), quoted(self.new.replace("-import-", "-former-"))
         ((number,),) = self.as_member("SELECT oid FROM pg_database WHERE datname = %(live)s", live=self.login.database)

@@ -16,7 +16,7 @@ COMMENT_MARK = re.compile(rb"/\*|\*/")
 LEFT_OUT = re.compile(
     rb"(GRANT|REVOKE|ALTER DEFAULT PRIVILEGES|(RE)?SET SESSION AUTHORIZATION|COMMENT ON EXTENSION"
     rb"|(CREATE|ALTER|DROP|COMMENT ON) DATABASE|SET (DEFAULT_TABLESPACE|TRANSACTION_TIMEOUT)) "
-    rb"|ALTER (?!.* RENAME ).* OWNER TO \S+ ;$"
+    rb"|ALTER (?!.*[^.] RENAME (COLUMN )?OWNER TO ).* OWNER TO \S+ ;$"
 )
 ABOUT_ROLES = re.compile(rb"(CREATE|ALTER|DROP) (ROLE|OWNED|USER(?! MAPPING)) ")
 # pg_dump empties search_path, but the function of a CHECK constraint may call another without its schema.
