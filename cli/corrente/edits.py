@@ -11,7 +11,6 @@ import typing as t
 import click
 from ansible._internal._datatag._tags import Origin
 from ansible.parsing.vault import is_encrypted
-from ansible.plugins.vars import host_group_vars
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
 from corrente.errors import Failure
@@ -109,6 +108,3 @@ class Entries:
         except OSError as error:
             raise Failure(f"{self.path} cannot be written: {error.strerror}.", "Fix that, and try again.") from None
         self.stored = content
-        # Ansible remembers for the whole process which files there are.
-        host_group_vars.FOUND.clear()
-        host_group_vars.NAK.clear()

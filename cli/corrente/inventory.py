@@ -13,6 +13,7 @@ from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing import vault
 from ansible.parsing.dataloader import DataLoader
+from ansible.plugins.vars import host_group_vars
 from ansible.template import Templar
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
@@ -75,6 +76,9 @@ class Inventory:
         self.loader.set_basedir(str(project.root))
         self.loader.set_vault_secrets(vault_secrets(secrets))
         SETTINGS["VARIABLE_PLUGINS_ENABLED"] = [name for name in VARS_PLUGINS if secrets or "sops" not in name]
+        # Ansible remembers for the whole process which files there are.
+        host_group_vars.FOUND.clear()
+        host_group_vars.NAK.clear()
         manager = InventoryManager(self.loader, [str(project.directory)])
         self.groups: dict[str, list[str]] = plain(manager.get_groups_dict())
         if not self.groups.get("all"):

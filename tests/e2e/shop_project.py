@@ -57,7 +57,9 @@ class Shop:
     @contextlib.contextmanager
     def started(self, *words, **streams):
         streams = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, **streams}
-        with subprocess.Popen(self.words(*words), cwd=self.directory, env=self.variables, start_new_session=True, **streams) as process:
+        # A test run in the background ignores Ctrl-C.
+        command = ["env", "--default-signal=INT", *self.words(*words)]
+        with subprocess.Popen(command, cwd=self.directory, env=self.variables, start_new_session=True, **streams) as process:
             try:
                 yield process
             finally:

@@ -7,7 +7,7 @@ import sys
 
 import click
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge import maintenance
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import maintenance
 from corrente import changes
 from corrente.edits import Entries
 from corrente.errors import Failure

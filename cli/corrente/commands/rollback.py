@@ -12,6 +12,7 @@ import typing as t
 import click
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
 from corrente import images, playbooks
 from corrente.edits import Entries
@@ -21,6 +22,8 @@ from corrente.layout import layout_of
 from corrente.pods import Pods
 from corrente.project import Project, pass_project
 from corrente.remote import RUN, first_answer
+from corrente.secret_store import Store
+from corrente.variables import looks_secret
 
 Release = t.Mapping[str, t.Any]
 Keys = tuple[str, ...]
@@ -53,6 +56,13 @@ def can_lock(inventory: Inventory, app: str, image: str) -> bool:
     return (locked.registry, locked.name) == (wanted.registry, wanted.name)
 
 
+def is_secret(inventory: Inventory, name: str, value: t.Any) -> bool:
+    """A plain variable may have had a template that reads the vault."""
+    if not isinstance(value, str):
+        return False
+    return looks_secret(name, value) or any(secret and secret in value for secret in texts(Store(inventory).stored))
+
+
 def write_back(inventory: Inventory, entries: Entries, app: str, changed: dict[Keys, t.Any]) -> None:
     project, secrets = inventory.project, inventory.application(app, "secrets").get("secrets", {})
     for keys, value in changed.items():
@@ -65,13 +75,15 @@ def write_back(inventory: Inventory, entries: Entries, app: str, changed: dict[K
             entries.unset(app, ["build"])
         elif value is None:
             entries.unset(app, keys)
-        elif keys[-1] in secrets or any(sign in written for sign in ("{{", "${", "$ANSIBLE_VAULT")):
+        elif keys[-1] in secrets or is_secret(inventory, keys[-1], value):
+            continue
+        elif any(sign in written for sign in ("{{", "${", "$ANSIBLE_VAULT")):
             # It may come from the vault, or differ between hosts.
             continue
         else:
             entries.set(app, keys, value)
+        entries.save()
         click.echo(f"Changed {app}.{'.'.join(keys)} in {os.path.relpath(file, project.root)}")
-    entries.save()
 
 
 def check_inventory(project: Project, name: str) -> None:

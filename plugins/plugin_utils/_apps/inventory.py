@@ -18,14 +18,13 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, image, references, services, spec, tier
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, image, maintenance, references, services, spec, tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import ApplicationError, Inventory, catalog_of, clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import cron
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses, ipv4
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import registry_logins, source_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge import maintenance
 
 REGISTRY_VARIABLES = (
     "platform_registry",

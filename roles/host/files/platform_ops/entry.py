@@ -23,6 +23,13 @@ RUN = {
     "record": "one_off",
     "run": "one_off",
     "execute": "one_off",
+    "db_member": "db",
+    "db_open": "db",
+    "db_shell": "db",
+    "db_dump": "db",
+    "db_receive": "db",
+    "db_import": "db",
+    "recovery_points": "backups",
 }
 
 

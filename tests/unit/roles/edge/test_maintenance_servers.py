@@ -11,7 +11,7 @@ from edge_servers import DOMAIN, TOKENS, docker, release_files
 from templates import evaluate
 
 from ansible_collections.novacorrente.platform.plugins.action.release import mode_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge import maintenance
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import maintenance
 
 SECRET = "the secret of the applications"
 TOKEN = maintenance.token(SECRET, "my-shop")
