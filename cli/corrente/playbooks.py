@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import sys
 import tempfile
@@ -11,6 +12,9 @@ import typing as t
 from corrente import processes
 from corrente.errors import Failure
 from corrente.project import Project
+
+# These hold the platform's lock, and do nothing that goes on without them, as a restore does.
+ROLLOUTS = ("site", "rolling_update", "tier", "rollback")
 
 
 def literal(value: t.Any) -> t.Any:
@@ -30,15 +34,27 @@ def start(name: str, words: t.Sequence[str], variables: t.Mapping[str, t.Any], *
         return processes.status_of(process)
 
 
+def repair(project: Project) -> None:
+    again = project.command("deploy")
+    # The terminal may be gone.
+    with contextlib.suppress(OSError):
+        print(f"\nUndoing temporary changes and releasing the lock. {again} finishes the rollout.", file=sys.stderr)
+    play(project, "repair", quiet=True, advice="The next rollout does the same repair.")
+
+
 def play(project: Project, name: str, *words: str, quiet: bool = False, advice: str = "", **variables: t.Any) -> None:
     """``variables`` show in the process list. A ``quiet`` run shows its output only if it fails. Raises Failure."""
     given = ["--inventory", f"inventories/{project.environment}", *words]
     if project.user:
         variables["ansible_user"] = project.user
     with tempfile.TemporaryFile() as output:
-        status = start(
-            name, given, variables, cwd=project.root, **({"stdout": output, "stderr": output} if quiet else {})
-        )
+        streams = {"stdout": output, "stderr": output} if quiet else {}
+        try:
+            status = start(name, given, variables, cwd=project.root, **streams)
+        except (KeyboardInterrupt, SystemExit):
+            if name in ROLLOUTS:
+                repair(project)
+            raise
         if status:
             output.seek(0)
             sys.stderr.write(output.read().decode(errors="replace"))

@@ -3,8 +3,10 @@
 
 import concurrent.futures
 import json
+import os
 import re
 import secrets
+import signal
 import time
 
 import pytest
@@ -77,3 +79,14 @@ def test_scale_is_written_with_the_comments_and_a_refused_one_is_not(shop):
     shop.corrente("rollback", "shop")
     assert [member["containers"] for member in members(shop)] == [1, 1]
     shop.assert_converged()
+
+
+def test_ctrl_c_in_a_rollout_leaves_no_lock(shop):
+    def is_locked():
+        return bool(shop.ssh('grep -s \'"run": *"[^"]\' /srv/platform/journal/lock.json; true', "node2"))
+
+    with shop.started("restart", "shop") as process:
+        support.wait_for("the lock", is_locked, 120, 0.5)
+        os.killpg(process.pid, signal.SIGINT)
+        assert process.wait(120) == 130
+    assert not is_locked() and shop.get("/")[0] == 200
