@@ -106,7 +106,9 @@ class Site:
 
     def start(self, *words, **options):
         streams = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
-        return subprocess.Popen([sys.executable, "-m", "corrente", *words], **{**self.options, **streams, **options})
+        # A test run in the background ignores Ctrl-C.
+        command = ["env", "--default-signal=INT", sys.executable, "-m", "corrente", *words]
+        return subprocess.Popen(command, **{**self.options, **streams, **options})
 
     def run(self, *words, given=b"", status=0):
         done = subprocess.run(words, input=given, capture_output=True, **self.options)

@@ -83,7 +83,7 @@ def test_bad_dumps_leave_the_data(shop, service):
     sql(shop, "DELETE FROM moved WHERE n = 1")
     mongo(shop, "db.moved.delete_one({})")
     before = rows(shop, service)
-    failing = dump.replace(TRAILER, b"SELECT 1/0;\n" + TRAILER).replace(b"item-1999", b"item-0001")
+    failing = dump.replace(TRAILER, b"SELECT 1/0;\n" + TRAILER).replace(b'"key":{"name":', b'"key":{"none":')
     for bad in (b"", b"garbage", dump[: len(dump) // 2], gzip.compress(failing)):
         done = shop.corrente("db", "import", "shop", service, "--yes", given=bad, status=None)
         assert done.returncode and b"as it was" in done.stdout + done.stderr

@@ -79,8 +79,8 @@ def test_one_database_is_taken_from_a_dump_of_a_whole_server(site, before):
         (lambda dump: b"PGDMP", b"not a dump"),
         (lambda dump: dump[: len(dump) // 2], b"truncated"),
         (lambda dump: gzip.compress(dump)[:-20], b"truncated"),
-        (lambda dump: dump.replace(b"item-1999", b"item-0001"), b"mongorestore failed"),
-        (lambda dump: dump.replace(b"item-1999", b"item-9999"), b"mongorestore failed"),
+        (lambda dump: dump.replace(b'"key":{"name":', b'"key":{"none":'), b"duplicate key"),
+        (lambda dump: dump.replace(b"item-1999", b"item-9999"), b"CRC"),
     ],
 )
 def test_a_bad_dump_changes_nothing(site, before, damage, message):

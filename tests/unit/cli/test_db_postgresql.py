@@ -46,6 +46,7 @@ CONTENT = """
 SELECT item::text, nextval_is.last_value, lo_get(4711)::text, (TABLE total), pg_get_functiondef('fine'::regproc)
 FROM item, item_id_seq nextval_is ORDER BY id
 """
+SLEEPING = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
 TRAILER = b"-- PostgreSQL database dump complete"
 
 
@@ -135,7 +136,7 @@ def test_dump_import_and_undo(site):
 def test_ctrl_c_cancels_an_import_and_releases_the_lock(site):
     (site.home / "slow").write_bytes(ending_with(b"SELECT pg_sleep(600);")(pg_dump(site)))
     with site.start("db", "import", "blog", "postgresql", "-yf", site.home / "slow", start_new_session=True) as process:
-        eventually(lambda: process.poll() or sql("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'"))
+        eventually(lambda: process.poll() or sql(SLEEPING))
         locks = [path for path in (site.home / "srv").rglob("*lock*") if path.is_file() and path.stat().st_size]
         os.killpg(process.pid, signal.SIGINT)
         shown, _errors = process.communicate()
@@ -158,8 +159,10 @@ def test_a_shell_in_a_terminal_shows_no_password_and_ends_with_the_command(site)
             while b"shop=>" not in shown:
                 assert select.select([ours], [], [], 180)[0], shown
                 shown += os.read(ours, 4096)
+            os.write(ours, b"SELECT pg_sleep(600);\r")
+            eventually(lambda: sql(SLEEPING))
             shown += site.run("ps", "-eww", "-oargs").stdout + site.run("docker", "inspect", *site.clients()).stdout
         finally:
             process.kill()
     assert account("shop", "postgresql")[0]["password"].encode() not in shown
-    eventually(lambda: not site.clients())
+    eventually(lambda: not site.clients() and not sql(SLEEPING))

@@ -31,7 +31,7 @@ class Database:
 
     def __init__(self, client: Client) -> None:
         self.client, self.login = client, client.login
-        self.prefix = f"{STAGING}{secrets.token_hex(3)}."
+        self.prefix = f"{STAGING}{secrets.token_hex(3)}-"
         self.names: set[str] = set()
         server: pymongo.MongoClient[t.Any] = pymongo.MongoClient(self.url(str(client.member.ca_file)), w="majority")
         self.database = server[self.login.database]

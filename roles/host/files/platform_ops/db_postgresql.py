@@ -58,6 +58,8 @@ class Database:
     def address(self, database: str) -> str:
         hosts = ",".join(self.login.addresses)
         fixed = f"target_session_attrs=primary connect_timeout=5 sslmode=verify-full sslrootcert={CA_FILE}"
+        # A query would otherwise keep running, with its locks, after its client is gone.
+        fixed += " options='-c client_connection_check_interval=2s'"
         return str(make_dsn(fixed, host=hosts, port=SERVER_PORT, dbname=database, user=self.login.username))
 
     def connect(self, database: str, user: str, password: str) -> contextlib.closing[t.Any]:
