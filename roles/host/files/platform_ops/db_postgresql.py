@@ -14,8 +14,8 @@ import secrets
 import subprocess
 import typing as t
 
-import psycopg2
-from psycopg2.extensions import make_dsn
+import psycopg2  # type: ignore[import-untyped]
+from psycopg2.extensions import make_dsn  # type: ignore[import-untyped]
 
 from platform_ops import db_files, db_sql
 from platform_ops.db_client import CA_FILE, Client
