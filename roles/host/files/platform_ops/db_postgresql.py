@@ -14,8 +14,8 @@ import secrets
 import subprocess
 import typing as t
 
-import psycopg2
-from psycopg2.extensions import make_dsn
+import psycopg2  # type: ignore[import-untyped]
+from psycopg2.extensions import make_dsn  # type: ignore[import-untyped]
 
 from platform_ops import db_files, db_sql
 from platform_ops.db_client import CA_FILE, Client
@@ -58,6 +58,8 @@ class Database:
     def address(self, database: str) -> str:
         hosts = ",".join(self.login.addresses)
         fixed = f"target_session_attrs=primary connect_timeout=5 sslmode=verify-full sslrootcert={CA_FILE}"
+        # A query would otherwise keep running, with its locks, after its client is gone.
+        fixed += " options='-c client_connection_check_interval=2s'"
         return str(make_dsn(fixed, host=hosts, port=SERVER_PORT, dbname=database, user=self.login.username))
 
     def connect(self, database: str, user: str, password: str) -> contextlib.closing[t.Any]:
