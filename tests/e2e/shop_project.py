@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A Django site on three hosts of its own, made and used only through an installed `corrente`, with the defaults of `init`."""
 
+import concurrent.futures
 import contextlib
 import os
 import subprocess
@@ -105,9 +106,12 @@ class Shop:
         for environment, addresses in (("prod", self.project.addresses[:2]), ("staging", self.project.addresses[2:])):
             if not self.apps(environment).exists():
                 self.init(environment, addresses)
+            # A host that is a container cannot raise this limit.
+            limit = {"mongodb_open_files": self.project.settings["mongodb_open_files"]}
+            self.apps(environment).with_name("lab.yml").write_text(yaml.safe_dump(limit))
         key = self.machine.succeed("ssh-keygen", "-y", "-f", self.variables["ANSIBLE_PRIVATE_KEY_FILE"]).strip()
         people = {"platform_people": [{"name": "viewer", "role": "viewer", "keys": [key]}]}
         self.apps().with_name("people.yml").write_text(yaml.safe_dump(people))
         self.machine.commit(self.directory)
-        for environment in self.programs:
-            self.corrente("deploy", environment=environment)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(lambda environment: self.corrente("deploy", environment=environment), self.programs))
