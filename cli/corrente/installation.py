@@ -8,6 +8,7 @@ import functools
 import os
 import pathlib
 import sysconfig
+import typing as t
 
 DEFAULT_COLLECTIONS = "~/.ansible/collections:/usr/share/ansible/collections"
 
@@ -46,5 +47,5 @@ def load_ansible() -> None:
     from ansible.plugins.loader import init_plugin_loader
     from ansible.utils.collection_loader import AnsibleCollectionConfig
 
-    if not AnsibleCollectionConfig.collection_finder:
+    if not t.cast(t.Any, AnsibleCollectionConfig).collection_finder:
         init_plugin_loader()

@@ -48,9 +48,9 @@ class Loader(DataLoader):
 
 
 @functools.cache
-def vault_secrets(needed: bool) -> list[tuple[str, vault.VaultSecret]]:
+def vault_secrets(needed: bool) -> list[tuple[str, t.Any]]:
     """The passwords that ansible.cfg and the environment name."""
-    found = []
+    found: list[tuple[str, t.Any]] = []
     for identity in filter(None, [*SETTINGS["DEFAULT_VAULT_IDENTITY_LIST"], SETTINGS["DEFAULT_VAULT_PASSWORD_FILE"]]):
         label, source = identity.split("@", 1) if "@" in identity else ("default", identity)
         # A file that then cannot be opened has its own error.

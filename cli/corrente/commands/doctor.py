@@ -89,7 +89,8 @@ def dns_check(name: str, found: set[str], edge: t.Sequence[str]) -> Check:
 
 
 def dns(inventory: Inventory) -> t.Iterator[Check]:
-    hosts, edge = inventory.groups.get("edge", []), []
+    hosts = inventory.groups.get("edge", [])
+    edge: list[str] = []
     for host in hosts:
         edge += addresses_of(inventory.value("ansible_host", host, host))
     edge.insert(0 if len(hosts) > 1 else len(edge), inventory.value("platform_vip", ""))
