@@ -141,6 +141,7 @@ bench: programs ## Measure a converge that has nothing to do, how soon gates ret
 	@$(call heading,Bench)
 	@$(env); python tools/bench.py
 	@$(env); PYTHONPATH=tests/standins python tests/e2e/release_bench.py
+	@$(env); PYTHONPATH=tests/standins python tests/e2e/cli_bench.py
 	@$(env); python tools/bench_validation.py
 	@$(env); python tools/bench_gates.py
 	@$(env); python tools/bench_roll.py
@@ -159,7 +160,7 @@ bench-monitoring: setup-test ## Measure the memory and the time that platform_ob
 
 lock: setup ## Write requirements.txt anew from requirements.in (UPGRADE=--upgrade: to the latest versions)
 	@$(call heading,Lock requirements)
-	@UV_SYSTEM_CERTS=1 UV_CACHE_DIR=$(CURDIR)/.cache/uv .venv/bin/uv pip compile --quiet --universal --python-version 3.11 $(UPGRADE) requirements.in -o requirements.txt
+	ansible_collections.novacorrente.platform.plugins.plugin_utilsV_SYSTEM_CERTS=1 UV_CACHE_DIR=$(CURDIR)/.cache/uv .venv/bin/uv pip compile --quiet --universal --python-version 3.11 $(UPGRADE) requirements.in -o requirements.txt
 
 clean: ## Remove hosts, images, engine and all generated files
 	@$(call heading,Clean)

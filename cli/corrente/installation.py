@@ -8,7 +8,6 @@ import functools
 import os
 import pathlib
 import sysconfig
-import typing as t
 
 DEFAULT_COLLECTIONS = "~/.ansible/collections:/usr/share/ansible/collections"
 
@@ -45,7 +44,7 @@ def prepare(root: pathlib.Path | None) -> None:
 def load_ansible() -> None:
     """Call it before the first import of the collection."""
     from ansible.plugins.loader import init_plugin_loader
-    from ansible.utils.collection_loader import AnsibleCollectionConfig
+    from ansible.utils import collection_loader
 
-    if not t.cast(t.Any, AnsibleCollectionConfig).collection_finder:
+    if not vars(collection_loader)["AnsibleCollectionConfig"].collection_finder:
         init_plugin_loader()

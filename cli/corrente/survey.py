@@ -49,6 +49,9 @@ def tier_of(inventory: Inventory, name: str) -> Tier:
 
 def survey(inventory: Inventory) -> Layout:
     hosts = {name: host_of(inventory, name) for name in inventory.groups["all"]}
-    return Layout(
-        hosts, {name: tier_of(inventory, name) for name, entry in inventory.catalog.items() if entry["hosts"]}
-    )
+    tiers = {}
+    for name, entry in inventory.catalog.items():
+        # The others are parts of a service, with nothing that runs under their own name.
+        if entry["hosts"] and (name in rolled(inventory.catalog) or entry["units"]):
+            tiers[name] = tier_of(inventory, name)
+    return Layout(hosts, tiers)
