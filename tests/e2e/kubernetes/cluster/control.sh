@@ -46,6 +46,10 @@ unit kube-scheduler kube-scheduler --kubeconfig $KUBECONFIG --leader-elect=false
 unit metrics-server metrics-server --kubeconfig $KUBECONFIG --authentication-kubeconfig $KUBECONFIG --authorization-kubeconfig $KUBECONFIG \
   --bind-address 127.0.0.1 --secure-port 4443 --cert-dir /srv/metrics --kubelet-insecure-tls --kubelet-preferred-address-types InternalIP --metric-resolution 15s
 
+# For logs and exec.
+kubectl create clusterrolebinding apiserver-to-kubelet --clusterrole=system:kubelet-api-admin --user=kube-apiserver-kubelet-client \
+  --dry-run=client --output=yaml | kubectl apply --server-side -f - >/dev/null
+
 kubectl apply --server-side -f - >/dev/null <<END
 apiVersion: v1
 kind: Service
