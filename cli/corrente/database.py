@@ -87,15 +87,16 @@ def answering(project: Project, hosts: t.Iterable[Host], tier: str = "") -> Remo
     raise problem
 
 
-def database_of(project: Project, app: str, service: str, able: t.Sequence[str], host: str | None) -> Database:
+def database_of(project: Project, app: str, service: str, clients: t.Sequence[str], host: str | None) -> Database:
     layout = layout_of(project)
-    members = [each for name in databases.WITH_SHELL if name in layout.tiers for each in layout.tiers[name].hosts]
+    services = databases.able_to(databases.WITH_SHELL)
+    members = [each for name in services if name in layout.tiers for each in layout.tiers[name].hosts]
     # Before the vault is opened: a viewer lacks the role, and the password would not help.
     answering(project, [layout.hosts[name] for name in dict.fromkeys(members or layout.hosts)])
     inventory = project.read()
     applications = Applications(inventory.view().variables, inventory.view().templar)
     try:
-        service = databases.target_of(applications, app, service, able)["service"]
+        service = databases.target_of(applications, app, service, clients)["service"]
     except databases.NoDatabase as error:
         raise Failure(error.message) from None
     login = databases.login_of(applications, app, service)

@@ -36,7 +36,7 @@ exec platform-run "$4" "$5"
 """
 RUN = f"""#!{sys.executable}
 import sys, syslog
-sys.path[:0] = ["{REPOSITORY}/roles/host/files", "{REPOSITORY}/roles/backup/files"]
+sys.path[:0] = {[str(folder) for folder in REPOSITORY.glob("roles/*/files")]}
 syslog.syslog = lambda _level, text: print(text, file=open(__file__ + ".audit", "a"), flush=True)
 from platform_ops import entry
 sys.exit(entry.main(entry.RUN))

@@ -14,10 +14,15 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, services, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 
-# What roles/host/files/platform_ops can do.
-WITH_DUMPS = ("postgresql", "mongodb")
-WITH_SHELL = (*WITH_DUMPS, "redis", "neo4j")
+WITH_DUMPS, WITH_SHELL = ("dumps",), ("dumps", "shell")
+
+
+def able_to(clients: t.Container[str]) -> list[str]:
+    """The services whose descriptors offer one of these clients."""
+    offers = [source.descriptor.get("offers") or {} for source in own_sources()]
+    return sorted(offer["name"] for offer in offers if offer.get("client", "") in clients)
 
 
 class NoDatabase(AnsibleError):
@@ -44,7 +49,7 @@ def chosen(app: str, wanted: str, own: t.Collection[str], managed: t.Collection[
     return service
 
 
-def target_of(applications: Applications, app: str, wanted: str, able: t.Sequence[str]) -> dict[str, t.Any]:
+def target_of(applications: Applications, app: str, wanted: str, clients: t.Sequence[str]) -> dict[str, t.Any]:
     """The service, and the hosts that have it. It has no secret. Raises NoDatabase."""
     inventory = applications.inventory
     entries = inventory.applications()
@@ -53,7 +58,7 @@ def target_of(applications: Applications, app: str, wanted: str, able: t.Sequenc
     own = applications.read(app, spec.SHAPING)["uses"]
     given = inventory.outer(inventory.outer(entries[app]).get("uses"))
     managed = [name for name in given if external.is_external(name, given[name])] if isinstance(given, t.Mapping) else []
-    service = chosen(app, wanted, own, managed, able)
+    service = chosen(app, wanted, own, managed, able_to(clients))
     return {"service": service, "hosts": sorted(applications.providers[service]["hosts"])}
 
 

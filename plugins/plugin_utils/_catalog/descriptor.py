@@ -258,6 +258,7 @@ OFFERS: Spec = {
         **table("An account, as the lookup app_accounts gives it to the tier's role."),
         "default": {"name": "{username}", "password": "{password}", "state": "{state}"},
     },
+    "client": text("What the files/platform_ops of a built-in role gives to `corrente db`: a `shell`, or also `dumps`.", choices=["", "shell", "dumps"]),
     "user": text("One user name for all applications. By default each has its own."),
     "numbered": optional("Applications get numbered databases. With the field `separate` of `variables`, the default is one for each.", NUMBERED),
     "public": optional("An application can have a part of the service routed by the edge.", PUBLIC),

@@ -119,8 +119,9 @@ __host_audit_exceptions:
   - {check: "lynis AUTH-9328*", reason: "The umask of sudo would keep containers from reading their files. Login shells have 027."}
   - {check: "ssh-audit ecdsa-sha2-nistp256", reason: Clients that know only this key of the host would be locked out.}
 
-# What the command corrente runs on a host.
-__host_program_sources: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/platform_ops/*.py') | sort }}"
+# What the command corrente runs on a host. Each database adds its client.
+__host_program_roles: "{{ [role_path] + __platform_catalog.values() | selectattr('offers') | selectattr('offers.client') | map(attribute='path') }}"
+__host_program_sources: "{{ query('ansible.builtin.fileglob', *(__host_program_roles | map('regex_replace', '$', '/files/platform_ops/*.py'))) | sort }}"
 __host_program: >-
   {{ dict(__host_program_sources | map('basename') | map('regex_replace', '^', 'usr/local/lib/platform/platform_ops/')
      | zip(__host_program_sources)) | dict2items(key_name='path', value_name='src') }}

@@ -30,6 +30,7 @@ probe:
 # Drivers find the primary by themselves, so there is no proxy.
 offers:
   name: mongodb
+  client: dumps
   port: 27017
   options:
     database:

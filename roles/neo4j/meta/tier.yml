@@ -24,6 +24,7 @@ validation:
   rule: neo4j
 offers:
   name: neo4j
+  client: shell
   port: 7687
   variables: {edition: neo4j_edition}
   choices:

@@ -41,6 +41,7 @@ certificate: {usages: [serverAuth, clientAuth]}
 validation: {rule: postgresql}
 offers:
   name: postgresql
+  client: dumps
   options:
     database:
       default: "{app}"

@@ -32,6 +32,7 @@ probe:
   kinds: [{name: redis, budget: {gap: 5}}]
 offers:
   name: redis
+  client: shell
   options:
     instance: {default: queue, pattern: queue|cache, accepted: "queue, which keeps its data, or cache, which evicts keys"}
     database: {default: "", pattern: "|[0-9]{1,3}|[a-z][a-z0-9_-]{0,47}", accepted: "a name of small letters, digits, _ and -, a number below 1000, or shared"}

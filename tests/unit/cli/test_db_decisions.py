@@ -105,7 +105,7 @@ def test_the_database_of_an_archive_is_not_guessed(there, wanted):
 )
 def test_services_that_are_refused(wanted, own, managed, message):
     with pytest.raises(databases.NoDatabase, match=message):
-        databases.chosen("shop", wanted, own, managed, databases.WITH_DUMPS)
+        databases.chosen("shop", wanted, own, managed, ["postgresql", "mongodb"])
 
 
 def test_an_interrupted_dump_leaves_the_former_file(tmp_path):
@@ -176,3 +176,7 @@ def test_times_are_in_utc(text):
 def test_what_is_no_time(text):
     with pytest.raises(Failure, match="or newest"):
         recovery.moment_of(text)
+
+
+def test_the_descriptors_say_which_services_have_dumps():
+    assert databases.able_to(databases.WITH_DUMPS) == ["mongodb", "postgresql"]

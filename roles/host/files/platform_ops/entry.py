@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads a call: `PROGRAM VERB REQUEST`, where the request is JSON in Base64."""
+"""Reads a call: `PROGRAM VERB REQUEST`, where the request is JSON in Base64.
+
+This package has no __init__.py, because the roles of the databases add modules to it.
+"""
 
 from __future__ import annotations
 

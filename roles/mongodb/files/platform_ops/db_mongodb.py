@@ -22,10 +22,7 @@ SCRIPTS = "system.js"
 
 def refuse_time_series(kinds: t.Mapping[str, str]) -> None:
     if names := sorted(name for name, kind in kinds.items() if kind == "timeseries"):
-        raise Refusal(
-            f"An application's account may not dump or restore the time series {names}. "
-            "Run mongodump and mongorestore as the user admin."
-        )
+        raise Refusal(f"An application's account may not dump or restore the time series {names}. Run mongodump and mongorestore as the user admin.")
 
 
 class Database:

@@ -111,10 +111,7 @@ class Database:
         start = os.pread(dump.fileno(), 4096, 0)
         is_custom = start.startswith(b"PGDMP")
         if not is_custom and db_sql.HEADER not in start.splitlines():
-            raise Refusal(
-                "This is not a dump of PostgreSQL. Accepted are pg_dump's custom and plain formats. "
-                "Give other SQL to `corrente db shell`."
-            )
+            raise Refusal("This is not a dump of PostgreSQL. Accepted are pg_dump's custom and plain formats. Give other SQL to `corrente db shell`.")
         self.create()
         lines = self.statements_of(dump) if is_custom else db_files.buffered(dump)
         # Without the details, which would put rows into a job's log.

@@ -63,7 +63,4 @@ def source_of(databases: t.Collection[str], target: str, wanted: str) -> str:
         return target
     if not wanted and len(databases) == 1:
         return next(iter(databases))
-    raise Refusal(
-        f"The dump has no database {wanted or target!r}. "
-        f"Accepted for --from-database (db_import_from) is one of {sorted(databases)}."
-    )
+    raise Refusal(f"The dump has no database {wanted or target!r}. Accepted for --from-database (db_import_from) is one of {sorted(databases)}.")
