@@ -44,23 +44,22 @@ class Shop:
         self.variables["PATH"] = ":".join(path for path in os.environ["PATH"].split(":") if path != str(projects.BIN))
 
     def words(self, *words, environment="prod"):
-        return [str(self.programs[environment]), "-e", environment, *map(str, words)]
+        # A test run in the background ignores Ctrl-C.
+        return ["env", "--default-signal=INT", str(self.programs[environment]), "-e", environment, *map(str, words)]
 
     def corrente(self, *words, given=b"", environment="prod", status=0, **variables):
         command = self.words(*words, environment=environment)
         done = subprocess.run(command, input=given, capture_output=True, cwd=self.directory, env=self.variables | variables, timeout=user_project.SECONDS)
         shown = (done.stdout[-5000:] + done.stderr[-3000:]).decode(errors="replace")
         with (support.OUTPUT / "corrente.log").open("a") as log:
-            print("$ corrente", *command[1:], f"\n{shown}", file=log)
+            print("$ corrente", *command[3:], f"\n{shown}", file=log)
         assert status in (None, done.returncode), shown
         return done
 
     @contextlib.contextmanager
     def started(self, *words, **streams):
         streams = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, **streams}
-        # A test run in the background ignores Ctrl-C.
-        command = ["env", "--default-signal=INT", *self.words(*words)]
-        with subprocess.Popen(command, cwd=self.directory, env=self.variables, start_new_session=True, **streams) as process:
+        with subprocess.Popen(self.words(*words), cwd=self.directory, env=self.variables, start_new_session=True, **streams) as process:
             try:
                 yield process
             finally:

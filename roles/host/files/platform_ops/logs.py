@@ -57,9 +57,7 @@ class Reader:
         self.starts: dict[str, threading.Semaphore] = {}
 
     def output(self, *words: str) -> t.Iterator[bytes]:
-        with subprocess.Popen(
-            words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
-        ) as child:
+        with subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as child:
             self.children.append(child)
             yield from child.stdout or ()
         self.children.remove(child)

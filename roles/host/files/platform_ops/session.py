@@ -46,9 +46,7 @@ def end_with_connection() -> None:
 
 def audit(event: str, **details: t.Any) -> None:
     syslog.openlog("platform-audit", facility=syslog.LOG_AUTHPRIV)
-    syslog.syslog(
-        syslog.LOG_NOTICE, json.dumps({"event": event, "user": os.environ.get("SUDO_USER", "root"), **details})
-    )
+    syslog.syslog(syslog.LOG_NOTICE, json.dumps({"event": event, "user": os.environ.get("SUDO_USER", "root"), **details}))
 
 
 def docker(*words: str, check: bool = True) -> str:
