@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import pathlib
@@ -110,10 +111,13 @@ def rollback_command(project: Project, name: str) -> None:
       corrente rollback shop
     """
     is_application = layout_of(project).tier(name).is_application
-    before = release_of(project, name) if is_application else {}
+    before: Release = {}
+    # Nothing that only the inventory's edit needs may hold up a rollback. The plan shows what is left to do.
+    with contextlib.suppress(Failure):
+        before = release_of(project, name) if is_application else {}
     playbooks.play(project, "rollback", tier=name, rollback_reminder=False)
     try:
-        if is_application:
+        if before:
             inventory = project.read()
             write_back(inventory, Entries(inventory), name, differences(before, release_of(project, name)))
     except Failure as failure:

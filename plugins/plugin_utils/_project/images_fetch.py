@@ -11,6 +11,7 @@ from __future__ import annotations
 import dataclasses
 import json
 import os
+import pathlib
 import secrets
 import subprocess
 import tempfile
@@ -25,6 +26,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.rev
 
 DOCKERFILES = os.path.join(os.path.dirname(ROLES), "images")
 TIMEOUT = 3600
+# Of each application. They fill a registry that was lost, also after a rollback.
+EARLIER_BUILDS = 3
 
 
 def run(*argv: str) -> None:
@@ -100,6 +103,15 @@ def digest_of(source: Source, inventory: str, base: str, destination: images.Des
         raise ImageError(f"The image {source.name} ({source.text}) is not available: {error}. The lock file is unchanged.") from None
 
 
+def remove_old_builds(inventory: str, name: str, digest: str) -> None:
+    store = pathlib.Path(inventory, images.STORE)
+    earlier = set(store.glob(f"{name}-{'[0-9a-f]' * 16}")) - {store / images.layout_name(name, digest)}
+    for layout in sorted(earlier, key=os.path.getmtime)[:-EARLIER_BUILDS]:
+        # What is half removed must not look like an image.
+        with tempfile.TemporaryDirectory(dir=store, prefix=".old-") as folder:
+            layout.rename(f"{folder}/layout")
+
+
 def lock(
     inventory: str,
     base: str,
@@ -143,4 +155,6 @@ def lock(
     if text != before and not dry_run:
         os.makedirs(os.path.dirname(path), exist_ok=True)
         write_file(path, TreeFile(os.path.basename(path), text.encode(), "0644"), None)
+    for name in builds.keys() & due:
+        remove_old_builds(inventory, name, entries[name]["digest"])
     return {"changed": text != before, "resolved": due, "images": variables["platform_images"]}

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The key `build`: when an application is built again, and with which tag."""
 
+import os
+
 import pytest
 from plays import write_files
 from projects import Machine
@@ -59,3 +61,12 @@ def test_only_changed_files_are_built_again_also_without_git(machine, monkeypatc
 )
 def test_an_entry_has_build_or_image(given, problems):
     assert [(each.key, each.code) for each in spec.parse("shop", {"hosts": "app", **given})[1]] == problems
+
+
+def test_the_locked_build_and_three_others_stay(tmp_path):
+    names = [f"app-a-{number:016}" for number in range(6)] + [f"app-a-b-{0:016}"]
+    for age, name in enumerate(names):
+        (tmp_path / images.STORE / name).mkdir(parents=True)
+        os.utime(tmp_path / images.STORE / name, (age, age))
+    images_fetch.remove_old_builds(str(tmp_path), "app-a", "sha256:" + "0" * 64)
+    assert sorted(os.listdir(tmp_path / images.STORE)) == [names[0], *names[3:]]

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import Manifests
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SERVICES, SYSTEM
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import APP_ROLE
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE, with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import IDENTIFIER, load_roles
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import IGNORED, UNKNOWN, host_inputs, inputs, skipped
@@ -120,3 +120,11 @@ def test_a_tree_with_drift_is_not_intact(tmp_path, drift):
     changes = {"content": lambda: file.write_text("edited"), "mode": lambda: file.chmod(0o777), "interrupted": lambda: manifests.forget("tree")}
     {**changes, "removed": file.unlink, "unwanted": unwanted.touch, "holds": flag.unlink}[drift]()
     assert manifests.intact() == {"tree": ""}
+
+
+@pytest.mark.parametrize(("only", "shared", "recorded"), [("one", "x", "x"), ("one", "new", "new"), ("", "x", "new")])
+def test_another_application_keeps_its_release_and_stays_due(only, shared, recorded):
+    catalog = {name: {**CATALOG["redis"], "name": name, "prefix": name, "role": ROLE, "hosts": ["a"]} for name in ("one", "other")}
+    wanted = {"a": {SYSTEM: shared, SERVICES: shared, "one": "new", "other": "new"}}
+    found = skipped(catalog, wanted, {"a": {SYSTEM: system(tiers=[]), SERVICES: SAME, "one": SAME, "other": SAME}}, "", only)
+    assert (found.tiers, found.record["a"]["other"]) == (["other"] if recorded == "x" else [], recorded)
