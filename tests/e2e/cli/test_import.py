@@ -19,7 +19,12 @@ services:
       - SECRET_KEY=${BOOKS_KEY:-hush-books}
     healthcheck:
       test: curl -f http://localhost:8000/admin/login/
-    depends_on: [db]
+    depends_on:
+      db: {condition: service_started}
+      migrate: {condition: service_completed_successfully}
+  migrate:
+    build: .
+    command: python manage.py migrate --noinput
   db:
     image: postgres:17
     environment: {POSTGRES_USER: books, POSTGRES_PASSWORD: hush-db}
@@ -64,7 +69,6 @@ def test_a_value_arrives_unchanged(staging, name):
 def test_the_imported_application_has_its_secret_and_its_database(staging):
     key, url = staging("run", "web", "--", "printenv", "SECRET_KEY", "DATABASE_URL").stdout.split()
     assert key == b"hush-books" and url.endswith(b"/books")
-    staging("run", "web", "--", "python", "manage.py", "migrate")
     assert b"[X] 0001_initial" in staging("run", "web", "--", "python", "manage.py", "showmigrations", "auth").stdout
 
 
