@@ -7,3 +7,5 @@ minor_changes:
   - site.yml - ``deploy_app`` leaves the other applications on their releases.
   - db_import.yml - the new playbook replaces an application's database with a dump.
   - platform_people - viewers can read the logs of the platform's containers.
+bugfixes:
+  - Control characters in a value that is written to the vault are escaped as YAML needs it.
