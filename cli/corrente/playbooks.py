@@ -34,6 +34,15 @@ def start(name: str, words: t.Sequence[str], variables: t.Mapping[str, t.Any], *
         return processes.status_of(process)
 
 
+def start_in(
+    project: Project, name: str, words: t.Sequence[str], variables: t.Mapping[str, t.Any], **options: t.Any
+) -> int:
+    if project.user:
+        variables = {**variables, "ansible_user": project.user}
+    given = ["--inventory", f"inventories/{project.environment}", *words]
+    return start(name, given, variables, cwd=project.root, **options)
+
+
 def repair(project: Project) -> None:
     again = project.command("deploy")
     # The terminal may be gone.
@@ -44,13 +53,10 @@ def repair(project: Project) -> None:
 
 def play(project: Project, name: str, *words: str, quiet: bool = False, advice: str = "", **variables: t.Any) -> None:
     """``variables`` show in the process list. A ``quiet`` run shows its output only if it fails. Raises Failure."""
-    given = ["--inventory", f"inventories/{project.environment}", *words]
-    if project.user:
-        variables["ansible_user"] = project.user
     with tempfile.TemporaryFile() as output:
         streams = {"stdout": output, "stderr": output} if quiet else {}
         try:
-            status = start(name, given, variables, cwd=project.root, **streams)
+            status = start_in(project, name, words, variables, **streams)
         except (KeyboardInterrupt, SystemExit):
             if name in ROLLOUTS:
                 repair(project)

@@ -135,10 +135,7 @@ def play_import(project: Project, held: t.IO[bytes], variables: dict[str, str]) 
 
     for number in handlers:
         signal.signal(number, cancel)
-    if project.user:
-        variables = {**variables, "ansible_user": project.user}
-    words = ["--inventory", f"inventories/{project.environment}"]
-    if status := playbooks.start("db_import", words, variables, cwd=project.root, start_new_session=True):
+    if status := playbooks.start_in(project, "db_import", [], variables, start_new_session=True):
         if held.closed:
             raise click.Abort
         raise Failure("The playbook db_import has failed. The cause is above.", status=status)

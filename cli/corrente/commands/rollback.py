@@ -16,7 +16,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
 from corrente import images, playbooks
-from corrente.edits import Entries
 from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.layout import layout_of
@@ -24,7 +23,7 @@ from corrente.pods import Pods
 from corrente.project import Project, pass_project
 from corrente.remote import RUN, first_answer
 from corrente.secret_store import Store
-from corrente.variables import looks_secret
+from corrente.variables import for_env, looks_secret
 
 Release = t.Mapping[str, t.Any]
 Keys = tuple[str, ...]
@@ -44,7 +43,7 @@ def differences(before: Release, after: Release) -> dict[Keys, t.Any]:
     for name in sorted({*before["env"], *after["env"]}):
         value = after["env"].get(name)
         if value != before["env"].get(name):
-            found["env", name] = value and value.replace("${", "$${")
+            found["env", name] = value and for_env(value)
     return found
 
 
@@ -57,14 +56,15 @@ def can_lock(inventory: Inventory, app: str, image: str) -> bool:
     return (locked.registry, locked.name) == (wanted.registry, wanted.name)
 
 
-def is_secret(inventory: Inventory, name: str, value: t.Any) -> bool:
+def is_secret(store: Store, name: str, value: t.Any) -> bool:
     """A plain variable may have had a template that reads the vault."""
     if not isinstance(value, str):
         return False
-    return looks_secret(name, value) or any(secret and secret in value for secret in texts(Store(inventory).stored))
+    return looks_secret(name, value) or any(secret and secret in value for secret in texts(store.stored))
 
 
-def write_back(inventory: Inventory, entries: Entries, app: str, changed: dict[Keys, t.Any]) -> None:
+def write_back(store: Store, app: str, changed: dict[Keys, t.Any]) -> None:
+    inventory, entries = store.inventory, store.entries
     project, secrets = inventory.project, inventory.application(app, "secrets").get("secrets", {})
     for keys, value in changed.items():
         file, written = entries.path, entries.written(app, *keys) or ""
@@ -76,7 +76,7 @@ def write_back(inventory: Inventory, entries: Entries, app: str, changed: dict[K
             entries.unset(app, ["build"])
         elif value is None:
             entries.unset(app, keys)
-        elif keys[-1] in secrets or is_secret(inventory, keys[-1], value):
+        elif keys[-1] in secrets or is_secret(store, keys[-1], value):
             continue
         elif any(sign in written for sign in ("{{", "${", "$ANSIBLE_VAULT")):
             # It may come from the vault, or differ between hosts.
@@ -118,8 +118,7 @@ def rollback_command(project: Project, name: str) -> None:
     playbooks.play(project, "rollback", tier=name, rollback_reminder=False)
     try:
         if before:
-            inventory = project.read()
-            write_back(inventory, Entries(inventory), name, differences(before, release_of(project, name)))
+            write_back(Store(project.read()), name, differences(before, release_of(project, name)))
     except Failure as failure:
         failure.show()
     check_inventory(project, name)
