@@ -160,7 +160,7 @@ bench-monitoring: setup-test ## Measure the memory and the time that platform_ob
 
 lock: setup ## Write requirements.txt anew from requirements.in (UPGRADE=--upgrade: to the latest versions)
 	@$(call heading,Lock requirements)
-	ansible_collections.novacorrente.platform.plugins.plugin_utilsV_SYSTEM_CERTS=1 UV_CACHE_DIR=$(CURDIR)/.cache/uv .venv/bin/uv pip compile --quiet --universal --python-version 3.11 $(UPGRADE) requirements.in -o requirements.txt
+	@UV_SYSTEM_CERTS=1 UV_CACHE_DIR=$(CURDIR)/.cache/uv .venv/bin/uv pip compile --quiet --universal --python-version 3.11 $(UPGRADE) requirements.in -o requirements.txt
 
 clean: ## Remove hosts, images, engine and all generated files
 	@$(call heading,Clean)
