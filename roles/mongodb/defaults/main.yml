@@ -25,7 +25,7 @@ mongodb_votes: 1
 mongodb_hidden: false
 mongodb_delay: 0
 mongodb_priority: "{{ 0 if mongodb_hidden | bool or mongodb_delay | int or not mongodb_votes | int else 1 }}"
-mongodb_replication_settings: {}
+mongodb_replication_settings: {electionTimeoutMillis: 5000, heartbeatTimeoutSecs: 5}
 mongodb_members: "{{ __mongodb_members }}"
 mongodb_sync_timeout: 14400
 

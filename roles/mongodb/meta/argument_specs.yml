@@ -120,8 +120,11 @@ argument_specs:
           - By default 1, and 0 for a member that is hidden, delayed or without vote.
       mongodb_replication_settings:
         type: dict
-        default: {}
-        description: Settings of the set, as in C(settings) of a replica set configuration, for example C(electionTimeoutMillis).
+        default: {electionTimeoutMillis: 5000, heartbeatTimeoutSecs: 5}
+        description:
+          - Settings of the set, as in C(settings) of a replica set configuration.
+          - If the primary's host is lost, writes wait for both timeouts, since the new primary first tries to catch up with the old one.
+            MongoDB's own are 10 s each. Raise them if the network between the members often stalls for seconds.
       mongodb_members:
         type: list
         elements: dict
