@@ -27,6 +27,9 @@
 - name: Roll the tiers
   import_playbook: internal/roll.yml
 
+- name: Restrict pods to the edge
+  import_playbook: internal/restrict_pods.yml
+
 - name: Remove the applications that the inventory no longer has
   import_playbook: internal/remove_apps.yml
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ansible.errors import AnsibleActionFail
@@ -12,15 +13,16 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL, UNKNOWN
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import REFUSED, ClusterError
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import client_certificate
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, Applications, access_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import objects
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import access, objects
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import Cluster
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, Result, Wanted, api_of, deployed
 
-STATES = ["staged", "before_deploy", "active", "reverted", "retired", "proven", "reported", "removed", "leftovers"]
+STATES = ["staged", "before_deploy", "active", "reverted", "retired", "restricted", "proven", "reported", "removed", "leftovers"]
 ARGUMENTS = {
     "state": {"type": "str", "choices": STATES, "default": "staged"},
     "tier": {"type": "str", "default": ""},
@@ -65,24 +67,34 @@ class ActionModule(ActionBase):
         state, tier, dry = args["state"], str(args["tier"]), bool(self._task.check_mode)
         member = Member(api_of(cluster), cluster, tier)
         if state == "staged":
-            found = member.stage(self._wanted(tier, cluster), args["restarted"])
+            found = member.stage(self._wanted(member), args["restarted"])
             # A real run reports the change when it makes it.
             return {**found, "changed": found["state"] != CURRENT and (dry or bool(self._task.diff))}
         if state == "removed":
             return member.remove(dry)
         if state == "reported" or dry:
             return member.report()
+        if state == "restricted":
+            return member.restrict()
         if state == "before_deploy":
-            return member.before_deploy(self._wanted(tier, cluster))
+            return member.before_deploy(self._wanted(member))
         if state == "active":
-            return member.activate(args["release"], None if args["recorded"] else self._wanted(tier, cluster), args["restarted"])
+            return member.activate(args["release"], None if args["recorded"] else self._wanted(member), args["restarted"])
         return member.revert(args["release"]) if state == "reverted" else member.retire() if state == "retired" else member.record_known_good(args["set"])
 
-    def _wanted(self, tier: str, cluster: Cluster) -> Wanted:
+    def _wanted(self, running: Member) -> Wanted:
+        api, tier = running.api, running.app
         value, member = self._applications.inventory.value, self._applications.member(tier)
+        cluster = access.with_listeners(api, running.cluster)
+        member = dataclasses.replace(member, app=access.with_scheme(member.app, api.get("Service", running.name)))
         builder = objects.Builder(member, cluster, value("__app_kubernetes_proxy_files", {}), value("platform_time_zone", "Etc/UTC"))
         registries = {image_of(reference).registry for reference in (member.image.reference, member.proxy_image) if reference}
         logins = {name: login for name, login in access_of({each: value(each, "") for each in REGISTRY_VARIABLES}).logins.items() if name in registries}
-        certificate = value("__app_kubernetes_certificate", "") if builder.inbound else ""
-        live = objects.live_objects(cluster, tier, value("__platform_authorities", "") + "\n", certificate, logins)
-        return Wanted(*plain([builder.release(), live, self._applications.catalog[tier]["uses"]]))
+        tls, routed = {"ca.crt": value("__platform_authorities", "") + "\n"}, builder.inbound and bool(member.app["routes"])
+        if builder.inbound:
+            certificates = [client_certificate.public(seed, access.EDGE) for seed in dict.fromkeys(self._applications.seeds())]
+            tls["proxy.pem"] = value("__app_kubernetes_certificate", "") or ""
+            tls[access.EDGE_CERTIFICATES] = "".join(certificates)
+            tls[access.ADMITS] = access.admitted(api.get("Secret", f"{running.name}-tls"), certificates, routed)
+        live, unrestricted = objects.live_objects(cluster, tier, tls, logins), routed and tls[access.ADMITS] == access.ANYONE
+        return Wanted(*plain([builder.release(), live, self._applications.catalog[tier]["uses"], unrestricted]))

@@ -24,8 +24,9 @@ options:
       - V(logins) gives the text of the edge's password file for it.
       - V(maintenance_token) gives the secret with which a request passes its maintenance page.
       - V(database) gives C(service) and C(hosts) of the database that takes a dump, and V(database_login) its account there, with the password.
+      - V(client_certificate) gives the certificate and key with which the tier of that name connects to pods.
     type: str
-    choices: [settings, release, logins, maintenance_token, database, database_login]
+    choices: [settings, release, logins, maintenance_token, database, database_login, client_certificate]
     default: settings
   service:
     description: The service of V(database) and V(database_login), if the application has several.
@@ -50,7 +51,7 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import databases
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import client_certificate, databases
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
 
 
@@ -69,6 +70,7 @@ class LookupModule(LookupBase):
             "release": applications.release,
             "logins": applications.logins,
             "maintenance_token": applications.maintenance_token,
+            "client_certificate": lambda name: client_certificate.with_key(applications.seeds()[0], name),
             "database": database,
             "database_login": lambda name: databases.login_of(applications, name, database(name)["service"]),
         }

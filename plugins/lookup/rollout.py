@@ -183,6 +183,13 @@ class Questions(Inputs):
     def ask_succeeded(self) -> bool:
         return self.run.succeeded()
 
+    def ask_unrestricted(self) -> list[str]:
+        """The applications whose pods can be restricted to the edge, now that all its members are updated."""
+        remote = {name: entry["hosts"][0] for name, entry in self.run.catalog.items() if entry["remote"]}
+        if not remote or self.run.dry or self.run.silent() or not self.run.succeeded():
+            return []
+        return [name for name, host in remote.items() if self.run.staged(name, host).get("unrestricted")]
+
     def ask_problems(self) -> list[str]:
         return self.run.problems()
 

@@ -102,7 +102,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate import
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import gate as kubernetes
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import Api
 
-# Seconds between two polls at least. Each is five requests to an API server that others need, too.
+# Seconds between two polls at least. Each is several requests to an API server that others need, too.
 PAUSE = 1.0
 
 

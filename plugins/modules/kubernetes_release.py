@@ -36,9 +36,10 @@ options:
       - V(before_deploy) runs that command as a Job, once for each release.
       - V(active) applies O(release), and does not wait for its pods. V(reverted) applies the release before it.
       - V(retired) ends a switch, and removes old releases. V(proven) records the current release as the last known good one.
+      - V(restricted) replaces the pods by ones that admit only the edge.
       - V(leftovers) lists the applications in O(cluster) that the inventory no longer has there. V(removed) removes one.
     type: str
-    choices: [staged, before_deploy, active, reverted, retired, proven, reported, removed, leftovers]
+    choices: [staged, before_deploy, active, reverted, retired, restricted, proven, reported, removed, leftovers]
     default: staged
   tier:
     description: Name of the application.
@@ -96,6 +97,10 @@ proven:
   returned: with RV(state)
   type: list
   elements: dict
+unrestricted:
+  description: Whether the pods admit anyone, because the edge may not have its client certificate yet.
+  returned: when O(state=staged)
+  type: bool
 leftovers:
   description: Applications to remove, each with C(name), C(cluster), C(uses) and C(networks).
   returned: when O(state=leftovers)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A second lab: two hosts with a platform, and two that are a Kubernetes cluster. It has its own network and secrets, and does not need the nine hosts.
+"""A second lab: two hosts with a platform, and three for a Kubernetes cluster. It has its own network and secrets, and does not need the nine hosts.
 
 `python tests/e2e/kubernetes_lab.py` starts it and deploys an application; with `remove` it removes it.
 """
@@ -17,6 +17,7 @@ import sys
 import typing as t
 
 import app_images
+import kubernetes_programs as programs
 import support
 import yaml
 
@@ -26,9 +27,10 @@ ROOT = support.REPO / ".lab" / "kubernetes"
 INVENTORY = ROOT / "inventory"
 SETTINGS = INVENTORY / "group_vars" / "all" / "main.yml"
 ADMIN = ROOT / "admin.conf"
-PROGRAMS = support.REPO / ".cache" / "kubernetes"
-KUBERNETES, METRICS_SERVER = "1.34.3", "v0.8.0"
 HOSTS, NODES = {"host1": 11, "host2": 12}, {"node1": 21, "node2": 22}
+# The third joins only to replace the others.
+ALL_NODES = {**NODES, "node3": 23}
+POOL = "nodes.lab.test"
 GROUPS = {"edge": ["host1", "host2"], "app": ["host1", "host2"], "registry": ["host2"], "ops": ["host2"]}
 # As few members as can run, which is enough to be reached from a pod.
 STORES = {"mongodb": ["host1"], "redis": ["host2"], "minio": ["host1", "host2"]}
@@ -50,7 +52,7 @@ def on(host: str, command: str, stdin: str = "") -> str:
 
 
 def kubectl(*arguments: str, stdin: str = "") -> str:
-    return run(PROGRAMS / "conda" / "bin" / "kubectl", f"--kubeconfig={ADMIN}", f"--namespace={NAMESPACE}", *arguments, stdin=stdin)
+    return run(programs.path("kubectl"), f"--kubeconfig={ADMIN}", f"--namespace={NAMESPACE}", *arguments, stdin=stdin)
 
 
 def get(*arguments: str) -> t.Any:
@@ -73,27 +75,28 @@ def versions() -> dict[tuple[str, str], t.Any]:
     return {(item["kind"], item["metadata"]["name"]): item["metadata"].get("generation", item["metadata"]["resourceVersion"]) for item in found}
 
 
+def as_account(name: str) -> dict[str, t.Any]:
+    """The cluster with the rights of a service account."""
+    config, file = yaml.safe_load(ADMIN.read_text()), ROOT / f"{name}.conf"
+    config["users"][0]["user"] = {"token": kubectl("create", "token", name).strip()}
+    file.write_text(yaml.safe_dump(config))
+    return {**CLUSTER, "kubeconfig": str(file)}
+
+
+def apply(version: str, kind: str, name: str, namespace: str = NAMESPACE, **content: t.Any) -> None:
+    item = {"apiVersion": version, "kind": kind, "metadata": {"name": name}, **content}
+    kubectl("apply", "--server-side", f"--namespace={namespace}", "--filename=-", stdin=json.dumps(item))
+
+
 def succeeded(done: support.Run) -> support.Run:
     assert done.code == 0, done.text[-4000:]
     return done
 
 
-def fetch_programs() -> None:
-    """Kubernetes comes from conda-forge. Nobody packages metrics-server, so it is compiled."""
-    if not (PROGRAMS / "conda" / "bin" / "kubectl").exists():
-        assert shutil.which("micromamba"), "the Kubernetes lab needs micromamba"
-        packages = [f"kubernetes-{part}={KUBERNETES}" for part in ("server", "client")]
-        run("micromamba", "create", "--quiet", "--yes", "--prefix", PROGRAMS / "conda", "--channel", "conda-forge", *packages)
-    if not (PROGRAMS / "metrics-server").exists():
-        assert shutil.which("go"), "the Kubernetes lab needs Go 1.24 or newer"
-        package = f"sigs.k8s.io/metrics-server/cmd/metrics-server@{METRICS_SERVER}"
-        run("go", "install", "-trimpath", "-ldflags=-s -w", package, timeout=3600, CGO_ENABLED="0", GOBIN=str(PROGRAMS))
-
-
 def lab_playbook(state: str) -> None:
     variables = {
         **{"lab_state": state, "lab_name": NAME, "lab_root": str(ROOT), "lab_inventory": str(INVENTORY)},
-        **{"lab_subnet": f"{NETWORK}.0/24", "lab_bridge": f"nc-{NAME[-12:]}", "lab_hosts": {**HOSTS, **NODES}},
+        **{"lab_subnet": f"{NETWORK}.0/24", "lab_bridge": f"nc-{NAME[-12:]}", "lab_hosts": {**HOSTS, **ALL_NODES}},
     }
     support.succeed(f"kubernetes-hosts-{state}", "-e", json.dumps(variables), playbook="playbooks/lab.yml", inventory=pathlib.Path("localhost,"))
 
@@ -106,26 +109,59 @@ def start_hosts() -> None:
     (INVENTORY / "generated.yml").write_text(yaml.safe_dump(generated))
 
 
-def install(node: str) -> None:
-    control = node == "node1"
-    packages = "containernetworking-plugins conntrack busybox-static" + " etcd-server" * control
-    on(node, f"mkdir -p /opt/kubernetes /etc/kubernetes; apt-get -q update; apt-get -qy install --no-install-recommends {packages}")
-    on(node, "systemctl mask --now docker.socket docker.service etcd.service")
-    names = ["kubelet", "kube-proxy", *(["kubeadm", "kubectl", "kube-apiserver", "kube-controller-manager", "kube-scheduler"] * control)]
-    scripts = (pathlib.Path(__file__).parent / "kubernetes" / "cluster").iterdir()
-    for file in [*(PROGRAMS / "conda" / "bin" / name for name in names), *([PROGRAMS / "metrics-server"] * control), *scripts]:
+def copy(node: str, *files: pathlib.Path) -> None:
+    for file in files:
         run("docker", "cp", "--follow-link", file, f"{NAME}-{node}:/opt/kubernetes/")
 
 
-def start_cluster() -> None:
+def serve(node: str, command: str, **environment: str) -> None:
+    """Runs a program on a node as the cluster's administrator, unless it runs already."""
+    name = command.split()[0]
+    if on(node, f"systemctl is-active {name} || true").strip() != "active":
+        copy(node, programs.path(name))
+        variables = " ".join(f"{key}={value}" for key, value in environment.items())
+        on(node, f". /opt/kubernetes/unit.sh; unit {name} env KUBECONFIG=/etc/kubernetes/admin.conf {variables} /opt/kubernetes/{command}")
+
+
+def address(node: str) -> str:
+    return f"{NETWORK}.{ALL_NODES[node]}"
+
+
+def publish(*nodes: str) -> None:
+    """Gives POOL the addresses of these nodes, as external-dns would."""
+    on("node1", "cat >/etc/pool.hosts; systemctl restart lab-dns", "".join(f"{address(node)} {POOL}\n" for node in nodes))
+
+
+def install(node: str) -> None:
+    control = node == "node1"
+    packages = "containernetworking-plugins conntrack ipset curl busybox-static" + " etcd-server dnsmasq-base" * control
+    on(node, f"mkdir -p /opt/kubernetes /etc/kubernetes; apt-get -q update; apt-get -qy install --no-install-recommends {packages}")
+    on(node, "systemctl mask --now docker.socket docker.service etcd.service")
+    names = ["kubelet", "kube-proxy", *(["kubeadm", "kubectl", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "metrics-server"] * control)]
+    copy(node, *map(programs.path, names), *(pathlib.Path(__file__).parent / "kubernetes" / "cluster").iterdir())
+
+
+def install_nodes() -> None:
+    programs.path("kubectl")
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        list(pool.map(install, NODES))
-    addresses = CLUSTER["addresses"]
-    on("node1", f"bash /opt/kubernetes/control.sh {addresses[0]} {' '.join(NODES)}")
-    for node, address, zone in zip(NODES, addresses, "ab", strict=True):
-        for source, target in (("pki/ca.crt", "ca.crt"), ("admin.conf", "admin.conf"), (f"{node}.conf", "node.conf")):
-            on(node, f"cat >/etc/kubernetes/{target}", on("node1", f"cat /etc/kubernetes/{source}"))
-        on(node, f"bash /opt/kubernetes/node.sh {zone} {address} {' '.join(addresses)}")
+        list(pool.map(install, ALL_NODES))
+    listening = f"--bind-interfaces --listen-address={address('node1')} --local=/{POOL}/ --addn-hosts=/etc/pool.hosts"
+    on("node1", f". /opt/kubernetes/unit.sh; unit lab-dns dnsmasq --keep-in-foreground {listening}")
+    publish(*NODES)
+    for host in HOSTS:
+        on(host, f"echo nameserver {address('node1')} >/etc/resolv.conf")
+
+
+def join(node: str) -> None:
+    for source, target in (("pki/ca.crt", "ca.crt"), ("admin.conf", "admin.conf"), (f"{node}.conf", "node.conf")):
+        on(node, f"cat >/etc/kubernetes/{target}", on("node1", f"cat /etc/kubernetes/{source}"))
+    on(node, f"bash /opt/kubernetes/node.sh zone-{node[-1]} {address(node)} {' '.join(map(address, ALL_NODES))}")
+
+
+def start_cluster() -> None:
+    on("node1", f"bash /opt/kubernetes/control.sh {address('node1')} {' '.join(ALL_NODES)}")
+    for node in NODES:
+        join(node)
     config = yaml.safe_load(on("node1", "cat /etc/kubernetes/admin.conf"))
     config["contexts"][0]["name"] = config["current-context"] = "lab"
     ADMIN.touch(0o600)
@@ -179,7 +215,7 @@ def httpbin(version: str, **keys: t.Any) -> dict[str, t.Any]:
 def start_platform() -> None:
     write_inventory(GROUPS)
     support.succeed("kubernetes-platform", timeout=2400)
-    for node in NODES:
+    for node in ALL_NODES:
         folder = f"/etc/containerd/certs.d/{REGISTRY}"
         on(node, f"mkdir -p {folder}; cat >{folder}/ca.crt", pathlib.Path(support.ca_file()).read_text())
 
@@ -199,8 +235,7 @@ def running() -> t.Iterator[None]:
         if f"{NAME}-node1" not in run("docker", "ps", "--format={{.Names}}").split():
             remove()
         with support.using(INVENTORY):
-            fetch_programs()
-            for step in (start_hosts, start_platform, start_cluster):
+            for step in (start_hosts, install_nodes, start_platform, start_cluster):
                 if not (done := ROOT / f"{step.__name__}.done").exists():
                     step()
                     done.touch()
@@ -218,7 +253,7 @@ def demo() -> None:
         succeeded(deploy("demo", {"httpbin": app}))
         print(kubectl("get", "pods,hpa,service"))
         print(f"curl --cacert {support.ca_file()} https://{support.vip()}/get")
-        print(f"{PROGRAMS}/conda/bin/kubectl --kubeconfig {ADMIN} --namespace {NAMESPACE} get pods")
+        print(f"{programs.path('kubectl')} --kubeconfig {ADMIN} --namespace {NAMESPACE} get pods")
         print(f"PLATFORM_VAULT_PASSWORD_FILE={os.environ['PLATFORM_VAULT_PASSWORD_FILE']} ansible-playbook -i {INVENTORY} playbooks/status.yml")
 
 

@@ -42,7 +42,12 @@ KINDS = {
     "NetworkPolicy": ("networking.k8s.io/v1", "networkpolicies"),
     "HorizontalPodAutoscaler": ("autoscaling/v2", "horizontalpodautoscalers"),
     "HTTPRoute": ("gateway.networking.k8s.io/v1", "httproutes"),
+    "Gateway": ("gateway.networking.k8s.io/v1", "gateways"),
+    "TriggerAuthentication": ("keda.sh/v1alpha1", "triggerauthentications"),
+    "ScaledObject": ("keda.sh/v1alpha1", "scaledobjects"),
 }
+# A deployer gets rights to these only when an application needs them.
+KEDA = ("TriggerAuthentication", "ScaledObject")
 
 
 class ClusterError(Exception):
@@ -108,9 +113,9 @@ class Api:
         except Exception as error:  # the client passes on those of urllib3 and ssl
             raise error_of(error) from None
 
-    def path(self, kind: str, name: str = "") -> str:
+    def path(self, kind: str, name: str = "", namespace: str = "") -> str:
         version, plural = KINDS[kind]
-        scope = "" if kind == "Namespace" else f"/namespaces/{self.namespace}"
+        scope = "" if kind == "Namespace" else f"/namespaces/{namespace or self.namespace}"
         return f"/{'apis' if '/' in version else 'api'}/{version}{scope}/{plural}/{name}".rstrip("/")
 
     def optional(self, method: str, path: str, query: t.Mapping[str, str] | None = None) -> Object | None:
@@ -126,8 +131,22 @@ class Api:
 
     def find(self, kind: str, labels: t.Mapping[str, str]) -> list[Object]:
         """Nothing where the cluster does not know the kind."""
-        answer = self.optional("GET", self.path(kind), {"labelSelector": selector(labels)}) or {}
+        try:
+            answer = self.optional("GET", self.path(kind), {"labelSelector": selector(labels)}) or {}
+        except ClusterError as error:
+            if error.status == 403 and kind in KEDA:
+                return []
+            raise
         return [{**item, "kind": kind, "apiVersion": KINDS[kind][0]} for item in answer.get("items") or ()]
+
+    def autoscalers(self, deployment: str) -> list[Object]:
+        """Those of a Deployment, whoever made them."""
+        found = []
+        for item in (*self.find("HorizontalPodAutoscaler", {}), *self.find("ScaledObject", {})):
+            scaled = item["spec"]["scaleTargetRef"]
+            if (scaled.get("kind") or "Deployment", scaled["name"]) == ("Deployment", deployment):
+                found.append(item)
+        return found
 
     def apply(self, wanted: Object, dry: bool = False) -> Object:
         """Server-side apply. The platform takes over the fields that others have changed."""

@@ -26,6 +26,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.
 )
 
 REVISION = "deployment.kubernetes.io/revision"
+AUTOSCALERS = ("HorizontalPodAutoscaler", "ScaledObject")
 # Why a container waits. The kubelet has tried again before it says BackOff.
 WAITING = {
     "ErrImagePull": ("KUBERNETES_IMAGE_PULL", WAIT),
@@ -69,6 +70,16 @@ def containers_of(pod: Object) -> list[Object]:
 
 def is_owned(item: Object, owner: Object) -> bool:
     return bool(owner) and any(each["uid"] == owner["metadata"]["uid"] for each in item["metadata"].get("ownerReferences", ()))
+
+
+def is_of_keda(item: Object) -> bool:
+    return any(owner["kind"] == "ScaledObject" for owner in item["metadata"].get("ownerReferences", ()))
+
+
+def may_be_idle(autoscalers: t.Sequence[Object]) -> bool:
+    """Whether KEDA may scale the workload to 0. The platform's own ScaledObjects never do."""
+    own = any((item["metadata"].get("labels") or {}).get(LABEL_MANAGER) == MANAGER for item in autoscalers)
+    return not own and any(item["kind"] == "ScaledObject" or is_of_keda(item) for item in autoscalers)
 
 
 def restarts_in(snapshot: Snapshot | None) -> dict[tuple[str, str], int]:
@@ -126,10 +137,10 @@ def creation_reasons(replica_set: Object, pods: t.Sequence[Object]) -> list[Reas
     return [Reason("KUBERNETES_QUOTA", WAIT if frees else FAIL, text)]
 
 
-def count_reasons(deployment: Object) -> list[Reason]:
+def count_reasons(deployment: Object, idle: bool) -> list[Reason]:
     wanted, status = deployment["spec"]["replicas"], deployment["status"]
     total, updated, available = (status.get(key, 0) for key in ("replicas", "updatedReplicas", "availableReplicas"))
-    if not wanted:
+    if not wanted and not idle:
         return [Reason("KUBERNETES_NO_REPLICAS", FAIL, "is scaled to 0 replicas")]
     if total > updated:
         found = [Reason("KUBERNETES_ROLLING", WAIT, f"{updated} of {wanted} pods are updated, and {total - updated} older ones still run")]
@@ -141,16 +152,40 @@ def count_reasons(deployment: Object) -> list[Reason]:
     return found + [Reason("KUBERNETES_STALLED", FAIL, "has made no progress within its progressDeadlineSeconds")] * stalled
 
 
+def route_fault(route: Object) -> str:
+    """Empty once a listener has accepted the route as it is now. Nobody writes a status for a Gateway that does not exist."""
+    gateway, refusals = route["spec"]["parentRefs"][0]["name"], []
+    for parent in route.get("status", {}).get("parents") or ():
+        accepted, resolved = (condition({"status": parent}, name) for name in ("Accepted", "ResolvedRefs"))
+        generation = route["metadata"]["generation"]
+        if not accepted or parent["parentRef"]["name"] != gateway or accepted.get("observedGeneration", generation) < generation:
+            continue
+        if accepted["status"] == "True" and resolved.get("status") != "False":
+            return ""
+        cause = resolved if accepted["status"] == "True" else accepted
+        refusals.append(cause.get("message") or cause["reason"])
+    why = "; ".join(dict.fromkeys(refusals)) or "no controller has answered. Check the name and namespace in the key gateway"
+    return f"the Gateway {gateway} has not accepted the route for {route['spec']['hostnames'][0]}: {why}"
+
+
+def addresses_of(service: Object) -> list[str]:
+    """Those that its load balancer has."""
+    return [each.get("ip") or each.get("hostname", "") for each in service["status"]["loadBalancer"].get("ingress") or ()]
+
+
+def address_fault(service: Object) -> str:
+    if not service or service["spec"]["type"] != "LoadBalancer":
+        return ""
+    return "" if addresses_of(service) else f"its load balancer has no address yet. See kubectl describe service {service['metadata']['name']}"
+
+
 def surrounding_reasons(snapshot: Snapshot, question: Question) -> list[Reason]:
-    found = []
-    service, scaling = snapshot.one("Service"), condition(snapshot.one("HorizontalPodAutoscaler"), "ScalingActive")
-    if service and service["spec"]["type"] == "LoadBalancer" and not service["status"]["loadBalancer"].get("ingress"):
-        found.append(Reason("KUBERNETES_NO_ADDRESS", WAIT, "its load balancer has no address yet", forceable=True))
-    for parent in snapshot.one("HTTPRoute").get("status", {}).get("parents", ()):
-        refusals = [each for each in parent["conditions"] if each["type"] == "Accepted" and each["status"] == "False"]
-        found += [Reason("KUBERNETES_ROUTE", WAIT, f"the gateway does not accept its route: {each['message']}") for each in refusals]
-    # New pods have no metrics for a minute, and missing ones say nothing about a release.
-    if question.phase == contract.PREFLIGHT and scaling.get("status") == "False":
+    found = [Reason("KUBERNETES_ROUTE", WAIT, fault) for fault in map(route_fault, snapshot.all("HTTPRoute")) if fault]
+    if fault := address_fault(snapshot.one("Service")):
+        found.append(Reason("KUBERNETES_NO_ADDRESS", WAIT, fault, forceable=True))
+    scaling = condition(snapshot.one("HorizontalPodAutoscaler"), "ScalingActive") or condition(snapshot.one("ScaledObject"), "Ready")
+    # New pods have no metrics for a minute, and missing ones say nothing about a release. At 0 replicas scaling is disabled.
+    if question.phase == contract.PREFLIGHT and scaling.get("status") == "False" and scaling.get("reason") != "ScalingDisabled":
         found.append(Reason("KUBERNETES_NOT_SCALING", WAIT, f"its autoscaler does not work: {scaling.get('message', '')}", forceable=True))
     return found
 
@@ -202,7 +237,8 @@ def evaluate(snapshot: Snapshot, question: Question, earlier: contract.Earlier[S
     pods = [pod for pod in snapshot.all("Pod") if is_owned(pod, newest) and "deletionTimestamp" not in pod["metadata"] and pod["status"]["phase"] != "Failed"]
     before = restarts_in(earlier.first or snapshot)
     reasons = [*creation_reasons(newest, snapshot.all("Pod")), *(reason for pod in pods for reason in pod_reasons(pod, before))]
-    reasons += [*count_reasons(deployment), *surrounding_reasons(snapshot, question)]
+    reasons += count_reasons(deployment, may_be_idle([*snapshot.all("HorizontalPodAutoscaler"), *snapshot.all("ScaledObject")]))
+    reasons += surrounding_reasons(snapshot, question)
     if question.phase == contract.BEFORE and margin < 1:
         reasons.append(Reason("KUBERNETES_TOO_FEW", FAIL, "no pod would be left if one stopped", forceable=True))
     return Evaluation(tuple(reasons), observed, margin, newest.get("status", {}).get("availableReplicas", 0))
@@ -226,8 +262,10 @@ def fetch(api: Api, name: str) -> Snapshot:
     labels = {LABEL_APP: name, LABEL_MANAGER: MANAGER}
     try:
         found = {"Deployment": api.find("Deployment", labels)}
-        kinds = ("ReplicaSet", "Pod", "Service", "HorizontalPodAutoscaler") if found["Deployment"] else ("CronJob", "Job")
+        kinds = ("ReplicaSet", "Pod", "Service") if found["Deployment"] else ("CronJob", "Job")
         found.update({kind: api.find(kind, labels) for kind in kinds})
+        for item in api.autoscalers(name) if found["Deployment"] else ():
+            found.setdefault(item["kind"], []).append(item)
         if any(service["spec"]["type"] == "ClusterIP" for service in found.get("Service", ())):
             found["HTTPRoute"] = api.find("HTTPRoute", labels)
         without_secrets(api, labels, found.get("Pod", ()))

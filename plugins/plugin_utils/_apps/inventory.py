@@ -104,11 +104,14 @@ class Applications:
         """Whether only the applications that use it may send it requests."""
         return bool(self.catalog[name]["clients"]) and not self.catalog[name]["routes"]
 
+    def seeds(self) -> tuple[str, str]:
+        """platform_app_secret, and its other value while it changes."""
+        seed = self.inventory.value("platform_app_secret", "")
+        return seed, self.inventory.value("platform_second_app_secret", "") or seed
+
     def tokens(self, name: str) -> list[str]:
         """The token of its callers, and the one that they may have while platform_app_secret changes."""
-        seed = self.inventory.value("platform_app_secret", "")
-        seeds = (seed, self.inventory.value("platform_second_app_secret", "") or seed)
-        return [services.fields_of(name, {}, self.catalog[name]["offers"], {"addresses": {}}, each, "")["password"] for each in seeds]
+        return [services.fields_of(name, {}, self.catalog[name]["offers"], {"addresses": {}}, each, "")["password"] for each in self.seeds()]
 
     def maintenance_token(self, name: str) -> str:
         return maintenance.token(str(self.inventory.value("platform_app_secret", "") or ""), name)

@@ -76,13 +76,16 @@ def cluster_misfits(apps: t.Sequence[App], catalog: Catalog, clusters: Clusters)
         if name not in catalog:
             yield AppProblem(name, "kubernetes", None, "needs a host that keeps the platform's lock", "an inventory with a host in the group ops", "APP_HOSTS")
         if app["routes"] and not cluster["gateway"] and not target.entrance(app, cluster)[0]:
-            accepted = "addresses of nodes that the edge can reach, or a gateway"
+            accepted = "addresses or host names of nodes, a gateway, or the address of the application's load balancer"
             yield AppProblem(cluster["name"], "addresses", None, f"is missing, and {name} has routes", accepted, "APP_CLUSTER", "platform_kubernetes")
         if app["uses"] and not cluster["networks"]:
             accepted = "the networks from which its pods connect to the hosts"
             yield AppProblem(cluster["name"], "networks", None, f"is missing, and {name} uses services", accepted, "APP_CLUSTER", "platform_kubernetes")
         if app["kind"] == "web" and not cluster["gateway"] and (twin := owners.setdefault((cluster["name"], own["node_port"]), name)) != name:
             yield AppProblem(name, "kubernetes.node_port", own["node_port"], f"is also that of {twin}", "a node_port that is free", "APP_PORT")
+        if target.queue_of(app) and not services.with_queues(app, providers):
+            key, accepted = "kubernetes.autoscale.queue.name", "a service of the platform with queues in uses, or a ScaledObject of your own"
+            yield AppProblem(name, key, target.queue_of(app), "is in no service of uses", accepted, "APP_USES")
         for service in (each for each in services.proxied(app, providers) if providers[each]["offers"]["proxy"]["listen"] == app["port"]):
             yield AppProblem(name, "port", app["port"], f"is where its pod offers {service}", "another port", "APP_PORT")
 

@@ -40,6 +40,11 @@ def proxied(app: App, providers: Providers) -> list[str]:
     return [name for name in app["uses"] if name in providers and providers[name]["offers"]["proxy"]]
 
 
+def with_queues(app: App, providers: Providers) -> list[str]:
+    """The services of an application in which KEDA can read the length of a queue."""
+    return [name for name in app["uses"] if name in providers and providers[name]["offers"]["scaler"]]
+
+
 def options_of(name: str, given: t.Mapping[str, t.Any] | None, offer: t.Mapping[str, t.Any]) -> Fields:
     """The options of the application ``name`` for a service, with their defaults. None is for one that is gone. Raises Problem."""
     known = offer["options"]

@@ -42,18 +42,34 @@ def ipv4(kind: t.Callable[[str], t.Any], accepted: str) -> v.Reader:
     return read
 
 
-ADDRESS = ipv4(ipaddress.IPv4Address, "an IPv4 address")
+def address(value: t.Any) -> str:
+    accepted = "an IPv4 address, or a host name in small letters"
+    read = v.matching(v.HOST_NAME, accepted) if is_name(str(value)) else ipv4(ipaddress.IPv4Address, accepted)
+    return str(read(value))
+
+
+def is_name(text: str) -> bool:
+    return not text.replace(".", "").isdecimal()
+
+
+NETWORKS = v.list_of(ipv4(ipaddress.IPv4Network, "an IPv4 address or network"))
+QUALIFIED = v.matching(r"([a-z0-9.-]+/)?[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?", "a name such as example.org/key")
 QUOTA = record(cpus=(v.number(1, 100000), 32), memory_gib=(v.number(1, 1000000), 64), pods=(v.number(1, 100000), 100))
 CLUSTER = record(
     context=(v.matching(r"[^\n\0]+", "the name of a context"), ""),
     kubeconfig=(v.matching(r"[^\n\0]+", "a file on the controller"), ""),
     namespace=(LABEL, ""),
-    addresses=(v.list_of(ADDRESS), []),
-    networks=(v.list_of(ipv4(ipaddress.IPv4Network, "an IPv4 address or network")), []),
-    gateway=(record(name=(OBJECT, REQUIRED), namespace=(LABEL, "")), None),
+    addresses=(v.list_of(address), []),
+    networks=(NETWORKS, []),
+    gateway=(record(name=(OBJECT, REQUIRED), namespace=(LABEL, ""), listeners=(v.list_of(OBJECT), [])), None),
     quota=(QUOTA, QUOTA({})),
 )
-QUEUE = record(metric=(WORD, REQUIRED), labels=(v.dict_of(WORD, WORD), {}), per_replica=(v.number(1, 10**9), 5))
+QUEUE = record(
+    name=(v.matching(r"[^\n\0]+", "the name of a queue"), ""),
+    metric=(WORD, ""),
+    labels=(v.dict_of(WORD, WORD), {}),
+    per_replica=(v.number(1, 10**9), 5),
+)
 AUTOSCALE = record(
     min=(v.number(1, 1000), 0),
     max=(v.number(1, 1000), REQUIRED),
@@ -68,7 +84,11 @@ TARGET = record(
     autoscale=(AUTOSCALE, None),
     service=(v.one_of("NodePort", "LoadBalancer"), "NodePort"),
     node_port=(v.number(1024, 65535), 0),
-    address=(ADDRESS, ""),
+    address=(address, ""),
+    internal=(v.boolean, None),
+    load_balancer_class=(QUALIFIED, ""),
+    source_ranges=(NETWORKS, []),
+    annotations=(v.dict_of(QUALIFIED, v.text), {}),
     ready_seconds=(v.number(0, 300), 10),
     start_seconds=(v.number(1, 3600), 300),
     secret_refs=(v.dict_of(v.matching(r"[A-Za-z_]\w*", "the name of a variable"), record(name=(OBJECT, REQUIRED), key=(WORD, REQUIRED))), {}),
@@ -84,7 +104,7 @@ def cluster_of(name: str, given: t.Any, platform: str) -> Values:
     """An entry of platform_kubernetes with its defaults. Raises Problem."""
     found = CLUSTER({} if given is None else given)
     owner = re.sub(r"[^a-z0-9]+", "-", platform.lower())[:63].strip("-")
-    defaults = {"context": name, "namespace": owner, "networks": found["addresses"]}
+    defaults = {"context": name, "namespace": owner, "networks": [each for each in found["addresses"] if not is_name(each)]}
     return {**found, **{key: found[key] or value for key, value in defaults.items()}, "name": LABEL(name), "platform": owner}
 
 
@@ -128,8 +148,12 @@ def faults(app: Values, stated: t.Container[str]) -> t.Iterator[Fault]:
         yield "kubernetes.autoscale", None, "does not fit a scheduled job", "a job without autoscale"
     if own["autoscale"] and own["autoscale"]["min"] > own["autoscale"]["max"]:
         yield "kubernetes.autoscale.min", own["autoscale"]["min"], "is above max", f"at most {own['autoscale']['max']}"
-    if own["address"] and own["service"] != "LoadBalancer":
-        yield "kubernetes.address", own["address"], "is the address of a load balancer", "address together with service: LoadBalancer"
+    queue = (own["autoscale"] or {}).get("queue")
+    if queue and (bool(queue["name"]) == bool(queue["metric"]) or (queue["name"] and queue["labels"])):
+        yield "kubernetes.autoscale.queue", None, "does not name one source", "either name, or metric with its labels"
+    for key in ("address", "internal", "load_balancer_class", "source_ranges"):
+        if own[key] not in (None, "", []) and own["service"] != "LoadBalancer":
+            yield f"kubernetes.{key}", own[key], "is for a load balancer", f"{key} together with service: LoadBalancer"
     for variable in sorted(own["secret_refs"].keys() & {*app["env"], *app["secrets"]}):
         yield f"kubernetes.secret_refs.{variable}", None, "is also in env or secrets", "a variable in only one of them"
     if app["schedule"] and not schedule_of(app["schedule"]):
@@ -143,6 +167,12 @@ def schedule_of(schedule: str) -> str:
     if due.either and "*" in (fields[2], fields[4]):
         fields[2] = fields[4] = "*"
     return " ".join(fields) if due.either or "*" in (fields[2], fields[4]) else ""
+
+
+def queue_of(app: Values) -> str:
+    """The name of the queue by which KEDA scales an application, if it does."""
+    scale = app["kubernetes"]["autoscale"]
+    return str(scale["queue"]["name"]) if scale and scale["queue"] else ""
 
 
 def entrance(app: Values, cluster: Values) -> tuple[list[str], int]:

@@ -25,7 +25,8 @@ PROXY_MEMORY_MIB = 96
 MEMORY_MIB = {"full": (KEYS["memory_mib"].default, PROXY_MEMORY_MIB), "medium": (512, 64), "small": (384, 48), "tiny": (256, 48)}
 
 # Findings of kubernetes_gate that do not refuse a plan: a new release may be the cure, and no pod stops before a new one is available.
-FIXED = ("MISSING", "IMAGE_PULL", "CONFIG", "CRASH_LOOP", "OUT_OF_MEMORY", "QUOTA", "POD_REFUSED", "STALLED", "NO_REPLICAS", "JOB_FAILED")
+FIXED: tuple[str, ...] = ("MISSING", "IMAGE_PULL", "CONFIG", "CRASH_LOOP", "OUT_OF_MEMORY", "QUOTA", "POD_REFUSED", "STALLED", "NO_REPLICAS", "JOB_FAILED")
+FIXED += ("ROUTE", "NO_ADDRESS", "NOT_SCALING")
 
 
 def prefix_of(name: str) -> str:
@@ -87,7 +88,13 @@ def remote_source(app: App, path: str, groups: Groups, others: Catalog, provider
         "group": "ops",
         # The nodes pull from the platform's registry.
         "uses": hosted["uses"] + [name for name in others if name == "registry"],
-        "remote": {"name": cluster["name"], "addresses": addresses, "port": port, "networks": cluster["networks"]},
+        "remote": {
+            "name": cluster["name"],
+            "addresses": [each for each in addresses if not target.is_name(each)],
+            "names": [each for each in addresses if target.is_name(each)],
+            "port": port,
+            "networks": cluster["networks"],
+        },
         "certificate": {} if port else None,
         "update": {"check_reload": True},
         "gate": {"scope": "member", "findings": [{"code": f"KUBERNETES_{code}", "fixed": True} for code in FIXED]},

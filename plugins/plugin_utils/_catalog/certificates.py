@@ -24,7 +24,7 @@ def certificate_table(catalog: t.Mapping[str, Entry], domain: str, vip: str, var
     """What the descriptors ask for, in the form of tls_tiers."""
     return {
         name: {
-            "names": list(dict.fromkeys([domain, *route_hosts(catalog)])) if wanted["domain"] else [],
+            "names": list(dict.fromkeys([domain, *route_hosts(catalog)])) if wanted["domain"] else list((entry["remote"] or {}).get("names", ())),
             "addresses": list(filter(None, [vip, internal])) if wanted["virtual_address"] else list((entry["remote"] or {}).get("addresses", ())),
             "usages": list(wanted["usages"]),
             "ports": sorted({port_number(port, variables) for port in entry["ports"] if port["tls"]}),

@@ -247,6 +247,13 @@ PUBLIC: Spec = {
     "max_body_mib": whole("Largest request body."),
 }
 
+SCALER: Spec = {
+    "type": required("str", "Type of KEDA's trigger."),
+    "port": whole("Port in the field {members}."),
+    "metadata": table("Its metadata, which also have the fields {queue} and {per_replica}."),
+    "passwords": names("Its parameters that take the account's password."),
+}
+
 OFFERS: Spec = {
     "name": required("str", "Name of the service in `uses` and in ${name.value}."),
     "port": whole("Port of the members, for the field {members} and the proxy."),
@@ -264,6 +271,7 @@ OFFERS: Spec = {
     "public": optional("An application can have a part of the service routed by the edge.", PUBLIC),
     "two_logins": flag("The service knows one password a user, so the user's name follows platform_logins.", True),
     "proxy": optional("The proxy beside each member of the application passes connections on, and adds TLS.", PROXY),
+    "scaler": optional("How KEDA reads the length of a queue in the service.", SCALER),
 }
 
 FOLLOWS: Spec = {
@@ -299,6 +307,7 @@ BACKUP: Spec = {
 REMOTE: Spec = {
     "name": text("Name of the cluster in platform_kubernetes."),
     "addresses": names("Where the edge and Prometheus reach it."),
+    "names": names("The same as host names, which they look up again and again."),
     "port": whole("Its TLS port at those addresses."),
     "networks": names("Where its connections come from, for the firewalls of the tiers that it uses."),
 }

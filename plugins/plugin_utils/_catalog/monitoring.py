@@ -34,7 +34,7 @@ def checks_of(entry: Entry, address: Address, variables: t.Mapping[str, t.Any]) 
     slots, backend = slots_of(entry), entry["backend"]
     found = []
     if remote := entry["remote"]:
-        for at in remote["addresses"]:
+        for at in (*remote["addresses"], *remote["names"]):
             labels = {"tier": entry["name"], "member": f"{remote['name']}-{at}", "__param_module": "health" if backend else "member"}
             found.append({"targets": [f"https://{at}:{remote['port']}{backend['health']}" if backend else f"{at}:{remote['port']}"], "labels": labels})
     for number, port in {port_number(port, variables): port for port in entry["ports"] if port["monitored"]}.items():

@@ -27,6 +27,10 @@ def backend_of(entry: Entry, address: t.Callable[[str], str], overrides: Overrid
     if remote := entry["remote"]:
         # The pods' certificate is issued for the host that stands for them.
         servers = [{"name": f"{remote['name']}-{at}", "host": entry["hosts"][0], "address": f"{at}:{remote['port']}"} for at in remote["addresses"]]
+        for at in remote["names"]:
+            # The port is in the name, since HAProxy keeps a server's port over a reload.
+            address_and_port = f"{at}:{remote['port']}"
+            servers.append({"name": f"{address_and_port}-", "host": entry["hosts"][0], "address": address_and_port, "resolved": True})
     return {
         **entry["backend"],
         "name": name,

@@ -22,7 +22,7 @@ Change = tuple[Object | None, Object | None]
 CERTIFICATES, RESTARTED = "platform.novacorrente/certificates", "platform.novacorrente/restarted"
 UNITS = {"": 1, "k": 10**3, "M": 10**6, "Gi": 2**30, "Ti": 2**40}
 # They follow from other changes, which the plan names.
-FOLLOWING = re.compile(rf"(secretName|secretKeyRef\.name|{re.escape(RELEASE)})$")
+FOLLOWING = re.compile(rf"(secretName|secretKeyRef\.name|secretTargetRef\..*|{re.escape(RELEASE)})$")
 
 
 def key_of(item: Object) -> tuple[str, str]:

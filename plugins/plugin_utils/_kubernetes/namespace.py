@@ -10,19 +10,29 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import KINDS, LABEL_MANAGER, LABEL_PLATFORM, MANAGER, Object, group_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import (
+    KEDA,
+    KINDS,
+    LABEL_MANAGER,
+    LABEL_PLATFORM,
+    MANAGER,
+    Object,
+    group_of,
+)
 
 Cluster = t.Mapping[str, t.Any]
 
 DEPLOYER = "platform-deployer"
-# What a release may consist of, in the order in which it is applied.
+WRITE = ("get", "list", "create", "patch", "delete")
+# What a release may consist of, apart from KEDA's objects.
 RELEASED = ("Secret", "NetworkPolicy", "Service", "PodDisruptionBudget", "Deployment", "CronJob", "HorizontalPodAutoscaler", "HTTPRoute")
 RIGHTS = {
-    **dict.fromkeys((*RELEASED, "ConfigMap", "Job"), ("get", "list", "create", "patch", "delete")),
+    **dict.fromkeys((*RELEASED, "ConfigMap", "Job"), WRITE),
     **dict.fromkeys(("Pod", "ReplicaSet"), ("list",)),
     # A deployer can see that these are in order, and cannot lift its own limits.
     **dict.fromkeys(("Namespace", "ResourceQuota", "ServiceAccount", "Role", "RoleBinding"), ("get",)),
 }
+KEDA_RIGHTS = dict.fromkeys(KEDA, WRITE)
 
 
 def owned_by(cluster: Cluster) -> dict[str, str]:
@@ -33,18 +43,23 @@ def make(kind: str, name: str, labels: t.Mapping[str, str], **content: t.Any) ->
     return {"apiVersion": KINDS[kind][0], "kind": kind, "metadata": {"name": name, "labels": dict(labels)}, **content}
 
 
-def shared_objects(cluster: Cluster) -> list[Object]:
-    labels, quota, namespace = {LABEL_MANAGER: MANAGER}, cluster["quota"], cluster["namespace"]
-    hard = {"requests.cpu": str(quota["cpus"]), "requests.memory": f"{quota['memory_gib']}Gi", "pods": str(quota["pods"])}
-    rules = [{"apiGroups": [group_of(kind)], "resources": [KINDS[kind][1]], "verbs": list(verbs)} for kind, verbs in RIGHTS.items()]
+def role_objects(name: str, rights: t.Mapping[str, t.Sequence[str]], namespace: str) -> list[Object]:
+    labels = {LABEL_MANAGER: MANAGER}
+    rules = [{"apiGroups": [group_of(kind)], "resources": [KINDS[kind][1]], "verbs": list(verbs)} for kind, verbs in rights.items()]
     binding = {
-        "roleRef": {"apiGroup": group_of("Role"), "kind": "Role", "name": DEPLOYER},
+        "roleRef": {"apiGroup": group_of("Role"), "kind": "Role", "name": name},
         "subjects": [{"kind": "ServiceAccount", "name": DEPLOYER, "namespace": namespace}],
     }
+    return [make("Role", name, labels, rules=rules), make("RoleBinding", name, labels, **binding)]
+
+
+def shared_objects(cluster: Cluster, keda: bool = False) -> list[Object]:
+    labels, quota, namespace = {LABEL_MANAGER: MANAGER}, cluster["quota"], cluster["namespace"]
+    hard = {"requests.cpu": str(quota["cpus"]), "requests.memory": f"{quota['memory_gib']}Gi", "pods": str(quota["pods"])}
     return [
         make("Namespace", namespace, {**labels, "pod-security.kubernetes.io/enforce": "restricted"}),
         make("ResourceQuota", "platform", labels, spec={"hard": hard}),
         make("ServiceAccount", DEPLOYER, labels, automountServiceAccountToken=False),
-        make("Role", DEPLOYER, labels, rules=rules),
-        make("RoleBinding", DEPLOYER, labels, **binding),
+        *role_objects(DEPLOYER, RIGHTS, namespace),
+        *(role_objects(f"{DEPLOYER}-keda", KEDA_RIGHTS, namespace) if keda else ()),
     ]

@@ -21,6 +21,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, services, target
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.exposure import READY
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import PROXY_MEMORY_MIB
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import scaling, traffic
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.access import ADMITS, EDGE_CERTIFICATES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import Cluster, make, owned_by
 
 # Values of the label `component`. CONFIG has a release's secrets and files, and LIVE what no rollback may bring back: certificates and the registry's login.
@@ -45,12 +47,12 @@ def encoded(texts: t.Mapping[str, str]) -> dict[str, str]:
     return {key: base64.b64encode(text.encode()).decode() for key, text in texts.items()}
 
 
-def live_objects(cluster: Cluster, app: str, authorities: str, certificate: str, logins: t.Mapping[str, tuple[str, str]]) -> list[Object]:
+def live_objects(cluster: Cluster, app: str, tls: t.Mapping[str, str], logins: t.Mapping[str, tuple[str, str]]) -> list[Object]:
     labels = labels_of(cluster, app, LIVE)
     auths = {registry: encoded({"auth": ":".join(login)}) for registry, login in logins.items()}
     pull = encoded({".dockerconfigjson": json.dumps({"auths": auths}, sort_keys=True)})
     return [
-        make("Secret", f"{name_of(app)}-tls", labels, data=encoded({"ca.crt": authorities, **({"proxy.pem": certificate} if certificate else {})})),
+        make("Secret", f"{name_of(app)}-tls", labels, data=encoded(tls)),
         make("Secret", f"{name_of(app)}-pull", labels, type="kubernetes.io/dockerconfigjson", data=pull),
     ]
 
@@ -146,11 +148,13 @@ class Builder:
         }
 
     def proxy(self, config: str, inbound: bool) -> Object:
-        passwords = {services.password_variable(name): {"name": config, "key": f"password.{name}"} for name in self.member.proxied}
+        variables = {services.password_variable(name): {"name": config, "key": f"password.{name}"} for name in self.member.proxied}
+        if inbound:
+            variables["PLATFORM_ADMITS"] = {"name": f"{self.name}-tls", "key": ADMITS}
         live = {"httpGet": {"path": "/live", "port": target.PROXY_LIVE_PORT}, "timeoutSeconds": 5}
         mounts = {"authorities": posixpath.dirname(services.CA_FILE), "proxy": "/etc/platform", **({"certificate": "/live/tls/private"} if inbound else {})}
         serving = {
-            "ports": [{"name": "https", "containerPort": target.PROXY_PORT}],
+            "ports": [{"name": "https", "containerPort": target.PROXY_PORT}, {"name": "metrics", "containerPort": target.PROXY_LIVE_PORT}],
             # It passes once the smoke test has.
             "readinessProbe": {"httpGet": {"path": READY, "port": target.PROXY_PORT, "scheme": "HTTPS"}, "periodSeconds": 2, "timeoutSeconds": 5},
         }
@@ -159,7 +163,7 @@ class Builder:
             "image": self.member.proxy_image,
             "restartPolicy": "Always",
             "command": ["haproxy", "-db", "-f", "/etc/platform/proxy.cfg", *(["-f", "/etc/platform/inbound.cfg"] if inbound else [])],
-            "env": [{"name": name, "valueFrom": {"secretKeyRef": reference}} for name, reference in passwords.items()],
+            "env": [{"name": name, "valueFrom": {"secretKeyRef": reference}} for name, reference in variables.items()],
             "resources": {"requests": {"cpu": "50m", "memory": "32Mi"}, "limits": {"memory": f"{PROXY_MEMORY_MIB}Mi"}},
             "securityContext": confined(PROXY_UID, PROXY_UID, {"read_only": True, "capabilities": []}),
             "volumeMounts": [{"name": name, "mountPath": path} for name, path in mounts.items()],
@@ -176,7 +180,7 @@ class Builder:
         sidecars = [self.proxy(config, inbound)] if inbound or self.member.proxied else []
         files = {
             "authorities": (f"{self.name}-tls", {"ca.crt": "ca.crt"}),
-            "certificate": (f"{self.name}-tls", {"proxy.pem": "proxy.pem"} if inbound else {}),
+            "certificate": (f"{self.name}-tls", {"proxy.pem": "proxy.pem", EDGE_CERTIFICATES: "edge.crt"} if inbound else {}),
             "files": (config, {f"file.{name}": name for name in app["secret_files"]}),
             "proxy": (config, {name: name for name in self.proxy_files} if sidecars else {}),
         }
@@ -208,7 +212,8 @@ class Builder:
                 {**spread, "topologyKey": key} for key in ("topology.kubernetes.io/zone", "kubernetes.io/hostname") if part == MEMBER
             ],
         }
-        scraped = {"prometheus.io/scrape": "true", "prometheus.io/port": str(app["port"]), "prometheus.io/path": app["metrics"]}
+        port, path = (target.PROXY_LIVE_PORT, "/metrics") if inbound else (app["port"], app["metrics"])
+        scraped = {"prometheus.io/scrape": "true", "prometheus.io/port": str(port), "prometheus.io/path": path}
         metadata = {"labels": labels_of(self.cluster, self.name, part), **({"annotations": scraped} if serves and app["metrics"] else {})}
         return {"metadata": metadata, "spec": {key: value for key, value in spec.items() if value != []}}
 
@@ -234,44 +239,22 @@ class Builder:
         return self.make("CronJob", {**when, "concurrencyPolicy": "Forbid", "jobTemplate": template})
 
     def service(self) -> Object:
-        if not self.inbound:
-            return self.make("Service", {"type": "ClusterIP", "selector": self.selector, "ports": [{"name": "http", "port": 80, "targetPort": "http"}]})
-        port = {"name": "https", "port": 443, "targetPort": target.PROXY_PORT, "nodePort": self.own["node_port"]}
-        address = {"loadBalancerIP": self.own["address"]} if self.own["address"] else {}
-        return self.make("Service", {"type": self.own["service"], "selector": self.selector, "ports": [port], **address})
+        inside = {"type": "ClusterIP", "ports": [{"name": "http", "port": 80, "targetPort": "http"}]}
+        found = self.make("Service", {**(traffic.service_for_edge(self.own) if self.inbound else inside), "selector": self.selector})
+        if annotations := traffic.annotations_of(self.own):
+            found["metadata"]["annotations"] = annotations
+        return found
 
     def network_policy(self) -> Object:
         """Sources are not named: which address a node gives to forwarded traffic depends on the network plugin."""
-        ports = [target.PROXY_PORT] * self.inbound + [self.app["port"]] * bool(self.app["port"] and (self.app["metrics"] or not self.inbound))
+        ports = [self.app["port"]] if self.app["port"] else []
+        if self.inbound:
+            ports = [target.PROXY_PORT, target.PROXY_LIVE_PORT] if self.app["metrics"] else [target.PROXY_PORT]
         ingress = {"ingress": [{"ports": [{"protocol": "TCP", "port": port} for port in ports]}]} if ports else {}
         return self.make("NetworkPolicy", {"podSelector": {"matchLabels": {LABEL_APP: self.name}}, "policyTypes": ["Ingress"], **ingress})
 
-    def autoscaler(self) -> Object:
-        scale, metrics = self.own["autoscale"], list[Object]()
-        if scale["cpu_percent"]:
-            used = {"type": "Utilization", "averageUtilization": scale["cpu_percent"]}
-            metrics.append({"type": "ContainerResource", "containerResource": {"name": "cpu", "container": "app", "target": used}})
-        if queue := scale["queue"]:
-            metric = {"name": queue["metric"], **({"selector": {"matchLabels": queue["labels"]}} if queue["labels"] else {})}
-            metrics.append({"type": "External", "external": {"metric": metric, "target": {"type": "AverageValue", "averageValue": str(queue["per_replica"])}}})
-        spec = {
-            "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": self.name},
-            "minReplicas": scale["min"],
-            "maxReplicas": scale["max"],
-            "metrics": metrics,
-            "behavior": {"scaleDown": {"stabilizationWindowSeconds": scale["down_after_seconds"]}},
-        }
-        return self.make("HorizontalPodAutoscaler", spec)
-
     def http_routes(self) -> t.Iterator[Object]:
-        """One for each host name, since the rules of a route apply to all its names."""
-        gateway = {key: value for key, value in self.cluster["gateway"].items() if value}
-        paths: dict[str, list[str]] = {}
-        for route in self.app["routes"]:
-            paths.setdefault(route["host"] or self.member.domain, []).append(route["path"])
-        for host, own in paths.items():
-            rule = {"matches": [{"path": {"type": "PathPrefix", "value": path}} for path in own], "backendRefs": [{"name": self.name, "port": 80}]}
-            spec = {"parentRefs": [gateway], "hostnames": [host], "rules": [rule]}
+        for host, spec in traffic.http_routes(self.app, self.name, self.cluster["gateway"], self.member.domain).items():
             yield make("HTTPRoute", f"{self.name}-{digest(host)[:8]}", labels_of(self.cluster, self.name, MEMBER), spec=spec)
 
     def objects(self) -> list[Object]:
@@ -281,7 +264,7 @@ class Builder:
         budget = {"selector": {"matchLabels": self.selector}, "maxUnavailable": 1, "unhealthyPodEvictionPolicy": "AlwaysAllow"}
         found += [self.service()] if self.app["kind"] == "web" else []
         found += [self.make("PodDisruptionBudget", budget), self.deployment()]
-        found += [self.autoscaler()] if self.own["autoscale"] else []
+        found += [self.make(kind, spec) for kind, spec in scaling.specs(self.member, self.name, found[0]["metadata"]["name"]).items()]
         return found + (list(self.http_routes()) if self.cluster["gateway"] else [])
 
     def release(self) -> Object:

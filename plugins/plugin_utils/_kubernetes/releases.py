@@ -19,12 +19,31 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import gate
-from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import LABEL_APP, LABEL_PART, REFUSED, RELEASE, Api, ClusterError, Object
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import (
+    KEDA,
+    LABEL_APP,
+    LABEL_PART,
+    REFUSED,
+    RELEASE,
+    Api,
+    ClusterError,
+    Object,
+)
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, DRIFTED, NEW, RELOAD, add_known_good
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import changes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import access, changes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.changes import CERTIFICATES, RESTARTED, Change, content, key_of, part_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import RELEASED, Cluster, make, owned_by, shared_objects
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.objects import CONFIG, JOB, LIVE, MEMBER, RECORD, digest, labels_of, name_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.objects import (
+    CONFIG,
+    JOB,
+    LIVE,
+    MEMBER,
+    RECORD,
+    digest,
+    encoded,
+    labels_of,
+    name_of,
+)
 
 Result = dict[str, t.Any]
 # `previous` is the release to roll back to, and `switching` says that the current one has not passed its gate yet. `uses` is for the firewall.
@@ -38,19 +57,25 @@ class Wanted:
     release: Object
     live: list[Object]
     uses: list[str]
+    # Its pods should admit only the edge, and cannot yet.
+    unrestricted: bool = False
 
     @property
     def id(self) -> str:
         return digest(self.release)
+
+    @property
+    def keda(self) -> bool:
+        return any(item["kind"] in KEDA for item in self.release["objects"])
 
 
 def api_of(cluster: Cluster) -> Api:
     return Api(cluster["kubeconfig"], cluster["context"], cluster["namespace"])
 
 
-def shared_changes(api: Api, cluster: Cluster) -> list[Change]:
+def shared_changes(api: Api, cluster: Cluster, keda: bool) -> list[Change]:
     """Compared here and not by a dry run, for which a deployer has no right."""
-    pairs = [(api.get(*key_of(wanted)), wanted) for wanted in shared_objects(cluster)]
+    pairs = [(api.get(*key_of(wanted)), wanted) for wanted in shared_objects(cluster, keda)]
     return [(live and {key: live.get(key) for key in wanted}, wanted) for live, wanted in pairs if not changes.contains(live, wanted)]
 
 
@@ -60,8 +85,11 @@ def deployed(api: Api, cluster: Cluster) -> dict[str, Object]:
     return {state["name"]: state for state in (json.loads(item["data"]["state"]) for item in found)}
 
 
-def completed(item: Object, release: str, there: t.Mapping[tuple[str, str], Object], certificates: str, restarted: str, scaled: bool) -> Object:
-    """An object of a release with what is no part of one: the certificates' hash, the time of a restart, and the autoscaler's number of replicas."""
+def completed(item: Object, release: str, there: t.Mapping[tuple[str, str], Object], certificates: str, restarted: str, fewest: int | None) -> Object:
+    """An object of a release with what is no part of one: the certificates' hash, the time of a restart, and the autoscaler's number of replicas.
+
+    ``fewest`` is the lowest number that an autoscaler may have chosen, and None without one.
+    """
     if item["kind"] not in ("Deployment", "CronJob"):
         return item
     found, live = copy.deepcopy(item), there.get(key_of(item))
@@ -71,7 +99,7 @@ def completed(item: Object, release: str, there: t.Mapping[tuple[str, str], Obje
         found["spec"]["template"]["metadata"].setdefault("annotations", {}).update(
             {CERTIFICATES: certificates, **({RESTARTED: restarted} if restarted else {})}
         )
-        if scaled and live and live["spec"]["replicas"]:
+        if fewest is not None and live and live["spec"]["replicas"] >= fewest:
             found["spec"]["replicas"] = live["spec"]["replicas"]
     return found
 
@@ -93,7 +121,17 @@ class Member:
         self.api.apply(make("ConfigMap", f"{self.name}-releases", labels_of(self.cluster, self.app, RECORD), data={"state": json.dumps(self.state)}))
 
     def objects(self) -> dict[tuple[str, str], Object]:
-        return {key_of(item): item for kind in RELEASED for item in self.api.find(kind, self.labels)}
+        found = {}
+        for kind in (*RELEASED, *KEDA):
+            # KEDA copies the labels to the autoscaler that it makes.
+            found.update({key_of(item): item for item in self.api.find(kind, self.labels) if not gate.is_of_keda(item)})
+        return found
+
+    @functools.cached_property
+    def other_autoscalers(self) -> list[Object]:
+        """Those that the user has made."""
+        found = self.api.autoscalers(self.name)
+        return [item for item in found if not self.labels.items() <= (item["metadata"].get("labels") or {}).items()]
 
     def recorded(self, release: str, there: t.Mapping[tuple[str, str], Object]) -> Object | None:
         found = there.get(("Secret", f"{self.name}-release-{release}"))
@@ -101,8 +139,9 @@ class Member:
 
     def full(self, release: Object, there: t.Mapping[tuple[str, str], Object], live: t.Sequence[Object], restarted: str = "") -> list[Object]:
         tls = {**there, **{key_of(item): item for item in live}}.get(("Secret", f"{self.name}-tls"), {})
-        scaled = any(item["kind"] == "HorizontalPodAutoscaler" for item in release["objects"])
-        return [completed(item, digest(release), there, digest(tls.get("data")), restarted, scaled) for item in release["objects"]]
+        scaled = any(item["kind"] in gate.AUTOSCALERS for item in release["objects"])
+        fewest = 0 if gate.may_be_idle(self.other_autoscalers) else 1 if scaled or self.other_autoscalers else None
+        return [completed(item, digest(release), there, digest(tls.get("data")), restarted, fewest) for item in release["objects"]]
 
     def answer(self, state: str, release: str, reasons: t.Sequence[str] = (), changed: bool = False) -> Result:
         own = self.state
@@ -120,14 +159,18 @@ class Member:
             live = there.get(key_of(item))
             if not live and has_namespace and self.api.get(*key_of(item)):
                 raise ClusterError(REFUSED, f"{' '.join(key_of(item))} exists, and does not belong to this platform. Remove it, or rename the application")
-            after = self.api.apply(item, dry=True) if has_namespace else item
+            if not live and item["kind"] in gate.AUTOSCALERS and self.other_autoscalers:
+                raise ClusterError(REFUSED, f"{' '.join(key_of(self.other_autoscalers[-1]))} scales it already. Remove that, or the key autoscale")
+            # KEDA refuses a new ScaledObject while its Deployment is missing, or still has the autoscaler that it replaces.
+            tried = has_namespace and (live or item["kind"] != "ScaledObject")
+            after = self.api.apply(item, dry=True) if tried else item
             if not live or content(live) != content(after):
                 found.append((live, after))
         return found
 
     def stage(self, wanted: Wanted, restarted: str = "") -> Result:
         """What a switch would change. It writes nothing."""
-        shared, there, own = shared_changes(self.api, self.cluster), self.objects(), self.state
+        shared, there, own = shared_changes(self.api, self.cluster, wanted.keda), self.objects(), self.state
         has_namespace = not any(before is None and after and after["kind"] == "Namespace" for before, after in shared)
         objects = self.full(wanted.release, there, wanted.live, restarted)
         live, released = self.compare(wanted.live, there, has_namespace), self.compare(objects, there, has_namespace)
@@ -149,11 +192,16 @@ class Member:
             only_live = live and not shared and all(CERTIFICATES in reason for change in released for reason in changes.reasons(change))
             state = RELOAD if only_live else DRIFTED if found else CURRENT
         renews = any(before and key_of(before)[1] == f"{self.name}-tls" for before, _after in live)
-        return {**self.answer(state, wanted.id, reasons), "renews": renews, "diff": [changes.diff(change) for change in found]}
+        return {
+            **self.answer(state, wanted.id, reasons),
+            "renews": renews,
+            "unrestricted": wanted.unrestricted,
+            "diff": [changes.diff(change) for change in found],
+        }
 
     def prepare(self, wanted: Wanted) -> None:
         """Writes what no pod runs yet. The state is first, so that a later run finds whatever a killed one has left."""
-        for _before, item in shared_changes(self.api, self.cluster):
+        for _before, item in shared_changes(self.api, self.cluster, wanted.keda):
             self.api.apply(item or {})
         self.save(uses=sorted({*self.state["uses"], *wanted.uses}))
         packed = base64.b64encode(gzip.compress(json.dumps(wanted.release, sort_keys=True).encode(), mtime=0)).decode()
@@ -199,6 +247,13 @@ class Member:
         # A first release, and new certificates alone, have no step that would end the switch.
         switching = bool(previous) and (own["switching"] or release != previous)
         return self.deploy(release, restarted, previous=previous, switching=switching)
+
+    def restrict(self) -> Result:
+        """Replaces the pods by ones that admit only the edge."""
+        secret = self.api.request("GET", self.api.path("Secret", f"{self.name}-tls"))
+        data = {**secret["data"], **encoded({access.ADMITS: access.EDGE})}
+        self.api.apply(make("Secret", f"{self.name}-tls", labels_of(self.cluster, self.app, LIVE), data=data))
+        return self.deploy(self.state["current"])
 
     def revert(self, release: str) -> Result:
         own = self.state

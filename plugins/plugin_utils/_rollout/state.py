@@ -116,6 +116,9 @@ class Run:
             if entry["backend"] and (planned["new"] or planned["roll"]) and tier not in self.new_applications:
                 # It keeps its old release, which may need its old routes.
                 return []
+            if entry["remote"] and not entry["backend"] and tier in self.new_applications:
+                # It may be moving to a gateway, and the edge has to keep its routes to the old place.
+                return []
             if "without_routes" in entry["hooks"] and planned["roll"] and not planned["new"]:
                 found.append(tier)
         return found

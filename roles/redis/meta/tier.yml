@@ -60,6 +60,19 @@ offers:
     state: "{state}"
   # A user can have a second password: redis_second_passwords.
   two_logins: false
+  scaler:
+    type: redis-sentinel
+    port: 26379
+    passwords: [password, sentinelPassword]
+    metadata:
+      addresses: "{members}"
+      sentinelMaster: "{instance}"
+      sentinelUsername: "{username}"
+      username: "{username}"
+      databaseIndex: "{number}"
+      listName: "{queue}"
+      listLength: "{per_replica}"
+      enableTLS: "true"
   proxy:
     listen: 6379
     single: true

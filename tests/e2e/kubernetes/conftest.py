@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import typing as t
 
+import kubernetes_controllers
 import kubernetes_lab
 import pytest
 import support
@@ -14,6 +15,7 @@ import support
 def converged_lab() -> t.Iterator[None]:
     try:
         with kubernetes_lab.running():
+            kubernetes_controllers.enforce_policies(*kubernetes_lab.NODES)
             yield
     finally:
         if not support.KEEP:

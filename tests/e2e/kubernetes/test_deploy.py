@@ -11,7 +11,6 @@ import kubernetes_lab as lab
 import pytest
 import support
 import visitors
-import yaml
 
 pytestmark = pytest.mark.long
 
@@ -65,11 +64,8 @@ def test_check_mode_shows_the_change_and_makes_none():
 
 
 def test_it_is_upgraded_by_the_deployer_with_least_privilege():
-    config, file = yaml.safe_load(lab.ADMIN.read_text()), lab.ROOT / "deployer.conf"
-    config["users"][0]["user"] = {"token": lab.kubectl("create", "token", "platform-deployer").strip()}
-    file.write_text(yaml.safe_dump(config))
     with traffic() as seen:
-        lab.succeeded(update("upgrade", httpbin(), cluster={**lab.CLUSTER, "kubeconfig": str(file)}))
+        lab.succeeded(update("upgrade", httpbin(), cluster=lab.as_account("platform-deployer")))
     seen.assert_none_failed("upgrade")
     assert environment()["HTTPBIN_ENV_VERSION"] == NEW
 
@@ -102,12 +98,10 @@ def test_an_image_that_the_nodes_cannot_pull_is_rolled_back():
 
 
 def test_problems_are_reported_before_any_change():
-    before, config, file = lab.versions(), yaml.safe_load(lab.ADMIN.read_text()), lab.ROOT / "nobody.conf"
-    config["users"][0]["user"] = {"token": lab.kubectl("create", "token", "default").strip()}
-    file.write_text(yaml.safe_dump(config))
+    before = lab.versions()
     clusters = {
         "lab": lab.CLUSTER,
-        "weak": {**lab.CLUSTER, "kubeconfig": str(file)},
+        "weak": lab.as_account("default"),
         "away": {**lab.CLUSTER, "context": "absent"},
         "routed": {**lab.CLUSTER, "gateway": {"name": "public"}},
     }

@@ -20,7 +20,7 @@ PROJECT = lab.ROOT / "project"
 
 def start(*words, **streams):
     environment = support.environment(ANSIBLE_CONFIG=str(support.REPO / "ansible.cfg"))
-    environment["PATH"] += f":{lab.PROGRAMS}/conda/bin"
+    environment["PATH"] += f":{lab.programs.path('kubectl').parent}"
     pipes = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
     return subprocess.Popen([support.REPO / "tools/corrente", *words], cwd=PROJECT, env=environment, start_new_session=True, **(pipes | streams))
 

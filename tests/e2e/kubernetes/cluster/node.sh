@@ -9,7 +9,6 @@ pods() { echo "10.244.${1##*.}.0/24"; }
 
 mkdir -p /etc/cni/net.d /etc/containerd/certs.d
 for other in "$@"; do [ "$other" = "$address" ] || echo "$(pods "$other") $other"; done >/etc/kubernetes/routes
-# This plugin does not enforce NetworkPolicy.
 cat >/etc/cni/net.d/10-lab.conflist <<END
 {"cniVersion": "1.0.0", "name": "lab", "plugins": [
   {"type": "ptp", "ipMasq": true, "ipam": {"type": "host-local", "subnet": "$(pods "$address")", "routes": [{"dst": "0.0.0.0/0"}]}}]}

@@ -55,3 +55,27 @@ def test_a_quota_that_stopping_pods_still_fill_is_waited_for():
 
 def test_another_release_than_the_expected_one_fails():
     assert [reason.code for reason in evaluate(recorded("healthy"), expect_version="abc").reasons] == ["KUBERNETES_RELEASE"]
+
+
+def parent(gateway="public", generation=2, **conditions):
+    found = [{"type": name, "status": str(status), "reason": "Why", "observedGeneration": generation} for name, status in conditions.items()]
+    return {"parentRef": {"name": gateway}, "conditions": found}
+
+
+@pytest.mark.parametrize(
+    ("parents", "passes"),
+    [
+        ([], False),
+        ([parent(Accepted="Unknown")], False),
+        ([parent(Accepted=False)], False),
+        ([parent(Accepted=True, ResolvedRefs=False)], False),
+        ([parent(generation=1, Accepted=True)], False),
+        ([parent("former", Accepted=True)], False),
+        ([parent(Accepted=False), parent(Accepted=True, ResolvedRefs=True)], True),
+    ],
+)
+def test_every_route_has_to_be_accepted_by_a_listener(parents, passes):
+    route = {"metadata": {"generation": 2}, "spec": {"parentRefs": [{"name": "public"}], "hostnames": ["example.org"]}}
+    routes = [{**route, "status": {"parents": [parent(Accepted=True)]}}, {**route, **({"status": {"parents": parents}} if parents else {})}]
+    snapshot = gate.Snapshot({**recorded("healthy").objects, "HTTPRoute": routes})
+    assert found_in(snapshot, contract.FINAL) == (("pass", "") if passes else ("wait", "ROUTE"))

@@ -4,68 +4,16 @@
 from __future__ import annotations
 
 import base64
-import copy
 import json
 
 import pytest
+from kubernetes_store import CLUSTER, Killed, Stored, of_kind, wanted
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import Api, ClusterError
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, spec, target
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import changes, objects
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, Wanted, deployed
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import ClusterError
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import objects
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, deployed
 
-CLUSTER = target.cluster_of("prod", {"addresses": ["192.0.2.1"]}, "platform")
 SCALED = {"cluster": "prod", "autoscale": {"min": 2, "max": 9}}
-
-
-class Killed(Exception):
-    pass
-
-
-class Stored(Api):
-    """``writes`` is how many more it takes."""
-
-    def __init__(self):
-        super().__init__("", "", "platform")
-        self.objects, self.writes = {}, 10**6
-
-    def get(self, kind, name):
-        return copy.deepcopy(self.objects.get((kind, name)))
-
-    def request(self, method, path, *_more):
-        item = self.get("Deployment", path.rpartition("/")[2])
-        return {**item, "metadata": {**item["metadata"], "resourceVersion": "1"}}
-
-    def find(self, kind, labels):
-        return [self.get(*key) for key, item in self.objects.items() if key[0] == kind and labels.items() <= item["metadata"]["labels"].items()]
-
-    def write(self):
-        self.writes -= 1
-        if self.writes < 0:
-            raise Killed
-
-    def apply(self, wanted, dry=False):
-        if not dry:
-            self.write()
-            self.objects[changes.key_of(wanted)] = copy.deepcopy(wanted)
-        return wanted
-
-    def delete(self, kind, name):
-        self.write()
-        self.objects.pop((kind, name), None)
-
-
-def wanted(version="1", certificate="one", cluster=CLUSTER, user="", **keys):
-    app, problems = spec.parse("my_shop", {"image": "shop", "kubernetes": "prod", "port": 8000, "health": "/health", **keys})
-    assert problems == []
-    member = compose.Member(app, ImageConfig(f"shop:{version}", ["serve"], user=user), "prod", "", "example.org", {}, {}, "haproxy")
-    release = objects.Builder(member, cluster, {"proxy.cfg": ""}, "Etc/UTC").release()
-    return Wanted(release, objects.live_objects(cluster, "my_shop", "ca", certificate, {}), [])
-
-
-def of_kind(release, kind):
-    return next(item for item in release.release["objects"] if item["kind"] == kind)
 
 
 @pytest.fixture
@@ -102,7 +50,7 @@ def test_a_pod_has_a_uid_other_than_root(user, uid):
 
 
 def test_a_gateway_gets_a_route_for_each_host_name():
-    release = wanted(cluster={**CLUSTER, "gateway": {"name": "public", "namespace": ""}}, routes=["/a", "/b", {"host": "x.example.org"}])
+    release = wanted(cluster={**CLUSTER, "gateway": {"name": "public", "namespace": "", "listeners": []}}, routes=["/a", "/b", {"host": "x.example.org"}])
     routes = [item["spec"] for item in release.release["objects"] if item["kind"] == "HTTPRoute"]
     paths = {route["hostnames"][0]: [match["path"]["value"] for match in route["rules"][0]["matches"]] for route in routes}
     assert paths == {"example.org": ["/a", "/b"], "x.example.org": ["/"]} and of_kind(release, "Service")["spec"]["type"] == "ClusterIP"
@@ -132,6 +80,34 @@ def test_the_autoscaler_keeps_its_replicas_until_it_is_removed(api):
     assert running(api) == ("shop:2", 7)
     roll_out(api, wanted("2"))
     assert (running(api), api.get("HorizontalPodAutoscaler", "my-shop")) == (("shop:2", 3), None)
+
+
+def scale_by(api, replicas, labels, owner=""):
+    metadata = {"name": "other", "labels": labels, "ownerReferences": [{"kind": owner}] if owner else []}
+    api.apply({"kind": "HorizontalPodAutoscaler", "metadata": metadata, "spec": {"scaleTargetRef": {"name": "my-shop"}}})
+    api.objects["Deployment", "my-shop"]["spec"]["replicas"] = replicas
+
+
+def test_the_autoscaler_that_keda_makes_with_our_labels_is_left_alone(api):
+    release = wanted(uses=["redis"], kubernetes={"cluster": "prod", "autoscale": {"max": 9, "queue": {"name": "{jobs}"}}})
+    roll_out(api, release)
+    scaled = api.get("ScaledObject", "my-shop")
+    (trigger,) = scaled["spec"]["triggers"]
+    assert (trigger["metadata"]["addresses"], trigger["metadata"]["listName"]) == ("192.0.2.31:26379", "{jobs}")
+    for each in api.get("TriggerAuthentication", "my-shop")["spec"]["secretTargetRef"]:
+        assert api.get("Secret", each["name"])["data"][each["key"]]
+    scale_by(api, 7, scaled["metadata"]["labels"], "ScaledObject")
+    assert member(api).stage(release)["state"] == "current" and api.get("Role", "platform-deployer-keda")
+
+
+@pytest.mark.parametrize(("owner", "chosen", "kept"), [("", 7, 7), ("", 0, 3), ("ScaledObject", 7, 7), ("ScaledObject", 0, 0)])
+def test_a_user_s_own_autoscaler_keeps_its_replicas(api, owner, chosen, kept):
+    roll_out(api, wanted())
+    scale_by(api, chosen, {}, owner)
+    roll_out(api, wanted("2"))
+    assert running(api) == ("shop:2", kept)
+    with pytest.raises(ClusterError, match="HorizontalPodAutoscaler other scales it already"):
+        member(api).stage(wanted(kubernetes=SCALED))
 
 
 @pytest.mark.parametrize("writes", range(12))

@@ -48,6 +48,13 @@ def test_defaults():
         ({"kubernetes": {"cluster": "prod", "autoscale": {"min": 3, "max": 2}}}, "kubernetes.autoscale.min"),
         ({"kubernetes": {"cluster": "prod", "request_cpus": 3}}, "kubernetes.request_cpus"),
         ({"kubernetes": {"cluster": "prod", "address": "192.0.2.9"}}, "kubernetes.address"),
+        ({"kubernetes": {"cluster": "prod", "service": "LoadBalancer", "address": "192.0.2.999"}}, "kubernetes.address"),
+        ({"kubernetes": {"cluster": "prod", "service": "LoadBalancer", "address": "a b"}}, "kubernetes.address"),
+        ({"kubernetes": {"cluster": "prod", "internal": False}}, "kubernetes.internal"),
+        ({"kubernetes": {"cluster": "prod", "source_ranges": ["10.0.0.0/8"]}}, "kubernetes.source_ranges"),
+        ({"kubernetes": {"cluster": "prod", "annotations": {"a b": "c"}}}, "kubernetes.annotations"),
+        ({"kubernetes": {"cluster": "prod", "autoscale": {"max": 2, "queue": {"per_replica": 1}}}}, "kubernetes.autoscale.queue"),
+        ({"kubernetes": {"cluster": "prod", "autoscale": {"max": 2, "queue": {"name": "jobs"}}}}, "kubernetes.autoscale.queue.name"),
         ({"volumes": {"data": "/data"}}, "volumes"),
         ({"user": "root"}, "user"),
         ({"capabilities": ["NET_RAW"]}, "capabilities"),
@@ -85,6 +92,16 @@ def test_the_edge_and_prometheus_reach_the_nodes():
     assert (problems, [(server["address"], server["host"]) for server in backend["servers"]]) == (set(), [(f"{node}:30080", "a1") for node in NODES])
     assert [check["targets"] for check in monitoring.checks_of(catalog["shop"], str, {})] == [[f"https://{node}:30080/.platform/ready"] for node in NODES]
     assert certificates.certificate_table(catalog, DOMAIN, "", {})["shop"]["addresses"] == NODES
+
+
+def test_the_edge_and_prometheus_look_up_a_load_balancer_s_host_name():
+    name = "shop-1f.elb.example.org"
+    catalog, problems = survey({**WEB, "kubernetes": {"cluster": "prod", "service": "LoadBalancer", "address": name}})
+    assert problems == set()
+    (server,) = routing.backend_of(catalog["shop"], str, {})["servers"]
+    assert (server["address"], server["resolved"]) == (f"{name}:443", True)
+    assert monitoring.checks_of(catalog["shop"], str, {})[0]["targets"] == [f"https://{name}:443/.platform/ready"]
+    assert certificates.certificate_table(catalog, DOMAIN, "", {})["shop"]["names"] == [name]
 
 
 def test_with_a_gateway_the_edge_has_no_route():

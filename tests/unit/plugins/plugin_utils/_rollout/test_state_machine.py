@@ -578,6 +578,13 @@ def test_the_edge_is_not_staged_again_in_other_runs(tiers, outcomes):
     assert turns.restaging(run_of({**tiers, "edge": {"a": RELOAD}}, {"a": ended(**outcomes)})) == []
 
 
+def test_the_edge_keeps_the_routes_of_an_application_whose_move_to_a_gateway_has_failed():
+    run = run_of({"web": {"a": NEW}, "edge": {"a": RELOAD}}, {"a": ended(web="failed")})
+    assert run.held_up() == ["edge"]
+    run.catalog["web"] = {**run.catalog["web"], "remote": {"name": "prod"}, "backend": None}
+    assert run.held_up() == []
+
+
 def test_the_evidence_of_a_canary_is_in_the_report_and_the_notification():
     run = run_of({"web": {"a": FIRST}}, {"a": {**ended(web="done"), "rollout_notes": ["No visitor."]}})
     assert run.verdict()["changes"][-1] == run.ending({})["text"].splitlines()[-1] == "No visitor."
