@@ -15,6 +15,9 @@ import visitors
 
 pytestmark = pytest.mark.long
 
+# Health checks have the PROXY header too (check-send-proxy), as with these vendors:
+# - AWS: the Network Load Balancer guide, target groups, "Health check connections". It is version 2, without a client.
+# - DigitalOcean: digitalocean/godo#700. The health check follows the load balancer's setting by default.
 BALANCER = """
 defaults
     mode tcp
@@ -26,7 +29,7 @@ defaults
 listen https
     bind :443
     option httpchk GET /ready
-    default-server send-proxy-v2 check port 8480 inter 2s fall 2 rise 2
+    default-server send-proxy-v2 check check-send-proxy port 8480 inter 2s fall 2 rise 2
 """
 
 

@@ -36,8 +36,47 @@ listen https
     bind 127.0.0.1:{port}
     source 127.0.2.1
     option httpchk GET /ready
-    default-server send-proxy-v2 check inter 500ms fall 2 rise 2
+    default-server send-proxy-v2 check check-send-proxy inter 500ms fall 2 rise 2
 """
+V2 = b"\r\n\r\n\0\r\nQUIT\n"
+ADDRESSES = socket.inet_aton("192.0.2.9") + socket.inet_aton("192.0.2.1") + b"\x30\x39\x00\x50"
+
+
+def aws_header(command, addresses=b"", tlvs=b""):
+    """Version 2 for TCP over IPv4, with a CRC32c as the first TLV, and a NOOP that pads it to 100 bytes."""
+    head = V2 + bytes([command, 0x11, 0, 84]) + addresses + b"\x03\x00\x04"
+    padding = 100 - len(head) - 4 - len(tlvs) - 3
+    tail = tlvs + bytes([4, 0, padding]) + bytes(padding)
+    checksum = 0xFFFFFFFF
+    for byte in head + bytes(4) + tail:
+        checksum ^= byte
+        for _bit in range(8):
+            checksum = (checksum >> 1) ^ (0x82F63B78 if checksum & 1 else 0)
+    return head + (checksum ^ 0xFFFFFFFF).to_bytes(4, "big") + tail
+
+
+HEADERS = {
+    "none": b"",
+    "v1": b"PROXY TCP4 192.0.2.9 192.0.2.1 12345 80\r\n",
+    "v1 IPv6": b"PROXY TCP6 2001:db8::9 2001:db8::1 12345 80\r\n",
+    "v1 UNKNOWN": b"PROXY UNKNOWN\r\n",
+    "v2": V2 + b"\x21\x11\x00\x0c" + ADDRESSES,
+    "v2 LOCAL": V2 + b"\x20\x00\x00\x00",
+    # LOCAL with a family, no addresses, and TLVs: the packet capture in kubernetes/kubernetes#57250.
+    "AWS health check": aws_header(0x20),
+    # aws/elastic-load-balancing-tools c8eee30a, proprot, Compatibility_AwsNetworkLoadBalancerTest.java.
+    "AWS endpoint": aws_header(0x21, ADDRESSES, b"\xea\x00\x17\x01vpce-0123456789abcdef0"),
+}
+
+
+def check(edge, header, path="/ready", pause=0):
+    """The status of a health check. With a pause, the header is a packet of its own."""
+    request = f"GET {path} HTTP/1.1\r\nHost: edge\r\n\r\n".encode()
+    with socket.create_connection(("127.0.0.1", edge.ports[8480]), 30, ("127.0.2.1", 0)) as stream:
+        for packet in (header, request) if pause else (header + request,):
+            time.sleep(pause)
+            stream.sendall(packet)
+        return int(stream.recv(100).split()[1])
 
 
 @pytest.fixture(scope="module")
@@ -77,6 +116,21 @@ def drain(edge, other):
     environment = {**os.environ, "PATH": f"{edge.home}/bin:{os.environ['PATH']}", "PYTHONPATH": f"{REPOSITORY}/.ansible/collections"}
     command = [sys.executable, "-m", "ansible_collections.novacorrente.platform.plugins.modules.edge_handover", edge.home / "arguments.json"]
     return json.loads(subprocess.run(command, env=environment, capture_output=True, timeout=600, check=False).stdout)
+
+
+@pytest.mark.parametrize("header", HEADERS.values(), ids=HEADERS)
+def test_health_checks_pass_with_and_without_a_proxy_header(edges, header):
+    edge = edges[0]
+    assert [check(edge, header), check(edge, header, pause=0.1), check(edge, header, "/status")] == [200, 200, 404]
+
+
+def test_the_health_check_of_the_container_passes_after_many_connections_without_a_request(edges):
+    edge = edges[0]
+    for header in [*HEADERS.values(), b"PROXY nonsense\r\n"] * 40:
+        with socket.create_connection(("127.0.0.1", edge.ports[8480]), 30) as stream:
+            stream.sendall(header)
+    script = edge.release / "config/scripts/answers.sh"
+    assert subprocess.run(["bash", script, "127.0.0.1", str(edge.ports[8480]), "/ready"], check=False).returncode == 0
 
 
 def test_the_application_sees_the_client_and_others_cannot_claim_an_address(edges, balancer):
@@ -141,3 +195,4 @@ def test_the_health_url_fails_while_the_member_still_serves(make_edge):
         # Longer than HAProxy is given to end, once the time is over.
         time.sleep(2)
         assert (edge.plain(8480, "/ready"), edge.ask("/shop").status) == (503, 200)
+        assert {check(edge, header) for header in HEADERS.values()} == {503}
