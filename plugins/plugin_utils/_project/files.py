@@ -34,6 +34,7 @@ PROJECT = {
     "collections/requirements.yml": "collections.j2",
     "tools/vault-password": "vault-password.j2",
     "tools/ci": "ci",
+    "tools/ci_decide.py": "ci_decide.py",
     **{f".github/workflows/{name}.yml": f"workflows/{name}.yml" for name in ("deploy", "rollback", "schedule")},
 }
 BUILD_RUNNER = b"runs-on: ubuntu-24.04 # has the hosts' architecture"

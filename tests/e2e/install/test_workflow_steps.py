@@ -57,8 +57,13 @@ def test_deploy_promote_and_roll_back() -> None:
             shutil.rmtree(project.inventory(environment) / ".platform")
             project.run("tools/ci", "deploy", environment, IMAGE=image, **job)
             assert "2.18.3" in version(environment)
+            # A manual promotion takes this digest.
+            assert image in machine.succeed("tools/ci", "current", environment, IMAGE_NAME=f"{address}:5000/shop")
             assert project.play(environment=environment).changed() == {}
         assert len(digests) == 1
+        output = machine.home / "output"
+        machine.succeed("python3", "tools/ci_decide.py", "plan", TARGET="prod", GITHUB_OUTPUT=str(output))
+        assert output.read_text().split() == ["staging=false", "prod=true", "promote=true"]
 
         crashing = push(project, "prod", f"{hosts['prod']}:5000", "go-httpbin:crashing")
         assert machine.run("tools/ci", "deploy", "prod", IMAGE=crashing, **job)[0] != 0

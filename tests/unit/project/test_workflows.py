@@ -7,11 +7,13 @@ import http.server
 import json
 import pathlib
 import re
+import runpy
 import shutil
 import subprocess
 import threading
 
 import pytest
+import yaml
 from plays import REPOSITORY, write_files
 from projects import Machine
 
@@ -20,11 +22,25 @@ WORKFLOWS = sorted([*FILES.glob("workflows/*.yml"), *REPOSITORY.glob(".github/wo
 DIGEST = "sha256:" + "a" * 64
 RECORD = """#!/bin/sh
 echo "${0##*/} $*" >> "$HOME/calls"
+[ "$1" != inspect ] || echo "sha256:$(echo "$5" | sha256sum | cut -c 1-64)"
+[ "$3" != --digestfile ] || echo "sha256:$(echo "$6" | sha256sum | cut -c 1-64)" > "$4"
 [ "${0##*/}" = ansible-playbook ] || exit 0
+case $KUBECONFIG in "$HOME"/*) cp -p "$KUBECONFIG" "$HOME/kubeconfig" ;; esac
 cat "$ANSIBLE_PRIVATE_KEY_FILE" "$PLATFORM_VAULT_PASSWORD_FILE" > "$HOME/secrets"
 echo "$ANSIBLE_PRIVATE_KEY_FILE" > "$HOME/key-file"
 exit "${CODE:-0}"
 """
+EXAMPLE = REPOSITORY / "tools/ci"
+LINTERS = [
+    # GitHub has had the key since May 2026. actionlint 1.7.12 lacks it: rhysd/actionlint#657.
+    ["actionlint", "-ignore", 'unexpected key "queue" for "concurrency"', *WORKFLOWS],
+    ["zizmor", "--offline", "--strict-collection", *WORKFLOWS],
+    ["shellcheck", "--external-sources", f"--source-path={REPOSITORY}", FILES / "ci", EXAMPLE],
+]
+
+
+def jobs_of(name: str) -> dict:
+    return yaml.safe_load((FILES / f"workflows/{name}.yml").read_text())["jobs"]
 
 
 @pytest.mark.parametrize("path", WORKFLOWS, ids=lambda path: path.name)
@@ -35,7 +51,7 @@ def test_actions_are_pinned_and_permissions_are_stated(path: pathlib.Path) -> No
 
 
 @pytest.mark.servers
-@pytest.mark.parametrize("command", [["actionlint", *WORKFLOWS], ["zizmor", "--offline", *WORKFLOWS], ["shellcheck", FILES / "ci"]], ids=lambda words: words[0])
+@pytest.mark.parametrize("command", LINTERS, ids=lambda words: words[0])
 def test_the_linters_pass(command: list[str]) -> None:
     if not shutil.which(command[0]):
         pytest.skip(f"needs the program {command[0]}")
@@ -91,3 +107,67 @@ def test_a_notification_is_plain_text(machine: Machine) -> None:
         threading.Thread(target=server.handle_request, daemon=True).start()
         machine.succeed("bash", FILES / "ci", "notify", WEBHOOK_URL=f"http://127.0.0.1:{server.server_port}/", TEXT='"a" <!channel>', no_proxy="*")
     assert bodies == [{"text": '"a" &lt;!channel&gt;'}]
+
+
+def test_a_job_that_waits_for_an_environment_is_not_cancelled_by_the_next() -> None:
+    """GitHub's changelog of 2026-05-07: without `queue: max`, a group keeps only the newest job that waits."""
+    for job in (jobs_of("deploy")["staging"], jobs_of("deploy")["prod"], jobs_of("rollback")["rollback"]):
+        assert job["concurrency"] == {"group": f"platform-{job['environment']}", "queue": "max"}
+
+
+def test_every_playbook_gets_the_kubeconfig_as_a_private_file(machine: Machine) -> None:
+    for job in {**jobs_of("deploy"), **jobs_of("rollback"), **jobs_of("schedule")}.values():
+        for step in job["steps"]:
+            assert ("SSH_KEY" in step.get("env", ())) == ("KUBECONFIG_CONTENT" in step.get("env", ())), step
+    content, seen = "users:\n- user: {token: Zq7$x}", machine.home / "kubeconfig"
+    shown = machine.succeed("bash", FILES / "ci", "undo", "prod", KUBECONFIG_CONTENT=content, TMPDIR=str(machine.home))
+    assert (seen.read_text(), seen.stat().st_mode & 0o777) == (content + "\n", 0o600)
+    assert "Zq7" not in shown + (machine.home / "calls").read_text() and not list(machine.home.glob("tmp.*"))
+    write_files(machine.home, {"own": "of the runner"})
+    machine.succeed("bash", FILES / "ci", "undo", "prod", KUBECONFIG_CONTENT="", KUBECONFIG=f"{machine.home}/own")
+    assert seen.read_text() == "of the runner"
+
+
+@pytest.mark.servers
+def test_packages_are_installed_with_the_python_of_the_runner(machine: Machine) -> None:
+    assert not any("setup-python" in path.read_text() for path in FILES.glob("workflows/*"))
+    write_files(machine.home, {f"bin/{name}": RECORD for name in ("sudo", "ansible-galaxy")})
+    write_files(machine.project, {"tools/requirements.txt": "pip"})
+    runner = {"GITHUB_PATH": f"{machine.home}/path", "RUNNER_TEMP": str(machine.home), "PIP_NO_INDEX": "1"}
+    assert f"pip in {machine.home}/venv/" in machine.succeed("bash", FILES / "ci", "install", **runner)
+    assert (machine.home / "path").read_text() == f"{machine.home}/venv/bin\n"
+
+
+def test_the_example_has_the_workflows_of_a_project() -> None:
+    for path, text in runpy.run_path(str(REPOSITORY / "tools/example_workflows.py"))["workflows"]().items():
+        assert path.read_text() == text, "run tools/example_workflows.py"
+
+
+@pytest.mark.parametrize("environment", ["staging", "prod"])
+def test_the_example_deploys_its_three_images_by_digest(machine: Machine, environment: str) -> None:
+    inventory = f"inventories/{environment}"
+    shutil.copytree(REPOSITORY / inventory, machine.project / inventory, dirs_exist_ok=True)
+    write_files(machine.home, {"bin/docker": RECORD, "bin/git": RECORD})
+    machine.environment["IMAGE_NAME"] = "ghcr.io/Team/platform"
+    file, calls = machine.project / inventory / "group_vars/all/images.yml", machine.home / "calls"
+    before = file.read_text()
+
+    def pinned() -> list[str]:
+        values = yaml.safe_load(file.read_text())
+        changed = [each for each in values["registry_images"] if each not in yaml.safe_load(before)["registry_images"]]
+        for each in changed:
+            end = f"/{each['name']}@{each['digest']}"
+            assert values["platform_images"][each["name"]].endswith(f":5000{end}") and each["source"].endswith(end)
+        return [each["source"].removeprefix("docker://") for each in changed]
+
+    (built,) = machine.succeed(EXAMPLE, "build").splitlines()
+    assert "platform/api:candidate --file apps/api/Dockerfile apps\n" in calls.read_text()
+    code, shown = machine.run(EXAMPLE, "deploy", environment, IMAGE=built.split()[0])
+    assert code == 2 and "for each of: api pipeline frontend" in shown and file.read_text() == before
+    assert machine.run(EXAMPLE, "deploy", environment, IMAGE=built, CODE="4")[0] == 4
+    machine.succeed(EXAMPLE, "deploy", environment, IMAGE=built)
+    assert pinned() == built.split() and calls.read_text().count(f":{environment}\n") == 3
+    for command, playbook in (("certificates", "certificates"), ("pipeline", "run_pipeline")):
+        machine.succeed(EXAMPLE, command, environment)
+        assert calls.read_text().endswith(f"playbooks/{playbook}.yml --inventory {inventory}\n")
+    assert pinned() == machine.succeed(EXAMPLE, "current", environment).split() != built.split()

@@ -1,11 +1,15 @@
 ---
-# Build and test, deploy to staging, wait for approval, and deploy the same digest to production.
-# Give the GitHub environment `approval` required reviewers. Without them nothing waits.
+# A push builds, tests and deploys to staging. A manual run for prod deploys the same digest to production.
+# If the environment `approval` has required reviewers, set the repository's variable REVIEWERS to true:
+# a push then goes on to production after their approval.
+# tools/ci_decide.py finds other runs by the names of this file, of the two jobs that deploy, and of their step Deploy.
 name: Deploy
 "on":
   push:
     branches: [main]
   workflow_dispatch:
+    inputs:
+      environment: {description: Environment, type: choice, options: [staging, prod], default: staging}
 permissions: {}
 concurrency: deploy-${{ github.sha }}
 
@@ -14,32 +18,44 @@ jobs:
     name: Build and test
     runs-on: ubuntu-24.04 # has the hosts' architecture
     permissions:
+      actions: read # reads the other runs
       contents: read
       packages: write # pushes the image
     outputs:
       image: ${{ steps.build.outputs.image }}
-      staging: ${{ steps.inventories.outputs.staging }}
-      prod: ${{ steps.inventories.outputs.prod }}
+      staging: ${{ steps.plan.outputs.staging }}
+      prod: ${{ steps.plan.outputs.prod }}
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
-      - name: Find the inventories
-        id: inventories
-        run: |
-          for name in staging prod; do
-            [ ! -f "inventories/$name/hosts.yml" ] || echo "$name=true" >> "$GITHUB_OUTPUT"
-          done
-      - name: Build, test and push the image
+      - name: Choose the environments
+        id: plan
+        run: python3 tools/ci_decide.py plan
+        env:
+          TARGET: ${{ inputs.environment }}
+          REVIEWERS: ${{ vars.REVIEWERS }}
+      - name: Build, test and push the image, or take that of staging
         id: build
         if: hashFiles('Dockerfile') != ''
         run: |
-          image=$(tools/ci build)
+          if [ "$PROMOTE" = true ]; then
+            image=$(tools/ci current staging)
+          else
+            image=$(tools/ci build)
+          fi
           echo "image=$image" >> "$GITHUB_OUTPUT"
         env:
+          PROMOTE: ${{ steps.plan.outputs.promote }}
           IMAGE_NAME: ghcr.io/${{ github.repository }}
           REGISTRY_USER: ${{ github.actor }}
           REGISTRY_TOKEN: ${{ github.token }}
+      # After the digest is read, so that it cannot be that of a deployment in between.
+      - name: Check that staging runs this commit
+        if: steps.plan.outputs.promote == 'true'
+        run: python3 tools/ci_decide.py staged
+        env:
+          GITHUB_TOKEN: ${{ github.token }}
       - name: Notify
         if: failure()
         run: tools/ci notify
@@ -53,8 +69,11 @@ jobs:
     if: needs.build.outputs.staging == 'true'
     runs-on: ${{ vars.PLATFORM_RUNNER || 'ubuntu-24.04' }}
     environment: staging
-    concurrency: platform-staging
+    concurrency:
+      group: platform-staging
+      queue: max # by default, a new job cancels the one that waits
     permissions:
+      actions: read # reads the other runs
       contents: read
       packages: write # moves the environment's tag
     env:
@@ -63,11 +82,12 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
-      - uses: actions/setup-python@a309ff8b426b58ec0e2a45f0f869d46889d02405 # v6.2.0
-        with:
-          python-version: "3.12"
       - name: Install the controller's packages
         run: tools/ci install
+      - name: Refuse to undo a newer deployment or a rollback
+        run: python3 tools/ci_decide.py newest staging
+        env:
+          GITHUB_TOKEN: ${{ github.token }}
       - name: Deploy
         id: deploy
         run: tools/ci deploy staging
@@ -78,6 +98,7 @@ jobs:
           SSH_KEY: ${{ secrets.SSH_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
           SOPS_AGE_KEY: ${{ secrets.SOPS_AGE_KEY }}
+          KUBECONFIG_CONTENT: ${{ secrets.KUBECONFIG_CONTENT }}
       - name: Roll back what a failure has left
         if: failure() && steps.deploy.outcome == 'failure'
         run: tools/ci undo staging
@@ -85,6 +106,7 @@ jobs:
           SSH_KEY: ${{ secrets.SSH_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
           SOPS_AGE_KEY: ${{ secrets.SOPS_AGE_KEY }}
+          KUBECONFIG_CONTENT: ${{ secrets.KUBECONFIG_CONTENT }}
       - name: Notify
         if: always()
         run: tools/ci notify
@@ -100,9 +122,18 @@ jobs:
       && (needs.staging.result == 'success' || needs.build.outputs.staging != 'true')
     runs-on: ubuntu-24.04
     environment: approval
+    permissions:
+      actions: read # reads the approvals
+      contents: read
     steps:
-      - name: Record the approval
-        run: echo "Approved for production"
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - name: Check the approval
+        run: python3 tools/ci_decide.py approved
+        env:
+          GITHUB_TOKEN: ${{ github.token }}
+          REVIEWERS: ${{ vars.REVIEWERS }}
 
   prod:
     name: Promote to production
@@ -110,8 +141,11 @@ jobs:
     if: "!cancelled() && needs.approval.result == 'success'"
     runs-on: ${{ vars.PLATFORM_RUNNER || 'ubuntu-24.04' }}
     environment: prod
-    concurrency: platform-prod
+    concurrency:
+      group: platform-prod
+      queue: max # by default, a new job cancels the one that waits
     permissions:
+      actions: read # reads the other runs
       contents: read
       packages: write # moves the environment's tag
     env:
@@ -120,11 +154,12 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
-      - uses: actions/setup-python@a309ff8b426b58ec0e2a45f0f869d46889d02405 # v6.2.0
-        with:
-          python-version: "3.12"
       - name: Install the controller's packages
         run: tools/ci install
+      - name: Refuse to undo a newer deployment or a rollback
+        run: python3 tools/ci_decide.py newest prod
+        env:
+          GITHUB_TOKEN: ${{ github.token }}
       - name: Deploy
         id: deploy
         run: tools/ci deploy prod
@@ -135,6 +170,7 @@ jobs:
           SSH_KEY: ${{ secrets.SSH_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
           SOPS_AGE_KEY: ${{ secrets.SOPS_AGE_KEY }}
+          KUBECONFIG_CONTENT: ${{ secrets.KUBECONFIG_CONTENT }}
       - name: Roll back what a failure has left
         if: failure() && steps.deploy.outcome == 'failure'
         run: tools/ci undo prod
@@ -142,6 +178,7 @@ jobs:
           SSH_KEY: ${{ secrets.SSH_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
           SOPS_AGE_KEY: ${{ secrets.SOPS_AGE_KEY }}
+          KUBECONFIG_CONTENT: ${{ secrets.KUBECONFIG_CONTENT }}
       - name: Notify
         if: always()
         run: tools/ci notify

@@ -1,6 +1,7 @@
 ---
 # Rolls back to the last known good release. Revert the commit too, or the next deployment brings the newer release again.
 name: Roll back
+run-name: Roll back ${{ inputs.environment }} # deployments find rollbacks by this title and the name of this file
 "on":
   workflow_dispatch:
     inputs:
@@ -13,7 +14,9 @@ jobs:
     name: Roll back
     runs-on: ${{ vars.PLATFORM_RUNNER || 'ubuntu-24.04' }}
     environment: ${{ inputs.environment }}
-    concurrency: platform-${{ inputs.environment }}
+    concurrency:
+      group: platform-${{ inputs.environment }}
+      queue: max # by default, a new job cancels the one that waits
     permissions:
       contents: read
     env:
@@ -22,9 +25,6 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
-      - uses: actions/setup-python@a309ff8b426b58ec0e2a45f0f869d46889d02405 # v6.2.0
-        with:
-          python-version: "3.12"
       - name: Install the controller's packages
         run: tools/ci install
       - name: Roll back
@@ -35,6 +35,7 @@ jobs:
           SSH_KEY: ${{ secrets.SSH_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
           SOPS_AGE_KEY: ${{ secrets.SOPS_AGE_KEY }}
+          KUBECONFIG_CONTENT: ${{ secrets.KUBECONFIG_CONTENT }}
       - name: Notify
         if: always()
         run: tools/ci notify

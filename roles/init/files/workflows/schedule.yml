@@ -25,9 +25,6 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
-      - uses: actions/setup-python@a309ff8b426b58ec0e2a45f0f869d46889d02405 # v6.2.0
-        with:
-          python-version: "3.12"
       - name: Install the controller's packages
         run: tools/ci install
       - name: Run the data pipeline
@@ -38,6 +35,7 @@ jobs:
           SSH_KEY: ${{ secrets.SSH_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
           SOPS_AGE_KEY: ${{ secrets.SOPS_AGE_KEY }}
+          KUBECONFIG_CONTENT: ${{ secrets.KUBECONFIG_CONTENT }}
       - name: Renew the certificates that are due
         if: "!cancelled()"
         run: tools/ci certificates "$ENVIRONMENT"
@@ -46,6 +44,7 @@ jobs:
           SSH_KEY: ${{ secrets.SSH_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
           SOPS_AGE_KEY: ${{ secrets.SOPS_AGE_KEY }}
+          KUBECONFIG_CONTENT: ${{ secrets.KUBECONFIG_CONTENT }}
       # The runner needs the scanners: see docs/guides/scan-images.md of the collection.
       - name: Scan the images that run
         if: "!cancelled() && vars.SCAN_IMAGES == 'true'"
@@ -56,6 +55,7 @@ jobs:
           SSH_KEY: ${{ secrets.SSH_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
           SOPS_AGE_KEY: ${{ secrets.SOPS_AGE_KEY }}
+          KUBECONFIG_CONTENT: ${{ secrets.KUBECONFIG_CONTENT }}
       - name: Notify
         if: failure()
         run: tools/ci notify
