@@ -64,7 +64,7 @@ push: setup ## Copy a local image into the lab's registry: IMAGE=NAME:TAG
 demo: converge pipeline show ## From a fresh machine to a running platform on nine hosts
 	@$(call heading,Done)
 
-demo-kubernetes: host-image images ## Run an application on a real Kubernetes cluster, on four hosts of their own
+demo-kubernetes: host-image images ## Run an application on a real Kubernetes cluster, on five hosts of their own
 	@$(call heading,Kubernetes)
 	@$(env); python tests/e2e/kubernetes_lab.py
 
