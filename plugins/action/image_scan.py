@@ -85,6 +85,8 @@ class ActionModule(ActionBase):
             tools = programs.Programs(pathlib.Path(folder), access, args["architecture"])
             scanner = Scanner(tools, policy, args["signatures"], listed, reports, database, args["database_days"], args["update_database"])
             found = [scanner.check(image) for image in due]
+        for failure in filter(None, scanner.updates.values()):
+            self._display.warning(failure)
         return {**result, "changed": False, "images": found, "problems": [f"{each['image']}: {problem}" for each in found for problem in each["problems"]]}
 
     def _wanted(self, variables: dict[str, t.Any], tier: str) -> list[str]:

@@ -75,13 +75,24 @@ def matches(repository: str, pattern: str) -> bool:
     return fnmatch.fnmatchcase(repository, pattern)
 
 
+def is_identified(package: Values) -> bool:
+    """OSV-Scanner 2.3 and later also list the packages that they cannot look up."""
+    complete = all(package.get(key) for key in ("ecosystem", "name", "version"))
+    return complete and (package["ecosystem"], package["name"]) != ("Maven", "unknown")
+
+
 def packages_in(report: Values) -> list[Values]:
-    return [package for source in report.get("results") or () for package in source["packages"]]
+    listed = [entry for source in report.get("results") or () for entry in source["packages"]]
+    return [entry for entry in listed if is_identified(entry["package"])]
 
 
-def ecosystems_in(report: Values) -> list[str]:
-    """Each has a database of its own. Debian:13 is in that of Debian."""
-    return sorted({str(package["package"].get("ecosystem") or "unknown").partition(":")[0] for package in packages_in(report)})
+def ecosystems_in(report: Values) -> dict[str, set[str]]:
+    """With the names of their packages. Each has a database of its own. Debian:13 is in that of Debian."""
+    found: dict[str, set[str]] = {}
+    for entry in packages_in(report):
+        package = entry["package"]
+        found.setdefault(package["ecosystem"].partition(":")[0], set()).add(package["name"])
+    return dict(sorted(found.items()))
 
 
 def fixes_of(advisories: t.Iterable[Values], package: Values) -> tuple[str, ...]:

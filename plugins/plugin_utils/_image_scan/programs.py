@@ -12,32 +12,28 @@ import hashlib
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
-import time
 import typing as t
-import zipfile
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError
 
 TIMEOUT = 1800
-# OSV-Scanner's exit codes.
-SCANNED, NOTHING_FOUND = (0, 1), 128
+# OSV-Scanner's exit codes. 127 follows any logged error, but 1 (vulnerabilities) hides it, so neither tells much.
+SCANNED, NOTHING_FOUND = (0, 1, 127), 128
+# 2.5.0 reads only the second (google/osv-scanner#2983).
+CACHE_VARIABLES = ("OSV_SCANNER_LOCAL_DB_CACHE_DIRECTORY", "OSV_SCALIBR_LOCAL_DB_CACHE_DIRECTORY")
 
 
 def missing(signatures: bool) -> list[str]:
     return [name for name in ("skopeo", "syft", "osv-scanner", *(["cosign"] if signatures else [])) if not shutil.which(name)]
 
 
-def database_age(database: pathlib.Path, ecosystem: str) -> float | None:
-    """Days since it was fetched. OSV-Scanner itself reports packages as clean where their database is missing or damaged."""
-    file = database / "osv-scanner" / ecosystem / "all.zip"
-    try:
-        with zipfile.ZipFile(file) as archive:
-            return (time.time() - file.stat().st_mtime) / 86400 if archive.namelist() else None
-    except (OSError, zipfile.BadZipFile):
-        return None
+def failure_of(done: subprocess.CompletedProcess[bytes]) -> ImageError:
+    last = done.stderr.decode(errors="replace").strip().rpartition("\n")[2].rpartition("level=fatal msg=")[2].strip('"')
+    return ImageError(f"{done.args[0]}: {last[-400:]}")
 
 
 class Programs:
@@ -62,8 +58,7 @@ class Programs:
         except (OSError, subprocess.TimeoutExpired) as error:
             raise ImageError(f"{words[0]} did not run to its end ({type(error).__name__})") from None
         if done.returncode not in accepted:
-            last = done.stderr.decode(errors="replace").strip().rpartition("\n")[2].rpartition("level=fatal msg=")[2].strip('"')
-            raise ImageError(f"{words[0]}: {last[-400:]}")
+            raise failure_of(done)
         return done
 
     def is_own(self, reference: str) -> bool:
@@ -93,23 +88,46 @@ class Programs:
         words = ["syft", "scan", f"docker-archive:{self.archive}", f"--source-name={name}", f"--source-version={digest}", "--output=cyclonedx-json"]
         write_whole(file, self.run(*words, environment={"SYFT_CHECK_FOR_APP_UPDATE": "false"}).stdout)
 
-    def scan(self, database: pathlib.Path, update: bool) -> dict[str, t.Any]:
-        """No name of a package leaves the controller: whole databases are fetched."""
-        options = ["--offline", *(["--download-offline-databases"] if update else []), "--all-packages", "--all-vulns", "--config=empty.toml", "--format=json"]
+    def scan(self, database: pathlib.Path, ecosystems: t.Collection[str] = ()) -> dict[str, t.Any]:
+        """The report, made without the network. ``database`` is temporary, and has a file for each of ``ecosystems``.
+
+        The scanner reports packages as clean if it has not read their database. Only its log tells.
+        """
+        (database / "osv-scanner").mkdir(exist_ok=True)
+        # The directory's name since 2.5.0.
+        if not (database / "osv-scalibr").exists():
+            (database / "osv-scalibr").symlink_to("osv-scanner")
+        options = ["--offline", "--all-packages", "--all-vulns", "--config=empty.toml", "--format=json"]
         words = ["osv-scanner", "scan", "image", "--archive", *options, str(self.archive)]
-        done = self.run(*words, accepted=(*SCANNED, NOTHING_FOUND), environment={"OSV_SCANNER_LOCAL_DB_CACHE_DIRECTORY": str(database)})
+        environment = dict.fromkeys(CACHE_VARIABLES, str(database))
+        done = self.run(*words, accepted=(*SCANNED, NOTHING_FOUND), environment=environment)
         try:
-            return {} if done.returncode == NOTHING_FOUND else dict(json.loads(done.stdout))
+            report = {} if done.returncode == NOTHING_FOUND else dict(json.loads(done.stdout))
         except ValueError:
-            raise ImageError("osv-scanner has written no report") from None
+            raise failure_of(done) from None
+        log = done.stderr.decode(errors="replace")
+        unread = {name for name in ecosystems if f"Loaded {name} local db from {database}" not in log}
+        unread.update(re.findall(r"could not load db for (.+?) ecosystem", log))
+        if ecosystems and unread:
+            raise ImageError(f"osv-scanner has not read the database for {', '.join(sorted(unread))}")
+        return report
 
     def verify(self, reference: str, key: str) -> None:
         """The key alone decides. No public transparency log is asked, since a private image is in none."""
         (self.folder / "key.pub").write_text(key, encoding="utf-8")
         (self.folder / "root.json").write_text('{"mediaType": "application/vnd.dev.sigstore.trustedroot+json;version=0.1"}', encoding="utf-8")
         trust = ["--registry-cacert=trust/ca.crt"] if self.is_own(reference) else []
-        words = ["cosign", "verify", "--key=key.pub", "--private-infrastructure", "--trusted-root=root.json", *trust, self.access.reachable(reference)]
-        self.run(*words, environment={"DOCKER_CONFIG": str(self.folder), **self.direct(reference)})
+        options = ["--key=key.pub", "--insecure-ignore-tlog", "--trusted-root=root.json", *trust]
+        words = ["cosign", "verify", *options, self.access.reachable(reference)]
+        environment = {"DOCKER_CONFIG": str(self.folder), **self.direct(reference)}
+        try:
+            self.run(*words, environment=environment)
+        except ImageError as error:
+            # cosign 3 ignores signatures in the format of cosign 2 if the image has any bundle, whoever made it.
+            try:
+                self.run(*words, "--new-bundle-format=false", environment=environment)
+            except ImageError:
+                raise error from None
 
 
 def write_whole(file: pathlib.Path, content: bytes) -> None:

@@ -15,12 +15,14 @@ import json
 import os
 import pathlib
 import re
+import tempfile
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError, image_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import Image, source_for
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan import databases
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan.policy import Policy, Values, ecosystems_in, evaluate, matches
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan.programs import Programs, database_age, write_whole
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan.programs import Programs, write_whole
 
 
 def repository_of(image: Image) -> str:
@@ -54,7 +56,7 @@ def first_that_works(attempts: t.Iterable[t.Callable[[], None]]) -> list[str]:
 
 @dataclasses.dataclass
 class Scanner:
-    """``listed`` is registry_images."""
+    """``listed`` is registry_images. ``updates`` has each ecosystem whose update was tried, with what went wrong."""
 
     programs: Programs
     policy: Policy
@@ -64,6 +66,7 @@ class Scanner:
     database: pathlib.Path
     database_days: int
     update: bool
+    updates: dict[str, str] = dataclasses.field(default_factory=dict)
 
     def check(self, image: Image) -> dict[str, t.Any]:
         """The image has a digest. What cannot be checked is a problem."""
@@ -83,10 +86,22 @@ class Scanner:
             raise ImageError("; ".join(errors))
         if not sbom.exists():
             self.programs.write_sbom(sbom, repository_of(image), str(image.digest))
-        report = self.programs.scan(self.database, self.update)
-        ages = {ecosystem: database_age(self.database, ecosystem) for ecosystem in ecosystems_in(report)}
+        with tempfile.TemporaryDirectory(dir=self.programs.folder) as folder:
+            selection = pathlib.Path(folder).resolve()
+            # The first scan has no advisories, and only lists the packages.
+            ecosystems = ecosystems_in(self.programs.scan(selection))
+            ages = {name: self.select(name, packages, selection) for name, packages in ecosystems.items()}
+            report = self.programs.scan(selection, ecosystems)
         today = datetime.datetime.now(datetime.UTC).date()
         return {"sbom": str(sbom), **evaluate(repository_of(image), report, ages, self.database_days, self.policy, today)}
+
+    def select(self, ecosystem: str, packages: set[str], selection: pathlib.Path) -> float | None:
+        """Write the advisories about the packages to ``selection``. Returns their database's age, if it is readable."""
+        if self.update and ecosystem not in self.updates:
+            self.updates[ecosystem] = databases.update(self.database, ecosystem)
+        source, target = databases.file_of(self.database, ecosystem), databases.file_of(selection, ecosystem)
+        readable = databases.write_selection(source, target, packages)
+        return databases.database_age(self.database, ecosystem) if readable else None
 
     def unsigned(self, repository: str, sources: t.Sequence[str]) -> list[str]:
         """One of the keys for the repository is enough, so that a key can be replaced. A copy into the platform's registry has no signature."""

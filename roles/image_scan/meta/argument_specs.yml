@@ -83,11 +83,11 @@ argument_specs:
       image_scan_database_days:
         type: int
         default: 7
-        description: An image is refused if a database for its packages was written more than this many days ago.
+        description: An image is refused if a database for its packages was last fetched or found unchanged more than this many days ago.
       image_scan_update_database:
         type: bool
         default: true
-        description: Whether OSV-Scanner fetches the databases. Set V(false) on a controller without internet, and copy them there.
+        description: Whether the databases are fetched. Set V(false) on a controller without internet, and copy them there.
       image_scan_alert_hours:
         type: int
         default: 26

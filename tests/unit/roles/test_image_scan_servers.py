@@ -33,12 +33,16 @@ IMAGES = {
     "unsigned": advisories.packages("2.0-2"),
     "foreign": advisories.packages("2.0-3"),
     "legacy": advisories.packages("2.0-4"),
+    "mixed": advisories.packages("2.0-5"),
     "empty": advisories.packages(),
 }
 
 
 class Registry:
-    """It has IMAGES, with TLS and a login. `clean` and `legacy` are signed by the team's key, and `foreign` by another."""
+    """It has IMAGES, with TLS and a login. `clean` and `legacy` are signed by the team's key, and `foreign` by another.
+
+    `mixed` has the team's signature in the format of cosign 2, and another's in that of cosign 3.
+    """
 
     def __init__(self, home: pathlib.Path) -> None:
         self.home, self.port = home, ports.free_ports(1)[0]
@@ -68,8 +72,9 @@ class Registry:
             self.run("skopeo", "copy", *options, f"oci:{name}", f"docker://{self.address}/{name}:1")
         for key in ("team", "other"):
             self.run("cosign", "generate-key-pair", f"--output-key-prefix={key}")
-        for name, key in (("clean", "team"), ("legacy", "team"), ("foreign", "other")):
-            options = ["--use-signing-config=false", "--tlog-upload=false", f"--new-bundle-format={name != 'legacy'}", "--registry-cacert=ca.crt"]
+        legacy = [("legacy", "team"), ("mixed", "team")]
+        for name, key in (*legacy, ("clean", "team"), ("foreign", "other"), ("mixed", "other")):
+            options = ["--use-signing-config=false", "--tlog-upload=false", f"--new-bundle-format={(name, key) not in legacy}", "--registry-cacert=ca.crt"]
             self.run("cosign", "sign", "--yes", f"--key={key}.key", *options, self.pinned(name))
 
 
@@ -119,9 +124,8 @@ def install(home, image):
 
 
 def test_vulnerable_and_unsigned_images_are_refused_before_any_change(tmp_path, registry):
-    signatures = [
-        {"images": f"{registry.address}/{name}", "key": (registry.home / "team.pub").read_text()} for name in ("clean", "unsigned", "foreign", "legacy")
-    ]
+    signed, key = ("clean", "unsigned", "foreign", "legacy", "mixed"), (registry.home / "team.pub").read_text()
+    signatures = [{"images": f"{registry.address}/{name}", "key": key} for name in signed]
     code, shown = play(tmp_path, registry, "tier", [f"{registry.address}/vulnerable:1"], "-e", "tier=app0")
     assert (code, "TEST-1 / CVE-2099-0001 in example 1.0-1 (CVSS 9.8, fixed in 2.0)" in shown) == (2, True), shown
     assert "PLAY [Open the rollout]" not in shown and not (tmp_path / "root").exists()
@@ -130,6 +134,7 @@ def test_vulnerable_and_unsigned_images_are_refused_before_any_change(tmp_path, 
     assert {name: [problem.split(":")[0][:20] for problem in each["problems"]] for name, each in found.items()} == {
         "clean": [],
         "legacy": [],
+        "mixed": [],
         "vulnerable": ["TEST-4 in example-li", "TEST-1 / CVE-2099-00"],
         "unsigned": ["it has no valid sign"],
         "foreign": ["it has no valid sign"],

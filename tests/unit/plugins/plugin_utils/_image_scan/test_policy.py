@@ -11,8 +11,8 @@ import pytest
 from plays import REPOSITORY
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan.databases import database_age
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan.policy import Policy, evaluate, waivers_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan.programs import database_age
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan.scanner import sources_of
 
 TODAY = datetime.date(2027, 3, 31)
