@@ -44,6 +44,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images_fetch import (
     check_image_sources,
 )
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.mail import check_mail
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.minio import check_access_keys
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.names import check_names
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets, required_variables
@@ -176,6 +177,7 @@ class ActionModule(ActionBase):
         check_names(findings, hosts, is_time_zone)
         check_timeouts(findings, hosts)
         check_people(findings, hosts)
+        check_mail(findings, hosts)
         check_zones(findings, hosts)
         check_monitored_names(findings, {} if asked else hosts, catalog)
         check_clusters(findings, hosts, tiers)

@@ -130,6 +130,7 @@ CODES: dict[str, Code] = {
     "IMAGE_UNSEEN": Code(WARNING, False, "Another registry than the platform's does not tell whether it has an image."),
     "BACKUP_S3": Code(ERROR, False, "A repository for backups in S3 has no bucket or no keys."),
     "BACKUP_KEEP": Code(ERROR, False, "A period of `backup_keep` is negative."),
+    "MAIL_SETTINGS": Code(WARNING, False, "Some senders cannot use these settings of the mail server."),
     "BACKUP_SAME_HOST": Code(WARNING, False, "The only backup is on a host that also has the data."),
     "BACKUP_NO_ESCROW": Code(WARNING, False, "Nothing is in escrow, so that the password of the backups may be lost together with the platform."),
     "BACKUP_NO_AGE": Code(ERROR, False, "The controller has no `age`, so that nothing can be put into escrow."),

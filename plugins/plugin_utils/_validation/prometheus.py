@@ -19,6 +19,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.rota import moment_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.uptime import request_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.mail import check_mail
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
 
@@ -94,6 +95,7 @@ def problems(values: Values) -> t.Iterator[Problem]:
 
 
 def check_prometheus(findings: Findings, name: str, tier: Tier, members: t.Sequence[str], hosts: Hosts) -> None:
+    check_mail(findings, {host: hosts[host] for host in members}, has_alertmanager=True)
     for host in members:
         for problem in problems(hosts[host]):
             variable, value, accepted = problem.variable, problem.value, problem.accepted
