@@ -18,7 +18,7 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, image, maintenance, references, services, spec, tier
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, image, maintenance, references, services, spec, tier, traces
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import ApplicationError, Inventory, catalog_of, clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import cron
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses, ipv4
@@ -138,8 +138,7 @@ class Applications:
             config = image.resolve(app["image"], access, run_directory(), self.dry_run_source(app["image"], access))
         except image.ImageError as error:
             raise AnsibleError(f"platform_apps.{name}.image ({app['image']!r}) cannot be had: {error}. Accepted is an image in a registry.") from None
-        traced = {variable: text for variable, text in value("__platform_otel", {}).items() if variable not in app["secrets"]}
-        app = {**app, "env": {**traced, **app["env"]}}
+        app = {**app, "env": traces.environment(value("__platform_otel", {}), app["env"], app["secrets"])}
         needs_proxy = app["kind"] == "web" or services.proxied(app, self.providers)
         member = compose.Member(
             app,

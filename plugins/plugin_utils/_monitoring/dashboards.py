@@ -19,6 +19,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sou
 
 Json = dict[str, t.Any]
 SOURCE = {"type": "prometheus", "uid": "${source}"}
+# Without `current`, Grafana takes the first Prometheus by name, even if another is its default.
+CURRENT = {"text": "Platform", "value": "platform"}
+VARIABLE = {"name": "source", "label": "Prometheus", "type": "datasource", "query": "prometheus", "current": CURRENT}
 # `needs` names a switch or a tier. `empty` says why a healthy platform may have no data for the panel.
 PANEL_KEYS = {"title", "query", "legend", "unit", "type", "needs", "empty"}
 # Columns of 24, and rows.
@@ -86,8 +89,8 @@ def dashboard_of(name: str, definition: Json) -> Json:
         "editable": False,
         "refresh": "1m",
         "time": {"from": "now-6h", "to": "now"},
-        "links": [{"type": "dashboards", "title": "Platform", "tags": ["platform"], "asDropdown": True, "keepTime": True}],
-        "templating": {"list": [{"name": "source", "label": "Prometheus", "type": "datasource", "query": "prometheus"}]},
+        "links": [{"type": "dashboards", "title": "Platform", "tags": ["platform"], "asDropdown": True, "keepTime": True, "includeVars": True}],
+        "templating": {"list": [VARIABLE]},
         "annotations": {"list": [rollouts]},
         "panels": [panel_of(number, panel) for number, panel in enumerate(definition["panels"])],
     }

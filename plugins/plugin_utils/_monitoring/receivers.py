@@ -20,6 +20,14 @@ TEXT = "{{ range .Alerts }}{{ .Labels.severity }}: {{ .Annotations.summary }}\n{
 ACKNOWLEDGE = '{{ if eq .Status "firing" }}Acknowledge: {{ .ExternalURL }}/\n{{ end }}'
 # ntfy refuses a message of more than 4096 bytes.
 NTFY_ALERTS = 8
+NTFY_SUMMARY = (
+    "{{ $bytes := 320 }}{{ if eq (len $.alerts) 1 }}{{ $bytes = 3500 }}{{ end }}"
+    "{{ with .Annotations.summary }}"
+    "{{ if gt (len .) $bytes }}{{ slice . 0 $bytes }}...{{ else }}{{ . }}{{ end }}"
+    "{{ end }}"
+)
+NTFY_OMITTED = "{{ with .TruncatedAlerts }}and {{ . }} more\n{{ end }}"
+NTFY_TEXT = TEXT.replace("{{ .Annotations.summary }}", NTFY_SUMMARY) + NTFY_OMITTED
 
 
 def for_chat(template: str) -> str:
@@ -41,7 +49,7 @@ def receiver(name: str, given: Values, urgent: bool, prefix: str = "", footer: s
     if given.get("chat"):
         found["slack_configs"].append({"api_url": given["chat"], "title": for_chat(title), "fallback": for_chat(title), "text": for_chat(text)})
     if given.get("ntfy"):
-        query = urllib.parse.urlencode({"template": "yes", "title": for_ntfy(title), "message": for_ntfy(text), "priority": 5 if urgent else 3})
+        query = urllib.parse.urlencode({"template": "yes", "title": for_ntfy(title), "message": for_ntfy(NTFY_TEXT + footer), "priority": 5 if urgent else 3})
         login = {"http_config": {"authorization": {"credentials": given["ntfy_token"]}}} if given.get("ntfy_token") else {}
         found["webhook_configs"].append({"url": f"{given['ntfy']}{'&' if '?' in given['ntfy'] else '?'}{query}", "max_alerts": NTFY_ALERTS, **login})
     if given.get("webhook"):

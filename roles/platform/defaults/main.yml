@@ -135,7 +135,8 @@ __platform_otel_all:
   OTEL_METRICS_EXPORTER: none
   OTEL_LOGS_EXPORTER: none
   OTEL_EXPORTER_OTLP_PROTOCOL: http/protobuf
-  OTEL_EXPORTER_OTLP_ENDPOINT: "{{ platform_traces_endpoint }}"
+  # Exporters append /v1/traces.
+  OTEL_EXPORTER_OTLP_ENDPOINT: "{{ platform_traces_endpoint | default('', true) | regex_replace('/v1/traces/?$', '') }}"
 platform_restart: ""
 platform_scrape_seconds: 5
 platform_health_check_factor: 1

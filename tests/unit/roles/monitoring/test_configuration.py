@@ -90,6 +90,23 @@ def test_an_applications_own_variables_win(tmp_path, monkeypatch, on, expected):
     assert given == {"OTEL_PROPAGATORS": "b3", **expected}
 
 
+@pytest.mark.parametrize("path", ["", "/v1/traces", "/v1/traces/"])
+def test_the_path_that_exporters_append_is_not_doubled(path):
+    compose = render("api", "compose.yml", platform_traces=True, platform_traces_endpoint=f"https://a.test/otlp{path}")
+    given = yaml.safe_load(compose)["services"]["api"]["environment"]
+    assert given["OTEL_EXPORTER_OTLP_ENDPOINT"] == "https://a.test/otlp"
+
+
+@pytest.mark.parametrize(("key", "name"), [("env", "ENDPOINT"), ("secrets", "TRACES_ENDPOINT")])
+def test_an_application_with_its_own_endpoint_exports_traces(tmp_path, monkeypatch, key, name):
+    monkeypatch.setattr(apps.image, "resolve", lambda image, *_access: apps.image.ImageConfig(image, command=["run"]))
+    shop = {"image": "shop:1", "hosts": "web", key: {f"OTEL_EXPORTER_OTLP_{name}": "https://a.test"}}
+    site = Site(tmp_path, {"web": ["app1"]}, platform_traces=True, platform_apps={"shop": shop})
+    text = "{{ lookup('novacorrente.platform.app', 'shop', part='release').files['release/compose.yml'] }}"
+    given = yaml.safe_load(site.value("app", text, "app1"))["services"]["app"]["environment"]
+    assert given["OTEL_TRACES_EXPORTER"] == "otlp"
+
+
 @pytest.mark.parametrize(
     ("changes", "variable"),
     [
@@ -126,6 +143,15 @@ def test_dashboards_have_the_panels_that_the_platform_has_data_for(tmp_path):
     )
     assert [panel["targets"][0]["legendFormat"] for panel in board["panels"]] == ["{{member}}"] * 5
     assert len({(panel["gridPos"]["x"], panel["gridPos"]["y"]) for panel in board["panels"]}) == 5
+
+
+def test_a_dashboard_opens_with_the_provisioned_data_source_and_its_links_keep_the_choice():
+    given = {"prometheus_password": "password", "platform_ca_certificate": "certificate"}
+    provisioned = render("prometheus", "etc/grafana/provisioning/datasources/platform.yml", "grafana", **given)
+    (source,) = yaml.safe_load(provisioned)["datasources"]
+    board = dashboards.dashboard_of("hosts", {"title": "Hosts", "panels": []})
+    assert board["templating"]["list"][0]["current"] == {"text": source["name"], "value": source["uid"]}
+    assert board["links"][0]["includeVars"]
 
 
 def test_every_metric_of_our_own_in_a_panel_or_a_rule_has_a_source():

@@ -147,8 +147,8 @@ def test_each_channel_gets_its_severities_with_the_runbook(tmp_path, inbox):
     assert f"critical: R&amp;D &lt;!channel&gt;\nRunbook: {RUNBOOKS}/BackupLate.md\n" in [body["attachments"][0]["text"] for body in inbox.got("secret-chat")]
 
 
-@needs("ntfy")
-def test_ntfy_shows_a_page_as_text(tmp_path):
+@pytest.fixture
+def ntfy(tmp_path):
     (port,) = free_ports(1)
     people = [{"name": "ana", "ntfy": f"http://127.0.0.1:{port}/pages"}]
     with Site(tmp_path, {"prometheus": ["ops1"]}, platform_alert_routing=True, prometheus_oncall_people=people) as site:
@@ -156,8 +156,25 @@ def test_ntfy_shows_a_page_as_text(tmp_path):
         site.run("ntfy", ["ntfy", "serve", f"--config={tmp_path}/ntfy.yml"])
         until(lambda: web.fetch("127.0.0.1", port, "/v1/health"))
         alertmanagers(site, "ops1")
-        fire(site, "TierDown", summary='Não "{{ 1 }}".', tier="redis")
-        first, second = map(json.loads, until(lambda: len(lines := web.fetch("127.0.0.1", port, "/pages/json?poll=1").splitlines()) > 1 and lines[:2]))
+        yield site, lambda: list(map(json.loads, web.fetch("127.0.0.1", port, "/pages/json?poll=1").splitlines()))
+
+
+@needs("ntfy")
+def test_ntfy_takes_many_long_alerts_and_tells_how_many_are_left_out(ntfy):
+    site, messages = ntfy
+    labels = {"alertname": "DiskFull", "severity": "critical", "platform": "test"}
+    annotations = {"summary": "満" * 400, "runbook_url": f"{RUNBOOKS}/DiskFull.md"}
+    alerts = [{"labels": {**labels, "member": f"app{number}"}, "annotations": annotations} for number in range(1, 10)]
+    site.ask("ops1", 9093, "/api/v2/alerts", [{"labels": {**labels, "member": "app0"}}, *alerts])
+    text = until(lambda: [each["message"] for each in messages() if "and 2 more" in each["message"]])[0]
+    assert (text.count("Runbook: "), "Acknowledge: " in text, "<no value>" in text) == (7, True, False)
+
+
+@needs("ntfy")
+def test_ntfy_shows_a_page_as_text(ntfy):
+    site, messages = ntfy
+    fire(site, "TierDown", summary='Não "{{ 1 }}".', tier="redis")
+    first, second = until(lambda: len(found := messages()) > 1 and found[:2])
     assert (first["title"], first["priority"], second["title"]) == ("[test] firing: TierDown (redis)", 5, "Not acknowledged: [test] firing: TierDown (redis)")
     assert first["message"].strip() == f'critical: Não "{{{{ 1 }}}}".\nRunbook: {RUNBOOKS}/TierDown.md\nAcknowledge: {site.url("ops1", 9093)}/'
 

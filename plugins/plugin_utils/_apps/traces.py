@@ -1,0 +1,21 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An application's variables for OpenTelemetry. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+ENDPOINTS = ("OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT")
+
+
+def environment(shared: t.Mapping[str, str], env: t.Mapping[str, str], secrets: t.Container[str]) -> dict[str, str]:
+    """The application's own variables win. One that names an endpoint relies on the SDKs' default exporter."""
+    if shared and any(env.get(name) or name in secrets for name in ENDPOINTS):
+        shared = {**shared, "OTEL_TRACES_EXPORTER": "otlp"}
+    kept = {name: text for name, text in shared.items() if name not in secrets}
+    return {**kept, **env}
