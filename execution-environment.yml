@@ -43,3 +43,5 @@ additional_build_steps:
         echo "$sum  /tmp/age.tar.gz" | sha256sum --check --strict; \
         tar --extract --gzip --file=/tmp/age.tar.gz --directory=/usr/local/bin --strip-components=1 --no-same-owner age/age age/age-keygen; \
         rm /tmp/age.tar.gz
+    # A kubeconfig may call the login helper of a cloud (docs/awx.md). Add yours here. For EKS:
+    # - RUN $PYCMD -m pip install --no-cache-dir awscli

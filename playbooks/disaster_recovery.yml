@@ -13,8 +13,8 @@
 # - `restore_confirm` (required): the value of `platform_name`.
 # - `restore_tier`: the tiers to restore, separated by commas. `volumes` is one of them. Default: all, including those that still serve.
 # - `restore_to`: a time in UTC, such as `2026-12-17T14:30:00Z`. Default: `newest`.
-- name: Check the inventory
-  import_playbook: internal/inventory.yml
+- name: Check the options
+  import_playbook: internal/options.yml
 
 - name: Check what is asked for
   import_playbook: internal/recovery_check.yml

@@ -6,7 +6,7 @@
 #   ansible-playbook novacorrente.platform.init -e @answers.yml
 # It asks for the answers that `-e` does not give. `roles/init/README.md` lists all of them.
 - name: Write a project
-  hosts: localhost
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'controller') }}"
   connection: local
   gather_facts: false
   become: false

@@ -30,7 +30,7 @@
         that:
           - restore_plan.problems | length == 0
           - restore_confirm | default('') == platform_name
-          - restore_to | default('') | length > 0
+          - restore_to | default('', true) | string | length > 0
         fail_msg: >-
           Nothing was changed. {{ restore_plan.problems | join(' ') }} Say what to restore by -e restore_tier=..., to which second by
           -e restore_to=2026-12-17T14:30:00Z (UTC) or newest, and that its data may be replaced by -e restore_confirm={{ platform_name }}.
@@ -62,7 +62,7 @@
     - name: Restore beside the platform, compare, and put it into place
       ansible.builtin.command:
         argv: >-
-          {{ ['platform-backup', 'restore'] + restore_tiers + ['--into-place'] + (['--to', restore_to] if restore_to != 'newest' else [])
+          {{ ['platform-backup', 'restore'] + restore_tiers + ['--into-place'] + (['--to', restore_to | string] if restore_to != 'newest' else [])
              + (['--only', restore_only] if restore_only | default('') else [])
              + (['--accept-damage'] if restore_accept_damage | default(false, true) | bool else [])
              + ([] if restore_safety_copy | default(true) | bool else ['--no-safety-copy']) + (['--recovery'] if restore_recovers | default(false) else []) }}

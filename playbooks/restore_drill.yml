@@ -27,7 +27,7 @@
       ansible.builtin.command:
         argv: >-
           {{ ['systemd-run', '--quiet', '--collect', '--wait', '--pipe', '--unit=platform-backup-drill-' ~ now().timestamp() | int,
-              'platform-backup', 'drill'] + (['--to', restore_to] if restore_to | default('') else []) }}
+              'platform-backup', 'drill'] + (['--to', restore_to] if restore_to | default('newest', true) != 'newest' else []) }}
       register: drill_done
       changed_when: false
       failed_when: false

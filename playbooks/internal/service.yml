@@ -5,7 +5,9 @@
   import_playbook: begin.yml
 
 - name: Provide the service
-  hosts: "{{ lookup('novacorrente.platform.rollout', 'with_standby', hosts=service_hosts) }}"
+  # The first lookup aligns the inventory of a job of AWX with the project.
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'none') }},\
+    {{ lookup('novacorrente.platform.rollout', 'with_standby', hosts=service_hosts) }}"
   gather_facts: false
   become: true
   vars:

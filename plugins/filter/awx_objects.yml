@@ -24,6 +24,12 @@ DOCUMENTATION:
       description: The questions of their surveys by variable, as in the same file.
       type: dict
       required: true
+    stored:
+      description: What AWX has answered to the C(queries) of an earlier result. Job templates keep credentials from there.
+      type: list
+      elements: dict
+      default: []
+      version_added: 0.3.0
 
 EXAMPLES: |
   - name: Show what is wrong with the settings

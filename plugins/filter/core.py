@@ -48,8 +48,8 @@ def app_leftovers(catalog: t.Any, hostvars: t.Any) -> dict[str, dict[str, list[s
     return leftovers(catalog, {host: fact_of(hostvars[host]) for host in hostvars})
 
 
-def awx_objects(given: t.Mapping[str, t.Any], templates: t.Mapping[str, t.Any], questions: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    return objects(plain(given), options_of(os.path.join(ROLES, "awx")), plain(templates), plain(questions))
+def awx_objects(given: t.Mapping[str, t.Any], templates: t.Mapping[str, t.Any], questions: t.Mapping[str, t.Any], stored: t.Any = ()) -> dict[str, t.Any]:
+    return objects(plain(given), options_of(os.path.join(ROLES, "awx")), plain(templates), plain(questions), plain(stored))
 
 
 def edge_routing(catalog: t.Any, hostvars: t.Any, domain: str, overrides: t.Any, unrouted: t.Container[str] = ()) -> dict[str, t.Any]:

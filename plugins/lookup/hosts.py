@@ -15,6 +15,7 @@ description:
   - These are the hosts of all tiers and applications, and those of the groups C(ops) and C(platform). Where no host has a tier, all hosts are.
   - Other hosts of the inventory, such as a bastion or localhost, are not set up, and no firewall admits them.
   - Fails where the inventory has no hosts, so that a playbook does not end with status 0 after doing nothing.
+  - In a play's pattern, it also turns the playbooks' options back into text where YAML has made something else of them.
 options:
   _terms:
     description:
@@ -22,6 +23,7 @@ options:
       - V(managed) matches the managed hosts, V(others) the rest, and V(all) every host. V(none) matches no host, and only checks the inventory.
       - V(changed) is like V(managed), but in C(site.yml) without the hosts whose system is unchanged. V(changed names) is their list.
       - V(clusters) matches the first managed host if the inventory has C(platform_kubernetes), and none with C(--limit).
+      - V(controller) matches localhost, and needs no inventory.
       - V(unrecorded) matches the hosts that have to record the run.
       - V(tunnel) is the file that says how SSH reaches each host's services. V(tunnel environment) makes a task on the controller use it.
     type: list
@@ -45,19 +47,22 @@ _list:
   elements: raw
 """
 
+import multiprocessing
 import typing as t
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import check_size, with_hostvars
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.job_inventory import align_with_project
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.extra_variables import normalize_run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import check_size, manager_of, with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.tunnel_routes import environment_of, routes_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.preload import preload
 
-TERMS = ("names", "managed", "others", "changed", "changed names", "unrecorded", "clusters", "all", "none", "tunnel", "tunnel environment")
+TERMS = ("names", "managed", "others", "changed", "changed names", "unrecorded", "clusters", "all", "none", "controller", "tunnel", "tunnel environment")
 
 
 class LookupModule(LookupBase):
@@ -66,11 +71,18 @@ class LookupModule(LookupBase):
     def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[t.Any]:
         if len(terms) != 1 or terms[0] not in TERMS:
             raise AnsibleLookupError(f"hosts: the terms are {terms!r}; accepted is one of {', '.join(TERMS)}.")
+        if terms[0] == "controller":
+            normalize_run(self._loader)
+            return ["localhost"]
         variables = variables or {}
         if "groups" not in variables:
             # A playbook is being read.
             return [[] if terms[0].endswith("names") else "all"]
         check_size(variables)
+        # Every playbook begins with this lookup in a pattern of hosts, which the main process evaluates.
+        if multiprocessing.parent_process() is None:
+            normalize_run(self._loader)
+            align_with_project(manager_of(variables), self._loader)
         preload(self._loader)
         if terms[0] in ("all", "none"):
             return ["all" if terms[0] == "all" else "nobody"]

@@ -5,9 +5,8 @@
 
 AWX ignores a field that it does not know. The stand-in refuses it, so that a misspelt field fails a test.
 
-The field lists are those of awx/api/serializers.py. The tag 24.6.1 was not at hand. Execution environments, projects, inventories and job templates
-are as in commit 31e11444ef7f of ansible/awx, the others as in commit 1524cc040b86 of the fork adrisala/awx. The inputs of credentials are from
-AWX's managed credential types, those of notifications from awx/main/notifications/, and the rules for surveys from the view JobTemplateSurveySpec.
+The source is AWX 24.6.1: api/serializers.py for the fields, main/models/credential/__init__.py for the inputs and kinds
+of credentials, main/notifications/ for notifications, and JobTemplateSurveySpec in api/views/__init__.py for surveys.
 Users, teams and roles have what the modules of awx.awx send and read.
 """
 
@@ -78,8 +77,11 @@ INPUTS = {
     "Source Control": "username password ssh_key_data ssh_key_unlock",
     "Vault": "vault_password vault_id",
     "Container Registry": "host username password verify_ssl",
+    "OpenShift or Kubernetes API Bearer Token": "host bearer_token verify_ssl ssl_ca_cert",
 }
+KINDS = dict(zip(INPUTS, ("ssh", "scm", "vault", "registry", "kubernetes_bearer_token"), strict=True))
 SECRETS = {"password", "ssh_key_data", "ssh_public_key_data", "ssh_key_unlock", "become_password", "vault_password", "token"}
+SECRETS |= {"bearer_token", "ssl_ca_cert"}
 CONFIGURATIONS: dict[str, dict[str, type]] = {
     "email": {"host": str, "port": int, "username": str, "password": str, "use_tls": bool, "use_ssl": bool, "sender": str, "recipients": list, "timeout": int},
     "slack": {"token": str, "channels": list},
@@ -158,6 +160,8 @@ class Awx:
         new = {**old, **{key: value.strip() if isinstance(value, str) else value for key, value in body.items() if key in writable}}
         if kind == "job_templates":
             new["organization"] = self.objects[new["project"]]["organization"]
+        if kind == "credentials":
+            new["kind"] = KINDS[self.objects[new["credential_type"]]["name"]]
         self.check(kind, new)
         self.objects[new["id"]] = new
         return new
@@ -192,7 +196,11 @@ class Awx:
         if target := stored.get("unified_job_template"):
             related["unified_job_template"] = f"/api/v2/{self.objects[target]['kind_']}/{target}/"
         kind = "inventory" if stored["kind_"] == "inventories" else stored["kind_"].removesuffix("s")
-        summary = {"object_roles": {f"{name}_role": {"id": number} for name, number in stored["roles_"].items()}}
+        summary: Object = {"object_roles": {f"{name}_role": {"id": number} for name, number in stored["roles_"].items()}}
+        if kind == "job_template":
+            # api/serializers.py, JobTemplateSerializer.get_summary_fields.
+            attached = [self.objects[number] for number in stored["credentials"]]
+            summary["credentials"] = [{key: each[key] for key in ("id", "name", "kind")} for each in attached]
         password = {"password": HIDDEN} if "password" in found else {}
         return {**found, **password, "type": kind, "url": url, "related": related, "summary_fields": summary, "scm_revision": ""}
 
@@ -201,6 +209,9 @@ class Awx:
         return {"count": len(results), "next": None, "previous": None, "results": results}
 
     def matches(self, stored: Object, key: str, value: str) -> bool:
+        # awx.awx sends both for an ID, and no name here is a number.
+        if key in ("or__id", "or__name"):
+            return str(stored["id"]) == value
         if key == "organization__name":
             return bool(self.objects[stored["organization"]]["name"] == value)
         if key in ("name__startswith", "username__startswith"):
@@ -251,6 +262,10 @@ class Awx:
         if method == "GET":
             return 200, self.page(self.objects[number] for number in stored[part])
         only(body, ("id", "disassociate"))
+        if part == "credentials" and not body.get("disassociate"):
+            # api/views/__init__.py, JobTemplateCredentialsList. Vaults with different identifiers are an exception.
+            kinds = {self.objects[number]["kind"] for number in stored[part]} - {"vault"}
+            demand(self.objects[body["id"]]["kind"] not in kinds, "A template has one credential of each type.")
         stored[part] = [number for number in stored[part] if number != body["id"]] + ([] if body.get("disassociate") else [body["id"]])
         return 204, None
 

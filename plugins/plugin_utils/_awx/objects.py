@@ -12,7 +12,7 @@ import posixpath
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.people import people_objects
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.settings import Values, completed, problems
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.settings import KUBERNETES, Values, completed, problems
 
 Object = dict[str, t.Any]
 
@@ -21,11 +21,14 @@ HIDDEN = "$encrypted$"
 # The identifier in ansible.cfg, with which playbooks/secrets.yml encrypts.
 VAULT_ID = "platform"
 JOB_EVENTS = ("started", "success", "error")
+KUBERNETES_TYPE = "OpenShift or Kubernetes API Bearer Token"
 
 
 def question(variable: str, given: Values) -> Object:
     kind = "multiplechoice" if "choices" in given else "integer" if isinstance(given.get("default"), int) else "text"
-    limits = {"choices": given["choices"]} if "choices" in given else {"min": given.get("min", 0), "max": given.get("max", 1024)}
+    # AWX accepts empty text for a required question, unless it has a minimum length.
+    least = given.get("min", int(given.get("required", False)))
+    limits = {"choices": given["choices"]} if "choices" in given else {"min": least, "max": given.get("max", 1024)}
     texts = {"variable": variable, "question_name": given["title"], "question_description": given["help"]}
     return {**texts, "type": kind, "required": given.get("required", False), "default": given.get("default", ""), **limits}
 
@@ -77,8 +80,8 @@ def source_path(environment: Values) -> str:
 class Objects:
     """The objects for settings that have no problems. awx.awx finds most objects by name alone, so each name begins with `awx_name`."""
 
-    def __init__(self, settings: Values, templates: Values, questions: Values) -> None:
-        self.settings, self.templates, self.questions = settings, templates, questions
+    def __init__(self, settings: Values, templates: Values, questions: Values, stored: t.Sequence[Values]) -> None:
+        self.settings, self.templates, self.questions, self.stored = settings, templates, questions, stored
         self.name: str = settings["awx_name"]
         self.environments: list[Values] = settings["awx_environments"]
 
@@ -99,12 +102,48 @@ class Objects:
         inputs = {"username": told["awx_project_username"], "password": told["awx_project_password"], "ssh_key_data": told["awx_project_ssh_key"]}
         return [credential(f"{self.name} Git", "Source Control", **inputs)] if any(inputs.values()) else []
 
+    def ssh_user(self, environment: Values) -> str:
+        """Without one AWX passes `-u root`, which overrides ansible.cfg."""
+        return str(environment["ssh_user"] or self.settings["awx_ssh_user"] or "")
+
     def job_logins(self, environment: Values) -> list[Object]:
         name = f"{self.name} {environment['name']}"
         key = {"ssh_key_data": environment["ssh_key"], "ssh_key_unlock": environment["ssh_passphrase"]}
-        machine = credential(f"{name} SSH", "Machine", username=environment["ssh_user"], become_password=environment["become_password"], **key)
+        machine = credential(f"{name} SSH", "Machine", username=self.ssh_user(environment), become_password=environment["become_password"], **key)
         vault = credential(f"{name} vault", "Vault", vault_password=environment["vault_password"], vault_id=VAULT_ID)
-        return [machine, vault] if environment["vault_password"] else [machine]
+        logins = [machine, vault] if environment["vault_password"] else [machine]
+        if environment["kubernetes_url"]:
+            url, token, ca = (environment[key] for key in KUBERNETES)
+            inputs = {"host": url, "bearer_token": token, "ssl_ca_cert": ca, "verify_ssl": True}
+            logins.append(credential(f"{name} Kubernetes", KUBERNETES_TYPE, **inputs))
+        return logins
+
+    def job_credentials(self, environment: Values, job: str) -> list[str]:
+        """With those that somebody has attached in AWX, unless the settings have one of that kind."""
+        named = environment["credentials"] or []
+        names = [each["name"] for each in self.job_logins(environment)] + named
+        kinds = {"ssh", "vault", "kubernetes_bearer_token"} if environment["kubernetes_url"] else {"ssh", "vault"}
+        attached = []
+        for each in self.stored:
+            # A credential of a custom type has no kind.
+            if each["type"] == "credential" and each["name"] in named and each["kind"]:
+                kinds.add(each["kind"])
+            elif each["type"] == "job_template" and each["name"] == job:
+                attached = each["summary_fields"]["credentials"]
+        return names + [str(each["id"]) for each in attached if each["kind"] not in kinds and each["name"] not in names]
+
+    def queries(self) -> list[Object]:
+        """What has to be read from AWX before the first change."""
+        organization = self.settings["awx_organization"]
+        own = {"organization__name": organization, "page_size": 200}
+        found = [
+            {"path": "organizations", "query": {"name": organization}},
+            {"path": "notification_templates", "query": {**own, "name__startswith": self.name}},
+        ]
+        for each in self.environments:
+            found.append({"path": "job_templates", "query": {**own, "name__startswith": self.job(each["name"], "")}})
+            found += [{"path": "credentials", "query": {"name": name}} for name in each["credentials"] or ()]
+        return found
 
     def inventory_source(self, environment: Values) -> Object:
         name, path = f"{self.name} {environment['name']}", source_path(environment)
@@ -120,7 +159,7 @@ class Objects:
             "playbook": posixpath.normpath(f"{self.settings['awx_playbook_directory']}/{template.get('playbook', key)}.yml"),
             "inventory": f"{self.name} {environment['name']}",
             "execution_environment": self.name,
-            "credentials": [each["name"] for each in self.job_logins(environment)],
+            "credentials": self.job_credentials(environment, name),
             # A job's own inventory is a generated script, without disabled hosts.
             "extra_vars": {"platform_inventory_source": source_path(environment)},
             "survey_enabled": bool(spec),
@@ -134,7 +173,12 @@ class Objects:
     def schedules(self) -> list[Object]:
         everywhere, zone = [each["name"] for each in self.environments], self.settings["awx_time_zone"]
         jobs = [(self.job(name, each["template"]), each) for each in self.settings["awx_schedules"] for name in each["environments"] or everywhere]
-        return [{"name": job, "unified_job_template": job, "rrule": rrule(each, zone), "enabled": each["enabled"]} for job, each in jobs]
+        found = []
+        for job, each in jobs:
+            found.append({"name": job, "unified_job_template": job, "rrule": rrule(each, zone), "enabled": each["enabled"]})
+            if each["template"] == "scan_images":
+                found[-1]["extra_data"] = {"scan_only_with_gate": "true"} if each["only_with_gate"] else {}
+        return found
 
     def workflows(self) -> list[Object]:
         description = "Deploy to {}, wait for approval, deploy the same commit to {}, and roll back what a failure leaves there."
@@ -171,6 +215,8 @@ class Objects:
         image = {"name": self.name, "image": told["awx_image"], "pull": told["awx_image_pull"]}
         project = {"name": self.name, "scm_url": told["awx_project_url"], "scm_branch": told["awx_project_branch"], "default_environment": self.name}
         return {
+            "queries": self.queries(),
+            "without_user": [{"name": each["name"]} for each in self.environments if not self.ssh_user(each)],
             "credentials": [*registry, *git, *(login for each in self.environments for login in self.job_logins(each))],
             "notifications": [
                 {"name": f"{self.name} {each['name']}", "notification_type": each["type"], "notification_configuration": configuration(each)}
@@ -188,10 +234,10 @@ class Objects:
         }
 
 
-def objects(given: Values, options: Values, templates: Values, questions: Values) -> dict[str, t.Any]:
+def objects(given: Values, options: Values, templates: Values, questions: Values, stored: t.Sequence[Values]) -> Object:
     """See the filter awx_objects. `options` are those of the role's argument specs."""
     settings = completed(given, options)
     unattended = [name for name, template in templates.items() if not any(each["required"] for each in survey(template, questions))]
     if found := problems(settings, options, templates, unattended):
         return {"problems": found}
-    return {"problems": [], "url": settings["awx_url"].rstrip("/"), **Objects(settings, templates, questions).by_kind()}
+    return {"problems": [], "url": settings["awx_url"].rstrip("/"), **Objects(settings, templates, questions, stored).by_kind()}

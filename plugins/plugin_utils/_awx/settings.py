@@ -37,10 +37,13 @@ FORMS = {
     "awx_playbook_directory": PATH,
     "awx_environments.name": (r"[A-Za-z][\w-]{0,49}", "a letter, followed by up to 49 letters, digits, - and _"),
     "awx_environments.inventory": PATH,
+    "awx_environments.kubernetes_url": (r"https://[^\s/@?#]+(/[^\s?#]*)?", "an HTTPS URL without a login"),
+    "awx_environments.kubernetes_token": (r"[!-~]+", "a token without spaces or line ends"),
     "awx_schedules.at": (r"([01]?[0-9]|2[0-3]):[0-5][0-9]", 'a time of day in quotes, such as "04:15"'),
     "awx_notifications.name": NAME,
     "awx_notifications.url": (r"https?://\S+", "an HTTP or HTTPS URL"),
 }
+KUBERNETES = ("kubernetes_url", "kubernetes_token", "kubernetes_ca")
 # By type of notification, the keys that it needs.
 NEEDED = {"email": ("host", "sender", "to"), "slack": ("password", "to"), "webhook": ("url",)}
 
@@ -118,6 +121,11 @@ def environment_problems(settings: Values, templates: Values) -> t.Iterator[str]
         where = f"awx_environments[{number}]"
         yield from key_problems(f"{where}.ssh_key", each["ssh_key"], each["ssh_passphrase"], "and ssh_passphrase has to be set only if the key has one")
         yield from (f"{where}.templates has {name}; accepted are {', '.join(templates)}." for name in each["templates"] or () if name not in templates)
+        cluster = [each[key] for key in KUBERNETES]
+        if any(cluster) and not all(cluster):
+            yield f"{where} has only some of {', '.join(KUBERNETES)}; set all or none."
+        elif any(cluster) and "-----BEGIN CERTIFICATE-----" not in each["kubernetes_ca"]:
+            yield f"{where}.kubernetes_ca cannot be read; it has to be the text of a certificate in PEM form."
     stages = settings["awx_workflow"]
     if stages and not (len(stages) == len(set(stages)) == 2 and set(stages) <= set(names)):
         yield f"awx_workflow is {', '.join(stages)}; it has to be two different names from awx_environments ({', '.join(names)}), or [] for no workflow."
@@ -133,6 +141,8 @@ def schedule_problems(settings: Values, unattended: t.Sequence[str]) -> t.Iterat
         where = f"awx_schedules[{number}]"
         if each["template"] not in unattended:
             yield f"{where}.template is {each['template']}; it has to be a template without required questions: {', '.join(unattended)}."
+        if each["only_with_gate"] and each["template"] != "scan_images":
+            yield f"{where}.only_with_gate is true for {each['template']}; it is accepted for scan_images."
         yield from (f"{where}.environments has {name}; accepted are {', '.join(names)}." for name in each["environments"] or () if name not in names)
     jobs = [f"{each['template']} in {name}" for each in settings["awx_schedules"] for name in each["environments"] or dict.fromkeys(names)]
     yield from (f"awx_schedules has {job} twice; one schedule is accepted." for job in repeated(jobs))

@@ -8,6 +8,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import datetime
 import re
 import typing as t
 
@@ -26,6 +27,39 @@ CHOICES = {
 PATTERNS = ("maintenance_hosts", "neo4j_rebuild_member", "gate_from", "gate_target", "remove_host")
 # An empty option was not given, as in a survey of AWX. But one of these would be taken for a no, or for no host.
 NEVER_EMPTY = ("restore_safety_copy", "rollout_probe", "rollout_keeper")
+# For extra_variables.py. These options are text, whatever YAML makes of them.
+TEXTS = (
+    *NAMING_TIERS, *PATTERNS, "backup_tier", "contract_confirm", "db_import_app", "db_import_confirm", "db_import_file",
+    "db_import_from", "db_import_host", "db_import_service", "gate_expect_version", "gate_forced_because", "gate_phase",
+    "gate_policy", "images_update", "mongodb_finalize_confirm", "neo4j_rebuild_from", "plan_file",
+    "postgresql_upgrade_confirm", "postgresql_upgrade_to", "repair_lock", "restore_confirm", "restore_only",
+    "restore_tier", "restore_to", "rollout_forced_because", "rollout_keeper", "rotate_secrets", "secrets_escrow",
+    "secrets_file", "secrets_identity", "status_file", "stop_confirm", "stop_tier", "waf_exclusions_file",
+)  # fmt: skip
+# An empty one of these is removed, because it would hide the playbook's default.
+WITH_DEFAULT = (
+    "backup_paused", "ca_rotation_pause", "gate_baseline", "gate_healthy_deadline", "gate_wait",
+    "mongodb_finalize_burn_in", "neo4j_rebuild_outage", "postgresql_upgrade_backup", "postgresql_upgrade_timeout",
+    "repair_lock", "restore_accept_damage", "restore_end", "restore_hours", "restore_to", "rollback_failed_only",
+    "rollback_reminder", "run_tables", "run_timeout", "scan_only_with_gate", "secrets_singly", "validate_online",
+)  # fmt: skip
+ALL = frozenset({*TEXTS, *WITH_DEFAULT, *CHOICES, *NEVER_EMPTY})
+
+
+def text_of(given: t.Mapping[str, t.Any], name: str) -> str:
+    """A key without a value in the inventory is empty too."""
+    value = given.get(name)
+    return "" if value is None else str(value)
+
+
+def time_problems(text: str) -> list[str]:
+    """Accepts what `platform-backup --to` does."""
+    try:
+        if text not in ("", "newest"):
+            datetime.datetime.fromisoformat(text)
+    except ValueError:
+        return [f"restore_to is {text}; it has to be a time in UTC such as 2026-12-17T14:30:00Z, or newest."]
+    return []
 
 
 def matcher(groups: t.Mapping[str, t.Sequence[str]]) -> t.Callable[[str], bool]:
@@ -43,7 +77,7 @@ def refused(given: t.Mapping[str, t.Any], tiers: list[str], left_out: t.Sequence
         found.append(f"tier is {given['tier']}; {given['options_no_tier']}.")
     elif given.get("rollback_tier") and given.get("tier", given["rollback_tier"]) != given["rollback_tier"]:
         found.append(f"tier is {given['tier']}, and its alias rollback_tier is {given['rollback_tier']}; give one.")
-    return found
+    return found + time_problems(text_of(given, "restore_to"))
 
 
 def problems(
@@ -61,7 +95,7 @@ def problems(
     """
     found = []
     for name, values in accepted.items():
-        value = str(given.get(name, ""))
+        value = text_of(given, name)
         # A tier on the command line is that of every play, also where it is empty.
         must = name in needed or (name == "tier" and name in given)
         # YAML's true and false come in several spellings.
@@ -74,9 +108,9 @@ def problems(
             found.append(f"{name} is empty; it has to name a host.")
         unknown = [part for part in SEPARATORS.sub(" ", value).split() if not matches(part)]
         found += [f"{name} is {value}; the inventory has no host or group {part}." for part in unknown]
-    if given.get("rollout_policy") == "forced" and not str(given.get("rollout_forced_because", "")).strip():
+    if given.get("rollout_policy") == "forced" and not text_of(given, "rollout_forced_because").strip():
         found.append("rollout_policy is forced, and rollout_forced_because is empty; it has to say why, for the journal.")
-    found += [f"{name} is empty; leave it out, or give it a value." for name in clear if name in given and str(given[name]) == ""]
+    found += [f"{name} is empty; leave it out, or give it a value." for name in clear if name in given and not text_of(given, name)]
     if left_out:
         found.append(f"--limit leaves out {', '.join(left_out)}; this playbook needs all hosts.")
     return found

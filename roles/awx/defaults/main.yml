@@ -16,13 +16,14 @@ awx_project_password: ""
 awx_project_ssh_key: ""
 awx_playbook_directory: playbooks
 awx_ask_variables: false
+awx_ssh_user: "{{ lookup('ansible.builtin.config', 'DEFAULT_REMOTE_USER') | default('', true) }}"
 
 awx_time_zone: UTC
 awx_schedules:
   - {template: certificates, every: day, at: "04:15"}
   - {template: drift, every: day, at: "06:00"}
   - {template: restore_drill, every: sunday, at: "07:00"}
-  - {template: scan_images, every: day, at: "05:00", enabled: "{{ image_scan_gate | default(false) | bool }}"}
+  - {template: scan_images, every: day, at: "05:00", only_with_gate: "{{ not image_scan_gate | default(false) | bool }}"}
 
 awx_notifications: []
 

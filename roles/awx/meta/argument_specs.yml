@@ -82,6 +82,9 @@ argument_specs:
         description: Whether a person who launches a job may give any extra variable, beyond those of the survey.
         type: bool
         default: false
+      awx_ssh_user:
+        description: User on the hosts, for environments without C(ssh_user). By default C(remote_user) of C(ansible.cfg).
+        type: str
       awx_environments:
         description: The platforms. Each gets its own inventory, credentials, job templates and schedules.
         type: list
@@ -96,7 +99,7 @@ argument_specs:
             description: Hosts file in the repository. The default is C(inventories/<name>/hosts.yml).
             type: str
           ssh_user:
-            description: User on the hosts. C(ansible_user) in the inventory overrides it.
+            description: User on the hosts, if not O(awx_ssh_user). C(ansible_user) in the inventory overrides it.
             type: str
           ssh_key:
             description: Text of the private key for the hosts.
@@ -115,6 +118,20 @@ argument_specs:
             description: Password of the inventory's vault. Leave it out for an inventory without one.
             type: str
             no_log: true
+          kubernetes_url:
+            description: Address of the API server, if the environment has one Kubernetes cluster.
+            type: str
+          kubernetes_token:
+            description: Token of a service account in that cluster.
+            type: str
+            no_log: true
+          kubernetes_ca:
+            description: Text of the CA certificate of that API server. AWX would not verify the server without it.
+            type: str
+          credentials:
+            description: Names of other credentials in AWX that all jobs get, such as a kubeconfig or a cloud login.
+            type: list
+            elements: str
           templates:
             description: The job templates to create, if not all. Those that a schedule or the workflow needs are added.
             type: list
@@ -131,7 +148,7 @@ argument_specs:
           - {template: certificates, every: day, at: "04:15"}
           - {template: drift, every: day, at: "06:00"}
           - {template: restore_drill, every: sunday, at: "07:00"}
-          - {template: scan_images, every: day, at: "05:00", enabled: "{{ image_scan_gate | default(false) | bool }}"}
+          - {template: scan_images, every: day, at: "05:00", only_with_gate: "{{ not image_scan_gate | default(false) | bool }}"}
         options:
           template:
             description: A job template without required questions.
@@ -154,6 +171,10 @@ argument_specs:
             description: Whether the schedule is active.
             type: bool
             default: true
+          only_with_gate:
+            description: For C(scan_images). Whether the job does nothing unless its inventory sets C(image_scan_gate).
+            type: bool
+            default: false
       awx_manage_people:
         description: Whether the organization's users C(person_*) are created and deleted. True by default if C(platform_people) is set.
         type: bool

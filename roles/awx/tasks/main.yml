@@ -1,8 +1,7 @@
 ---
 - name: Work out the objects
   ansible.builtin.set_fact:
-    __awx: "{{ dict(__awx_option_names | zip(query('ansible.builtin.vars', *__awx_option_names)))
-      | novacorrente.platform.awx_objects(__awx_templates, __awx_questions) }}"
+    __awx: "{{ __awx_settings | novacorrente.platform.awx_objects(__awx_templates, __awx_questions) }}"
   no_log: "{{ __awx_no_log }}"
 
 - name: Refuse settings that cannot work
@@ -15,16 +14,14 @@
     msg: "Nothing was changed. This playbook needs the collection awx.awx. Install it: ansible-galaxy collection install awx.awx:==24.6.1"
   when: query('community.general.collection_version', 'awx.awx') == [none]
 
-- name: Read the organization and its notifications
+- name: Read the organization, its notifications and its job templates
   ansible.builtin.uri:
     url: "{{ __awx.url }}/api/v2/{{ item.path }}/?{{ item.query | urlencode }}"
     headers: {Authorization: "Bearer {{ awx_token }}"}
     validate_certs: "{{ awx_validate_certs }}"
     follow_redirects: none
     use_netrc: false
-  loop:
-    - {path: organizations, query: {name: "{{ awx_organization }}"}}
-    - {path: notification_templates, query: {organization__name: "{{ awx_organization }}", name__startswith: "{{ awx_name }}", page_size: 200}}
+  loop: "{{ __awx.queries }}"
   register: __awx_read
   check_mode: false
   failed_when: false
@@ -44,9 +41,32 @@
     msg: Nothing was changed. awx_organization is {{ awx_organization }}; AWX has no such organization, or the token's user may not see it.
   when: __awx_read.results[0].json.results | length == 0
 
+- name: Check that the other credentials exist
+  ansible.builtin.fail:
+    msg: >-
+      Nothing was changed. awx_environments has the credentials {{ __awx_unknown | join(', ') }}.
+      Each has to be the name of exactly one credential in AWX that the token's user may use.
+  when: __awx_unknown | length > 0
+  vars:
+    __awx_unknown: "{{ __awx_read.results | selectattr('item.path', 'eq', 'credentials')
+      | rejectattr('json.count', 'eq', 1) | map(attribute='item.query.name') }}"
+
+- name: Keep the credentials that were attached in AWX
+  ansible.builtin.set_fact:
+    __awx: "{{ __awx_settings | novacorrente.platform.awx_objects(__awx_templates, __awx_questions,
+      stored=__awx_read.results | map(attribute='json.results') | flatten) }}"
+  no_log: "{{ __awx_no_log }}"
+
 # Included, so that Ansible looks for awx.awx only after the check above.
 - name: Create the objects
   ansible.builtin.include_tasks: objects.yml
+
+- name: Warn of jobs that would log in as root
+  ansible.builtin.debug:
+    msg: >-
+      Jobs in {{ __awx.without_user | map(attribute='name') | join(', ') }} log in as root, which the hosts refuse,
+      unless the inventory sets ansible_user. Set ssh_user in awx_environments.
+  when: __awx.without_user | length > 0
 
 - name: Report what check mode left out
   ansible.builtin.debug:

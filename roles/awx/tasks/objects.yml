@@ -122,8 +122,8 @@
         job_slice_count: 1
         use_fact_cache: false
         allow_simultaneous: false
-        # A timeout would kill a rollout in the middle.
-        timeout: 0
+        # A timeout would kill a rollout in the middle. 0 would be the default of AWX.
+        timeout: -1
       loop: "{{ [] if __awx_incomplete else __awx.job_templates }}"
       loop_control: {label: "{{ item.name }}"}
       register: __awx_made_templates
@@ -134,6 +134,7 @@
         unified_job_template: "{{ item.unified_job_template }}"
         rrule: "{{ item.rrule }}"
         enabled: "{{ item.enabled }}"
+        extra_data: "{{ item.extra_data | default(omit) }}"
         organization: "{{ awx_organization }}"
       loop: "{{ [] if __awx_incomplete else __awx.schedules }}"
       loop_control: {label: "{{ item.name }}"}

@@ -1,6 +1,6 @@
 ---
 # The questions of the surveys, by variable. A question is text unless it has `choices`, or a number as its default.
-# AWX sends a blank answer as empty text. A question whose playbook does not take that for "not given" is required, or has choices.
+# Each variable is listed in plugin_utils/_base/playbook_options.py, which says what a blank answer means.
 __awx_questions:
   tier: {title: Tier, help: A tier or an application of the inventory., required: true}
   platform_restart: {title: Restart, help: A tier or application to restart even if nothing changed. Blank for none.}
@@ -57,6 +57,11 @@ __awx_questions:
   neo4j_rebuild_member: {title: Member, help: The host whose graph is emptied and rebuilt., required: true}
   neo4j_rebuild_from: {title: Copy from, help: The host that gives a dump. Blank to replay the whole outbox.}
   neo4j_rebuild_outage: {title: Accept an outage, help: Whether reads of the graph may fail during the dump., choices: *boolean, default: "false"}
+  scan_only_with_gate:
+    title: Only with the image gate
+    help: With true, nothing is scanned unless the inventory sets image_scan_gate.
+    choices: *boolean
+    default: "false"
   run_tables: {title: Tables, help: 'A JSON list such as ["weather"]. Blank for all.'}
   run_timeout: {title: Timeout, help: Seconds to wait for the end of the run., default: 300, min: 1, max: 86400}
 
@@ -87,13 +92,13 @@ __awx_templates:
     survey: [maintenance_hosts, maintenance_packages, maintenance_reboot, rollout_policy, rollout_forced_because]
     check: true
   validate: {for: viewer, description: Check the inventory and the hosts., survey: [validate_online]}
-  # plan.yml refuses an empty tier, and repair.yml takes an empty repair_lock for a name. So each has a template with and one without the question.
+  # plan.yml refuses an empty tier, and only admins may break a lock. So each has a template with and one without the question.
   plan: {for: viewer, description: Show what a rollout would do.}
   plan_tier: {for: viewer, description: Show what a rollout of one tier would do., playbook: plan, survey: [tier]}
   repair: {for: deployer, description: Undo what a dead rollout left open.}
   repair_lock: {description: "Release the lock of a run that seems to be alive, and undo what it left open.", playbook: repair, survey: [repair_lock]}
   drift: {for: viewer, description: Fail if a member does not run what the inventory asks for.}
-  scan_images: {description: Check the running images for known vulnerabilities.}
+  scan_images: {description: Check the running images for known vulnerabilities., survey: [scan_only_with_gate]}
   audit: {description: Audit the hosts and write a report.}
   waf_exclusions: {description: Propose exclusions from the log of the web application firewall.}
   status: {for: viewer, description: Report the health of the platform.}
@@ -146,6 +151,7 @@ __awx_templates:
   backup_host: {description: Set up the backups. A step of site., check: true}
 
 __awx_option_names: "{{ (lookup('ansible.builtin.file', role_path ~ '/meta/argument_specs.yml') | from_yaml).argument_specs.main.options | list }}"
+__awx_settings: "{{ dict(__awx_option_names | zip(query('ansible.builtin.vars', *__awx_option_names))) }}"
 __awx_no_log: "{{ platform_secure_logging | default(true) | bool }}"
 # In check mode an object that would be created has no ID, and AWX cannot be asked about the objects that refer to it.
 __awx_incomplete: "{{ ansible_check_mode and query('ansible.builtin.vars', *query('ansible.builtin.varnames', '^__awx_made_'))

@@ -1,88 +1,212 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every job template under ansible-runner, each in a fresh directory, on a platform of one host with MongoDB and backups."""
+"""Every job template and the workflow as AWX runs them, with default answers and with all answers filled in.
+
+The platform is one host with MongoDB and backups. With E2E_KEEP=1 it stays, and each test can be run again by itself.
+"""
 
 from __future__ import annotations
 
 import re
+import time
+import uuid
 
+import lab_hosts
+import pymongo
 import pytest
 import support
 import user_project
+import yaml
+from awx_answers import filled, required
 from awx_jobs import TEMPLATES, Awx
 from plays import write_files
 
 pytestmark = pytest.mark.long
 
+HOSTS = {"awx1": 79}
+VAULT_PASSWORD = ".config/novacorrente/platform/vault-password"
+# The platform has no example application, PostgreSQL, Neo4j, dump or host to spare. So these refuse, and say why.
+WITHOUT_SUBJECT = {
+    "contract": "example API",
+    "db_import": "has no file",
+    "neo4j_rebuild": "Nothing was changed",
+    "postgresql_upgrade": "has no PostgreSQL",
+    "remove_host": "still in the groups",
+}
+RESTORING = ("restore", "rebuild", "disaster_recovery")
+WITH_OWN_TEST = {*RESTORING, "restore_beside", "restore_drill", "mongodb_finalize"}
+WITH_OWN_TEST |= {"rollback", "scan_images", "stop", "ca_rotation"}
+# status wants a backup.
+PLAIN = sorted((name for name in TEMPLATES if name not in WITH_OWN_TEST), key=lambda name: name != "backup")
+CASES = [(name, required) for name in PLAIN] + [(name, filled) for name in PLAIN if filled(name) != required(name)]
+
 
 @pytest.fixture(scope="module", autouse=True)
-def converged_lab() -> None:
+def converged_lab():
     """The lab's own hosts are left alone."""
 
 
-NAME = "platform-prod"
-# In this order, after the first deployment. The drill's record has to reach mongodb_finalize by way of the host.
-JOBS: list[tuple[str, dict[str, object]]] = [
-    *((name, {}) for name in ("validate", "plan", "drift", "host", "tls", "docker", "registry", "prometheus", "backup_host", "certificates", "repair")),
-    ("repair_lock", {"repair_lock": "20260101T000000-abcd"}),
-    *((name, {"tier": "web"}) for name in ("plan_tier", "gate", "tier")),
-    ("rolling_update", {"tier": "web", "greeting": "second"}),
-    ("rollback", {"rollback_tier": "web"}),
-    ("maintenance", {"maintenance_reboot": "false"}),
-    ("backup", {}),
-    ("status", {}),
-    ("audit", {}),
-    ("waf_exclusions", {}),
-    # It finds no host.
-    ("run_pipeline", {}),
-    ("restore_drill", {}),
-    ("mongodb_finalize", {"mongodb_finalize_confirm": NAME, "mongodb_finalize_burn_in": 1}),
-    ("restore_beside", {"restore_tier": "mongodb"}),
-    ("restore_beside", {"restore_end": "true"}),
-    ("restore", {"restore_tier": "mongodb", "restore_to": "newest", "restore_confirm": NAME}),
-    ("ca_rotation", {}),
-    ("stop", {"stop_tier": "mongodb", "stop_confirm": NAME}),
-    ("rebuild", {"restore_tier": "mongodb", "restore_confirm": NAME}),
-    ("disaster_recovery", {"restore_confirm": NAME}),
-]
-# This platform has no example application, no host to spare and no database of advisories. So these refuse, and say why.
-WITHOUT_SUBJECT: dict[str, tuple[dict[str, object], str]] = {
-    "contract": ({"contract_confirm": NAME}, "example API"),
-    "db_import": ({"db_import_app": "web", "db_import_file": "/var/tmp/web.dump", "db_import_confirm": NAME}, "has no file"),
-    "neo4j_rebuild": ({"neo4j_rebuild_member": "node1"}, "Nothing was changed"),
-    "postgresql_upgrade": ({"postgresql_upgrade_to": "18"}, "has no PostgreSQL"),
-    "remove_host": ({"remove_host": "node1"}, "still in the groups"),
-    "scan_images": ({}, "database"),
-}
+def write_project(project):
+    machine = project.machine
+    project.init(project.addresses, "go-httpbin:2.17.1", services=["mongodb"])
+    write_files(machine.project, {"greeting.txt": "first"})
+    file = project.inventory() / "group_vars/all/apps.yml"
+    apps = yaml.safe_load(file.read_text())
+    # The keys are not sorted, and a value comes from a file of the project.
+    greeting = "{{ greeting | default(lookup('file', inventory_dir ~ '/../../greeting.txt')) }}"
+    apps["platform_apps"]["web"]["env"].update(ZONE="south", HTTPBIN_ENV_GREETING=greeting)
+    file.write_text(yaml.safe_dump(apps, sort_keys=False, width=1000))
+    reason = "A container has the kernel, the resolver and the packages that it was given."
+    more = {"host_audit_exceptions": [{"check": "lynis *-*", "reason": reason}], "image_scan_update_database": False}
+    project.edit("group_vars/all/main.yml", lambda settings: settings.update(more))
+    secrets = yaml.safe_load(machine.succeed("ansible-vault", "view", "inventories/prod/group_vars/all/vault.yml"))
+    words = ["playbooks/secrets.yml", "-i", "inventories/prod", "-e", "secrets_singly=true"]
+    project.run("ansible-playbook", *words, PLATFORM_VAULT_PASSWORD_FILE=str(machine.home / VAULT_PASSWORD))
+    write_files(machine.home, {"mongodb-password": secrets["mongodb_admin_password"]})
 
 
-def test_every_template_runs_without_a_lasting_directory() -> None:
-    with user_project.project("install-awx", 1) as project:
-        machine, (address,) = project.machine, project.addresses
-        project.init([address], "go-httpbin:2.17.1", services=["mongodb"])
-        greeting = {"HTTPBIN_ENV_GREETING": "{{ greeting | default('first') }}"}
-        project.edit("group_vars/all/apps.yml", lambda apps: apps["platform_apps"]["web"]["env"].update(greeting))
-        exceptions = [{"check": "lynis *-*", "reason": "A container has the kernel, the resolver and the packages that it was given."}]
-        project.edit("group_vars/all/main.yml", lambda settings: settings.update(host_audit_exceptions=exceptions, image_scan_update_database=False))
-        # A job has no built images, so the registry is filled once from here.
+class Jobs(Awx):
+    def __init__(self, project):
+        super().__init__(project.machine, "prod", project.machine.home / VAULT_PASSWORD, "operator")
+        self.project = project
+
+    def launch(self, template, **answers):
+        code, shown = super().launch(template, **answers)
+        write_files(support.OUTPUT, {f"install-awx-job-{self.jobs}-{template}.log": shown})
+        assert not re.search("is undefined|Traceback", shown), shown[-3000:]
+        return code, shown
+
+    def expect(self, template, answers, refusal=""):
+        code, shown = self.launch(template, **answers)
+        assert bool(code) == bool(refusal) and refusal in " ".join(shown.split()), shown[-3000:]
+
+    def environment(self):
+        status, body = self.project.ask(self.project.addresses[0], "/env")
+        assert status == 200, body
+        return body
+
+    def database(self):
+        login = {"username": "admin", "password": (self.machine.home / "mongodb-password").read_text()}
+        trust = {"tls": True, "tlsCAFile": str(self.project.ca_file())}
+        return pymongo.MongoClient(self.project.addresses[0], directConnection=True, **login, **trust)
+
+    def order(self, batch, when):
+        with self.database() as client:
+            client.web.orders.insert_one({"batch": batch, "when": when})
+
+    def orders(self, batch):
+        with self.database() as client:
+            return {order["when"] for order in client.web.orders.find({"batch": batch})}
+
+    def history(self):
+        """A batch of orders, and a point in time between the first two, which are backed up."""
+        batch = uuid.uuid4().hex
+        self.expect("backup", {})
+        self.order(batch, "before")
+        time.sleep(2)
+        moment = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+        time.sleep(2)
+        self.order(batch, "after")
+        # A backup takes what is some seconds old.
+        time.sleep(5)
+        self.expect("backup", {})
+        return batch, moment
+
+
+@pytest.fixture(scope="module")
+def jobs():
+    with user_project.project("install-awx", 1, names=HOSTS, resumable=True) as project:
+        if not (project.machine.home / "mongodb-password").exists():
+            write_project(project)
+        # A job has no built images, so the registry is filled from here.
         project.play()
-        password = machine.home / ".config/novacorrente/platform/vault-password"
-        project.run(
-            "ansible-playbook", "playbooks/secrets.yml", "-i", "inventories/prod", "-e", "secrets_singly=true", PLATFORM_VAULT_PASSWORD_FILE=str(password)
-        )
-        awx = Awx(machine, "prod", password, "-u operator")
+        yield Jobs(project)
 
-        failed = {}
-        for template, answers in [("site", {}), *JOBS, *((name, answers) for name, (answers, _reason) in WITHOUT_SUBJECT.items())]:
-            code, shown = awx.launch(template, **answers)
-            write_files(support.OUTPUT, {f"install-awx-job-{awx.jobs}-{template}.log": shown})
-            expected = code != 0 and WITHOUT_SUBJECT[template][1] in " ".join(shown.split()) if template in WITHOUT_SUBJECT else code == 0
-            print(f"{template}: exit code {code}")
-            if not expected or re.search("is undefined|Traceback", shown):
-                failed[template] = shown[-1500:]
-        assert failed == {}
-        # The controller's copy of the CA is from before its rotation.
-        before = project.ca_file().read_text()
-        project.play("playbooks/drift.yml")
-        status, body = project.ask(address, "/env")
-        assert status == 200 and "first" in body and project.ca_file().read_text() != before
-        assert set(TEMPLATES) - {"site", *dict(JOBS), *WITHOUT_SUBJECT} == set(), "these templates did not run"
+
+def containers():
+    listing = ["docker", "ps", "--quiet", "--filter=label=com.docker.compose.project"]
+    return set(lab_hosts.docker("exec", f"{support.LAB}-awx1", *listing).split())
+
+
+def test_a_job_after_a_run_from_the_shell_replaces_no_container(jobs):
+    before = containers()
+    jobs.expect("site", {})
+    assert before and containers() == before and "first" in jobs.environment()
+
+
+@pytest.mark.parametrize(("template", "answers"), CASES)
+def test_a_template_runs(jobs, template, answers):
+    jobs.expect(template, answers(template), WITHOUT_SUBJECT.get(template, ""))
+
+
+def test_only_the_scheduled_scan_depends_on_the_image_gate(jobs):
+    jobs.expect("scan_images", filled("scan_images"))
+    jobs.expect("scan_images", {}, refusal="database")
+
+
+@pytest.mark.parametrize(("answers", "greeting"), [(required, "1.10"), (filled, "2.20")])
+def test_a_release_is_rolled_back(jobs, answers, greeting):
+    jobs.expect("rolling_update", {"tier": "web", "greeting": greeting})
+    assert f'"{greeting}"' in jobs.environment()
+    jobs.expect("rollback", answers("rollback"))
+    assert f'"{greeting}"' not in jobs.environment()
+
+
+@pytest.mark.parametrize("answers", [required, filled])
+def test_the_workflow_deploys_both_stages(jobs, answers):
+    ran = jobs.workflow(production=answers("site"))
+    assert {step: code for step, (code, _shown) in ran.items()} == {"staging": 0, "production": 0}
+
+
+def test_the_workflow_keeps_a_good_release_after_a_refusal(jobs):
+    ran = jobs.workflow(production={"rollout_policy": "forced"})
+    assert "rollout_forced_because is empty" in " ".join(ran["production"][1].split())
+    assert "Nothing was rolled back" in " ".join(ran["rollback"][1].split())
+
+
+def test_the_record_of_a_drill_reaches_later_jobs(jobs):
+    jobs.expect("backup", {})
+    jobs.expect("restore_drill", {})
+    jobs.expect("mongodb_finalize", required("mongodb_finalize"), refusal="must have been in use for 604800 s")
+    jobs.expect("mongodb_finalize", filled("mongodb_finalize"))
+
+
+def test_a_point_in_time_is_restored_beside_the_platform(jobs):
+    _batch, moment = jobs.history()
+    jobs.expect("restore_drill", {"restore_to": moment})
+    jobs.expect("restore_beside", {}, refusal="restore_tier is")
+    jobs.expect("restore_beside", filled("restore_beside") | {"restore_to": moment})
+    jobs.expect("restore_beside", {"restore_end": "true"})
+
+
+def test_a_rebuild_to_a_time_without_a_backup_stops_nothing(jobs):
+    jobs.expect("backup", {})
+    before = containers()
+    jobs.expect("rebuild", filled("rebuild") | {"restore_to": "2020-01-01T00:00:00Z"}, refusal="OUT_OF_REACH")
+    assert containers() == before
+
+
+@pytest.mark.parametrize("template", RESTORING)
+def test_a_point_in_time_is_restored(jobs, template):
+    batch, moment = jobs.history()
+    jobs.expect(template, filled(template) | {"restore_to": moment})
+    assert jobs.orders(batch) == {"before"}
+
+
+@pytest.mark.parametrize("template", RESTORING)
+def test_the_newest_backup_is_restored(jobs, template):
+    batch = uuid.uuid4().hex
+    jobs.order(batch, "before")
+    time.sleep(5)
+    jobs.expect("backup", {})
+    if template == "rebuild":
+        jobs.expect("stop", filled("stop"))
+    jobs.expect(template, required(template) | {"restore_to": "newest"})
+    assert jobs.orders(batch) == {"before"}
+
+
+def test_the_shell_gets_the_ca_that_jobs_have_rotated(jobs):
+    before = jobs.project.ca_file().read_text()
+    jobs.expect("ca_rotation", filled("ca_rotation"))
+    jobs.expect("ca_rotation", {})
+    jobs.project.play("playbooks/drift.yml")
+    assert "first" in jobs.environment() and jobs.project.ca_file().read_text() != before

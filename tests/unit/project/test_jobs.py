@@ -7,6 +7,7 @@ import re
 
 import pytest
 import yaml
+from awx_answers import required
 from awx_jobs import TEMPLATES, Awx
 from plays import write_files
 from projects import Machine
@@ -14,19 +15,6 @@ from projects import Machine
 pytestmark = pytest.mark.servers
 
 IMAGE = "127.0.0.1:1/image@sha256:" + "a" * 64
-NAME = "platform-prod"
-ANSWERS = {
-    **{name: {"tier": "redis"} for name in ("rolling_update", "tier", "plan_tier", "gate")},
-    "repair_lock": {"repair_lock": "20260101T000000-abcd"},
-    "restore": {"restore_tier": "redis", "restore_to": "newest", "restore_confirm": NAME},
-    "restore_beside": {"restore_tier": "redis"},
-    "db_import": {"db_import_app": "web", "db_import_file": "/var/tmp/web.dump", "db_import_confirm": NAME},
-    "disaster_recovery": {"restore_confirm": NAME},
-    "contract": {"contract_confirm": NAME},
-    "mongodb_finalize": {"mongodb_finalize_confirm": NAME},
-    "postgresql_upgrade": {"postgresql_upgrade_to": "18"},
-    "neo4j_rebuild": {"neo4j_rebuild_member": "node1"},
-}
 # They ask no host before they refuse, or have none in this project.
 WITHOUT_HOST = {
     "ca_rotation": "makes the first CA",
@@ -57,14 +45,14 @@ def awx(tmp_path_factory: pytest.TempPathFactory) -> Awx:
     # The CA's hosts would end every job in its first play.
     write_files(shared, {"main.yml": {**yaml.safe_load((shared / "main.yml").read_text()), "platform_state_hosts": [], "platform_images": images}})
     machine.succeed("ansible-playbook", "playbooks/secrets.yml", "-i", "inventories/prod", "-e", "secrets_singly=true")
-    return Awx(machine, "prod", password, "-u deploy")
+    return Awx(machine, "prod", password, "deploy")
 
 
 @pytest.mark.parametrize("template", TEMPLATES)
 def test_a_job_accepts_its_survey_and_reaches_for_the_hosts(awx: Awx, template: str) -> None:
     log = awx.machine.home / "ssh.log"
     log.write_text("")
-    _code, shown = awx.launch(template, **ANSWERS.get(template, {}))
+    _code, shown = awx.launch(template, **required(template) | ({"restore_tier": "redis"} if template == "restore_beside" else {}))
     assert not re.search(r"is undefined|Traceback|VARIABLE_|SECRET_|HOST_KEYS_UNCHECKED|Decryption failed|Unable to parse", shown), shown
     if template in WITHOUT_HOST and not log.read_text():
         assert WITHOUT_HOST[template] in shown, shown

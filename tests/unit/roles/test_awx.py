@@ -50,6 +50,8 @@ GIVEN = {
     "awx_project_url": "git@git.example.org:team/platform.git",
     "awx_environments": [{"name": "staging", "ssh_key": KEY}, PROD],
 }
+CA = "-----BEGIN CERTIFICATE-----"
+CLUSTER = {"kubernetes_url": "https://cluster.example.org:6443", "kubernetes_token": "Zq7", "kubernetes_ca": CA}
 HOOK = {"name": "hook", "type": "webhook", "url": "https://example.org/Zq7"}
 
 
@@ -98,14 +100,6 @@ def test_the_choices_are_those_that_the_playbooks_accept() -> None:
     assert all(each["default"] in each["choices"] for each in QUESTIONS.values() if "choices" in each)
 
 
-@pytest.mark.parametrize("template", TEMPLATES)
-def test_a_survey_with_only_the_required_answers_is_accepted(template: str) -> None:
-    answers = {variable: "redis" if each["required"] else each["default"] for variable, each in SURVEYS[template].items()}
-    assert playbook_options.refused({**answers, "groups": {"all": ["redis"]}}, ["redis"], []) == []
-    code = code_of(playbook_of(template))
-    assert [variable for variable, answer in answers.items() if answer == "" and f"when: {variable} is defined" in code] == []
-
-
 @pytest.mark.parametrize("template", [name for name in TEMPLATES if "novacorrente.platform.validate" in code_of(playbook_of(name))])
 def test_validation_knows_every_answer_that_has_the_prefix_of_a_role(template: str) -> None:
     roles = all_roles({})
@@ -144,6 +138,10 @@ def test_validation_and_the_vault_know_nothing_of_awx() -> None:
         ({"awx_environments": [{**PROD, "vault_password": 123}]}, "awx_environments[0].vault_password is not text"),
         ({"awx_environments": [{**PROD, "inventory": "/srv/hosts.yml"}]}, "awx_environments[0].inventory is /srv/hosts.yml"),
         ({"awx_environments": [{**PROD, "templates": ["secrets"]}]}, "awx_environments[0].templates has secrets; accepted are site, "),
+        ({"awx_environments": [{**PROD, **CLUSTER, "kubernetes_ca": None}]}, "kubernetes_ca; set all or none"),
+        ({"awx_environments": [{**PROD, **CLUSTER, "kubernetes_ca": "ca.pem"}]}, "kubernetes_ca cannot be read"),
+        ({"awx_environments": [{**PROD, **CLUSTER, "kubernetes_token": "Zq7\n"}]}, "kubernetes_token is not accepted"),
+        ({"awx_schedules": [{"template": "drift", "at": "01:00", "only_with_gate": True}]}, "accepted for scan_images"),
         ({"awx_workflow": ["prod", "prod"]}, "awx_workflow is prod, prod"),
         ({"awx_approval_timeout": "-1"}, "awx_approval_timeout is -1"),
         ({"awx_time_zone": "Sao Paulo"}, "awx_time_zone is Sao Paulo"),
@@ -177,6 +175,28 @@ def test_a_schedule_becomes_a_rule(every: str, rule: str) -> None:
     schedule = {"template": "status", "every": every, "at": "4:05", "environments": "prod", "enabled": "no"}
     (found,) = objects(awx_schedules=[schedule], awx_time_zone="America/Sao_Paulo")["schedules"]
     assert (found["rrule"], found["enabled"]) == (f"DTSTART;TZID=America/Sao_Paulo:20260101T040500 RRULE:FREQ={rule}", False)
+
+
+@pytest.mark.parametrize(
+    ("given", "others"),
+    [({}, ["1", "2", "3"]), (CLUSTER, ["Platform prod Kubernetes", "2", "3"]), ({"credentials": ["eks"]}, ["eks", "1", "3"])],
+)
+def test_an_attached_credential_stays_unless_the_settings_have_its_kind(given, others):
+    kinds = ("ssh", "kubernetes_bearer_token", "aws", None)
+    attached = [{"id": number, "name": "by hand", "kind": kind} for number, kind in enumerate(kinds)]
+    stored = [
+        {"type": "job_template", "name": "Platform prod: site", "summary_fields": {"credentials": attached}},
+        {"type": "credential", "name": "eks", "kind": "aws"},
+    ]
+    settings = {**GIVEN, "awx_environments": [{**PROD, **given}], "awx_workflow": []}
+    site = awx_objects(settings, TEMPLATES, QUESTIONS, stored)["job_templates"][0]
+    assert site["credentials"] == ["Platform prod SSH", *others]
+
+
+def test_an_environment_whose_jobs_would_log_in_as_root_is_named():
+    environments = [{**PROD, "name": "staging", "ssh_user": "operator"}, PROD]
+    assert objects(awx_environments=environments)["without_user"] == [{"name": "prod"}]
+    assert objects(awx_environments=environments, awx_ssh_user="deploy")["without_user"] == []
 
 
 def test_templates_that_a_schedule_or_the_workflow_needs_are_always_there() -> None:

@@ -143,6 +143,22 @@ def test_check_mode_changes_by_hand_and_new_secrets(tmp_path: pathlib.Path, awx:
 
 
 @needs_collection
+def test_jobs_get_the_projects_user_no_timeout_and_what_was_attached_by_hand(tmp_path, awx, monkeypatch):
+    monkeypatch.setenv("ANSIBLE_REMOTE_USER", "deploy")
+    settings = {name: value for name, value in SMALL.items() if name != "awx_schedules"}
+    assert changes(run(tmp_path, awx, settings)) > 0
+    assert awx.named("credentials", "Platform prod SSH")["inputs"]["username"] == "deploy"
+    assert {each["timeout"] for each in awx.all("job_templates")} == {-1}
+    scan = awx.named("schedules", "Platform prod: scan_images")
+    assert (scan["enabled"], scan["extra_data"]) == (True, {"scan_only_with_gate": "true"})
+
+    kind = awx.named("credential_types", "OpenShift or Kubernetes API Bearer Token")["id"]
+    cluster = awx.create("credentials", {"name": "cluster", "credential_type": kind, "inputs": {}})
+    awx.named("job_templates", "Platform prod: backup")["credentials"].append(cluster["id"])
+    assert changes(run(tmp_path, awx, SMALL)) == 0 and awx.writes == []
+
+
+@needs_collection
 def test_people_get_the_jobs_of_their_roles_and_lose_them(tmp_path: pathlib.Path, awx: Awx) -> None:
     def with_people(**roles: str) -> dict[str, t.Any]:
         return {
@@ -175,8 +191,9 @@ def test_people_get_the_jobs_of_their_roles_and_lose_them(tmp_path: pathlib.Path
         ({"awx_organization": "Nobody"}, "awx_organization is Nobody; AWX has no such organization"),
         ({"awx_workflow": ["staging", "prod"]}, "awx_workflow is staging, prod; it has to be two different names"),
         ({"awx_environments": [{"name": "prod", "ssh_key": KEY, "vault_pasword": "Zq7-vault"}]}, "vault_pasword"),
+        ({"awx_environments": [{"name": "prod", "ssh_key": KEY, "credentials": ["eks"]}]}, "has the credentials eks."),
     ],
-    ids=["token", "organization", "workflow", "misspelt"],
+    ids=["token", "organization", "workflow", "misspelt", "credential"],
 )
 def test_bad_input_is_refused_before_the_first_change(tmp_path: pathlib.Path, awx: Awx, wrong: dict[str, t.Any], says: str) -> None:
     code, shown = run(tmp_path, awx, {**SMALL, **wrong})

@@ -5,6 +5,7 @@
     platform-backup base                         dump MongoDB anew where that is due; the next backup takes it into the set
     platform-backup ledger                       write this minute's number into every store
     platform-backup status                       what there is, and what can be restored
+    platform-backup reach [TIER ...] --to TIME   check that a recovery would find a backup for that time
     platform-backup prune                        remove old snapshots of this host's repositories, read a part of the rest, and spread the escrow
     platform-backup drill [--to TIME]            restore all beside the platform, compare, start the API on it; then see that damage is noticed
     platform-backup beside [TIER ...] [--to TIME] [--hours N]    restore into servers on this host that stay for some hours, to copy from them by hand
@@ -27,7 +28,7 @@ from . import escrow, postgresql_upgrade
 from .beside import beside, end, tidy
 from .drill import drill
 from .jobs import SYSTEMS, back_up, backed_up, enter, renew, state_of
-from .replacement import into_place
+from .replacement import into_place, out_of_reach
 from .repository import iso
 from .restore import everywhere
 from .retention import prune
@@ -57,7 +58,7 @@ def status(settings: Settings, tiers: t.Sequence[str]) -> Json:
 
 def main(arguments: t.Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="platform-backup", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("command", choices=["run", "base", "ledger", "status", "prune", "drill", "beside", "end", "restore", "try-upgrade"])
+    parser.add_argument("command", choices=["run", "base", "ledger", "status", "reach", "prune", "drill", "beside", "end", "restore", "try-upgrade"])
     parser.add_argument("tiers", nargs="*", metavar="TIER", help=f"{', '.join(SYSTEMS)}; all of the platform where none is named")
     parser.add_argument("--to", type=moment, metavar="TIME")
     parser.add_argument("--hours", type=float, default=8, help="how long the servers of `beside` stay, the time of the restore included; 8 by default")
@@ -95,6 +96,8 @@ def main(arguments: t.Sequence[str]) -> int:
         problems = [f"{tier}: {why}" for tier, why in enter(settings).items()]
     elif given.command == "status":
         answer = status(settings, tiers)
+    elif given.command == "reach":
+        problems = out_of_reach(settings, tiers, given.to)
     elif given.command == "prune":
         tidy(settings)
         for tier in tiers:

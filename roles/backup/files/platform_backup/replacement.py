@@ -65,6 +65,13 @@ def predates(settings: Settings, tier: str) -> bool:
     return never_backed_up(settings, tier) and not all(never_backed_up(settings, other) for other in backed_up(settings))
 
 
+def store_last_writes(settings: Settings, tier: str) -> None:
+    """A backup host that has survived has the log up to the loss."""
+    home = settings.set_of(tier)
+    with locked(home.with_suffix(".lock")), contextlib.suppress(Failure):
+        store_rest(settings, tier, read(home.with_suffix(".json")) or {})
+
+
 def begin_recovery(settings: Settings, tiers: t.Sequence[str]) -> dict[str, str]:
     """The systems that a recovery leaves alone, each with the reason. People have written to one that an earlier attempt has brought back."""
     skipped = {}
@@ -75,11 +82,20 @@ def begin_recovery(settings: Settings, tiers: t.Sequence[str]) -> dict[str, str]
             skipped[tier] = f"no repository has a backup of {tier}, so nothing was restored"
             note_recovered(settings, tier)
         else:
-            # A backup host that has survived has the log up to the loss.
-            home = settings.set_of(tier)
-            with locked(home.with_suffix(".lock")), contextlib.suppress(Failure):
-                store_rest(settings, tier, read(home.with_suffix(".json")) or {})
+            store_last_writes(settings, tier)
     return skipped
+
+
+def out_of_reach(settings: Settings, tiers: t.Sequence[str], moment: float | None) -> list[str]:
+    """Why a recovery would find no backup for this moment."""
+    problems = []
+    for tier in tiers:
+        try:
+            store_last_writes(settings, tier)
+            restore.find(settings, tier, moment)
+        except Failure as exc:
+            problems.append(f"{tier}: {exc}")
+    return problems
 
 
 def refuse_damage(restored: t.Mapping[str, Restored], only: str) -> None:

@@ -32,6 +32,18 @@ def test_a_damaged_copy_is_told_of_and_the_next_one_taken(tmp_path: pathlib.Path
     assert code(lambda: restore.fetch([(Copy("DAMAGED"), one), (Copy("GONE"), one)], tmp_path / "set")) == "GONE"
 
 
+@pytest.mark.parametrize(("tier", "reached"), [("mongodb", [15, 35]), ("redis", [25, 35, 50])])
+def test_a_moment_out_of_reach_is_known_before_a_recovery(tmp_path, monkeypatch, tier, reached):
+    stored, last_writes = snapshots((10, 20), (30, 40))
+    copies = [(None, stored)]
+    monkeypatch.setattr(part("replacement"), "store_rest", lambda *_arguments: copies.append((None, last_writes)))
+    monkeypatch.setattr(part("restore"), "everywhere", lambda _settings, _tier: (copies, []))
+    settings = settings_in(tmp_path, tiers={tier: {}})
+    for moment in (5, 15, 25, 35, 50):
+        problems = part("replacement").out_of_reach(settings, [tier], moment)
+        assert ("OUT_OF_REACH" in "".join(problems)) == (moment not in reached)
+
+
 def test_each_repository_has_its_month() -> None:
     first = {part("drill").in_turn(["own", "second", "s3"], datetime.date(2026, month, 1))[0] for month in (11, 12)}
     assert len(first) == 2
