@@ -13,7 +13,7 @@ DOCUMENTATION:
   positional: templates, questions
   options:
     _input:
-      description: The role's variables by name, after Ansible has checked them against its argument specs.
+      description: The role's variables by name, after Ansible has checked them against its argument specs, and C(remote_user).
       type: dict
       required: true
     templates:

@@ -37,5 +37,5 @@ def filled(template: str) -> Values:
 
 def required(template: str) -> Values:
     """The answers without which AWX does not launch the job."""
-    names = [each["variable"] for each in SURVEYS[template] if each["required"] and not each["default"]]
+    names = [each["variable"] for each in SURVEYS[template] if each["required"]]
     return {name: ANSWERS[name] for name in names}

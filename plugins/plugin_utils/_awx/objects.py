@@ -104,7 +104,7 @@ class Objects:
 
     def ssh_user(self, environment: Values) -> str:
         """Without one AWX passes `-u root`, which overrides ansible.cfg."""
-        return str(environment["ssh_user"] or self.settings["awx_ssh_user"] or "")
+        return str(environment["ssh_user"] or self.settings["remote_user"] or "")
 
     def job_logins(self, environment: Values) -> list[Object]:
         name = f"{self.name} {environment['name']}"
@@ -236,7 +236,7 @@ class Objects:
 
 def objects(given: Values, options: Values, templates: Values, questions: Values, stored: t.Sequence[Values]) -> Object:
     """See the filter awx_objects. `options` are those of the role's argument specs."""
-    settings = completed(given, options)
+    settings = {**completed(given, options), "remote_user": given.get("remote_user")}
     unattended = [name for name, template in templates.items() if not any(each["required"] for each in survey(template, questions))]
     if found := problems(settings, options, templates, unattended):
         return {"problems": found}

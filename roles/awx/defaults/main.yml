@@ -16,7 +16,6 @@ awx_project_password: ""
 awx_project_ssh_key: ""
 awx_playbook_directory: playbooks
 awx_ask_variables: false
-awx_ssh_user: "{{ lookup('ansible.builtin.config', 'DEFAULT_REMOTE_USER') | default('', true) }}"
 
 awx_time_zone: UTC
 awx_schedules:

@@ -82,9 +82,6 @@ argument_specs:
         description: Whether a person who launches a job may give any extra variable, beyond those of the survey.
         type: bool
         default: false
-      awx_ssh_user:
-        description: User on the hosts, for environments without C(ssh_user). By default C(remote_user) of C(ansible.cfg).
-        type: str
       awx_environments:
         description: The platforms. Each gets its own inventory, credentials, job templates and schedules.
         type: list
@@ -99,7 +96,7 @@ argument_specs:
             description: Hosts file in the repository. The default is C(inventories/<name>/hosts.yml).
             type: str
           ssh_user:
-            description: User on the hosts, if not O(awx_ssh_user). C(ansible_user) in the inventory overrides it.
+            description: User on the hosts, by default C(remote_user) of C(ansible.cfg). C(ansible_user) in the inventory overrides it.
             type: str
           ssh_key:
             description: Text of the private key for the hosts.

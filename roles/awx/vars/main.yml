@@ -128,12 +128,12 @@ __awx_templates:
     description: Rebuild the platform on empty hosts and restore all data.
     survey: [restore_to, restore_confirm]
     changes:
-      restore_to: {default: newest}
+      restore_to: {required: false, default: newest}
   rebuild:
     description: Build a cluster again from its backup, after the loss of its quorum.
     survey: [restore_tier, restore_to, restore_confirm]
     changes:
-      restore_to: {default: newest}
+      restore_to: {required: false, default: newest}
   stop: {description: Stop all members of some tiers., survey: [stop_tier, stop_confirm]}
   remove_host: {description: Take a host out of the platform., survey: [remove_host]}
   contract: {description: Remove the data that only older releases of the API need., survey: [contract_confirm]}
@@ -151,7 +151,8 @@ __awx_templates:
   backup_host: {description: Set up the backups. A step of site., check: true}
 
 __awx_option_names: "{{ (lookup('ansible.builtin.file', role_path ~ '/meta/argument_specs.yml') | from_yaml).argument_specs.main.options | list }}"
-__awx_settings: "{{ dict(__awx_option_names | zip(query('ansible.builtin.vars', *__awx_option_names))) }}"
+__awx_settings: "{{ dict(__awx_option_names | zip(query('ansible.builtin.vars', *__awx_option_names)),
+  remote_user=query('ansible.builtin.config', 'DEFAULT_REMOTE_USER') | first | default(none)) }}"
 __awx_no_log: "{{ platform_secure_logging | default(true) | bool }}"
 # In check mode an object that would be created has no ID, and AWX cannot be asked about the objects that refer to it.
 __awx_incomplete: "{{ ansible_check_mode and query('ansible.builtin.vars', *query('ansible.builtin.varnames', '^__awx_made_'))

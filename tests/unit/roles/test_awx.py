@@ -196,7 +196,7 @@ def test_an_attached_credential_stays_unless_the_settings_have_its_kind(given, o
 def test_an_environment_whose_jobs_would_log_in_as_root_is_named():
     environments = [{**PROD, "name": "staging", "ssh_user": "operator"}, PROD]
     assert objects(awx_environments=environments)["without_user"] == [{"name": "prod"}]
-    assert objects(awx_environments=environments, awx_ssh_user="deploy")["without_user"] == []
+    assert objects(awx_environments=environments, remote_user="deploy")["without_user"] == []
 
 
 def test_templates_that_a_schedule_or_the_workflow_needs_are_always_there() -> None:

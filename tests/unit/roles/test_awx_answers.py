@@ -50,8 +50,9 @@ def test_every_text_answer_stays_text():
         assert received(unsafe(given)) == given
 
 
-def test_a_required_answer_cannot_be_blank():
-    assert [each for questions in SURVEYS.values() for each in questions if each["required"] and accepts(each, "")] == []
+def test_a_required_question_has_no_default_and_takes_no_blank():
+    for questions in SURVEYS.values():
+        assert [each for each in questions if each["required"] and (each["default"] or accepts(each, ""))] == []
 
 
 @pytest.mark.parametrize(
