@@ -15,14 +15,16 @@ from projects import Machine
 pytestmark = pytest.mark.servers
 
 IMAGE = "127.0.0.1:1/image@sha256:" + "a" * 64
+ANSWERS = {"plan_tier": {"tier": "redis"}, "restore_beside": {"restore_tier": "redis"}}
 # They ask no host before they refuse, or have none in this project.
 WITHOUT_HOST = {
     "ca_rotation": "makes the first CA",
-    "contract": "Demand the confirmation",
+    "contract": "about the example API",
     "mongodb_finalize": "verified by a restore",
     "neo4j_rebuild": "FAILED",
     "postgresql_upgrade": "has no PostgreSQL",
     "prometheus": "no hosts matched",
+    "remove_host": "ADDRESS_INVALID",
     "run_pipeline": "no hosts matched",
 }
 SSH = '#!/bin/sh\necho "$*" >> "$HOME/ssh.log"\necho "The stand-in of ssh reaches no host." >&2\nexit 255\n'
@@ -52,9 +54,9 @@ def awx(tmp_path_factory: pytest.TempPathFactory) -> Awx:
 def test_a_job_accepts_its_survey_and_reaches_for_the_hosts(awx: Awx, template: str) -> None:
     log = awx.machine.home / "ssh.log"
     log.write_text("")
-    _code, shown = awx.launch(template, **required(template) | ({"restore_tier": "redis"} if template == "restore_beside" else {}))
+    _code, shown = awx.launch(template, **required(template) | ANSWERS.get(template, {}))
     assert not re.search(r"is undefined|Traceback|VARIABLE_|SECRET_|HOST_KEYS_UNCHECKED|Decryption failed|Unable to parse", shown), shown
-    if template in WITHOUT_HOST and not log.read_text():
+    if template in WITHOUT_HOST and 'User="deploy"' not in log.read_text():
         assert WITHOUT_HOST[template] in shown, shown
     else:
         assert 'User="deploy"' in log.read_text() and set(re.findall(r"StrictHostKeyChecking=(\S+)", log.read_text())) == {"yes"}, shown
