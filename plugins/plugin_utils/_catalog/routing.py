@@ -29,8 +29,8 @@ def backend_of(entry: Entry, address: t.Callable[[str], str], overrides: Overrid
         servers = [{"name": f"{remote['name']}-{at}", "host": entry["hosts"][0], "address": f"{at}:{remote['port']}"} for at in remote["addresses"]]
         for at in remote["names"]:
             # The port is in the name, since HAProxy keeps a server's port over a reload.
-            address_and_port = f"{at}:{remote['port']}"
-            servers.append({"name": f"{address_and_port}-", "host": entry["hosts"][0], "address": address_and_port, "resolved": True})
+            prefix = f"{at}-{remote['port']}-"
+            servers.append({"name": prefix, "host": entry["hosts"][0], "address": f"{at}:{remote['port']}", "resolved": True})
     return {
         **entry["backend"],
         "name": name,

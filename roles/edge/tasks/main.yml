@@ -28,7 +28,7 @@
       - service: nginx
         command: [nginx, -t, -q, -c, /etc/platform/config/nginx/nginx.conf]
       - service: haproxy
-        command: [haproxy, -c, -q, -f, /etc/platform/config/haproxy]
+        command: [env, PLATFORM_STAGED=1, haproxy, -c, -f, /etc/platform/config/haproxy]
       - service: keepalived
         command: [/bin/bash, /etc/platform/start.sh, --config-test]
       - service: health
