@@ -10,3 +10,4 @@ security_fixes:
   - "Kubernetes - routes attach only to a Gateway's HTTPS listeners unless ``gateway.listeners`` names others, and do not serve the ``metrics`` path."
 bugfixes:
   - "Kubernetes - the gate waits until every route is accepted, so a mistyped Gateway no longer removes an application from the hosts."
+  - "Kubernetes - an application with neither secrets nor a proxy can be deployed."

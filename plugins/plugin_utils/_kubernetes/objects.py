@@ -100,7 +100,9 @@ class Builder:
             **{f"password.{name}": each.password for name, each in self.app["external"].items() if each.password},
             **(self.proxy_files if self.member.proxy_image else {}),
         }
-        return make("Secret", f"{self.name}-config-{digest(data)}", labels_of(self.cluster, self.name, CONFIG), immutable=True, data=encoded(data))
+        # The API server takes empty data for a change, and refuses that in an immutable Secret.
+        content = {"data": encoded(data)} if data else {}
+        return make("Secret", f"{self.name}-config-{digest(data)}", labels_of(self.cluster, self.name, CONFIG), immutable=True, **content)
 
     def probes(self) -> Object:
         app = self.app
