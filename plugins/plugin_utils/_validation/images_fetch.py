@@ -151,6 +151,9 @@ def registry_presences(images: t.Iterable[Image], access: RegistryAccess) -> dic
 
 def check_image_sources(findings: Findings, hosts: dict[str, t.Any], tiers: Tiers, online: bool, locked: bool) -> None:
     images = check_images(findings, hosts, tiers, locked)
+    if locked and not online:
+        # Only the machine that built a project's images has them. For a job or another checkout, only the registry can tell.
+        return
     sources: list[t.Any] = []
     for values in hosts.values():
         listed = values.get("registry_images")
