@@ -76,6 +76,11 @@ def extra_variables(of_template: Values, of_launch: Values) -> str:
     return "".join(lines)
 
 
+def survey_arguments(template: str, **answers: t.Any) -> list[str]:
+    """The answers alone, as arguments of ansible-playbook."""
+    return ["-e", unsafe(answered(template, answers))]
+
+
 def about_job(number: int, name: str) -> Values:
     """Some of awx_meta_vars in models/unified_jobs.py and models/jobs.py."""
     facts = {"job_id": number, "job_launch_type": "manual", "job_template_name": name, "project_scm_branch": "main"}

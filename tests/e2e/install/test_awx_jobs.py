@@ -7,9 +7,11 @@ The platform is one host with MongoDB and backups. With E2E_KEEP=1 it stays, and
 from __future__ import annotations
 
 import re
+import shutil
 import time
 import uuid
 
+import advisories
 import lab_hosts
 import pymongo
 import pytest
@@ -22,19 +24,13 @@ from plays import write_files
 
 pytestmark = pytest.mark.long
 
-HOSTS = {"awx1": 79}
+HOSTS = {"awx1": 79, "awx2": 78}
 VAULT_PASSWORD = ".config/novacorrente/platform/vault-password"
-# The platform has no example application, PostgreSQL, Neo4j, dump or host to spare. So these refuse, and say why.
-WITHOUT_SUBJECT = {
-    "contract": "example API",
-    "db_import": "has no file",
-    "neo4j_rebuild": "Nothing was changed",
-    "postgresql_upgrade": "has no PostgreSQL",
-    "remove_host": "still in the groups",
-}
+# These refuse here, and say why. operations/test_survey_answers.py and postgresql/test_major_upgrade.py have their tiers.
+WITHOUT_SUBJECT = {"contract": "example API", "neo4j_rebuild": "Nothing was changed", "postgresql_upgrade": "has no PostgreSQL"}
 RESTORING = ("restore", "rebuild", "disaster_recovery")
 WITH_OWN_TEST = {*RESTORING, "restore_beside", "restore_drill", "mongodb_finalize"}
-WITH_OWN_TEST |= {"rollback", "scan_images", "stop", "ca_rotation"}
+WITH_OWN_TEST |= {"rollback", "scan_images", "stop", "ca_rotation", "db_import", "remove_host"}
 # status wants a backup.
 PLAIN = sorted((name for name in TEMPLATES if name not in WITH_OWN_TEST), key=lambda name: name != "backup")
 CASES = [(name, required) for name in PLAIN] + [(name, filled) for name in PLAIN if filled(name) != required(name)]
@@ -47,7 +43,7 @@ def converged_lab():
 
 def write_project(project):
     machine = project.machine
-    project.init(project.addresses, "go-httpbin:2.17.1", services=["mongodb"])
+    project.init(project.addresses[:1], "go-httpbin:2.17.1", services=["mongodb"])
     write_files(machine.project, {"greeting.txt": "first"})
     file = project.inventory() / "group_vars/all/apps.yml"
     apps = yaml.safe_load(file.read_text())
@@ -57,6 +53,8 @@ def write_project(project):
     file.write_text(yaml.safe_dump(apps, sort_keys=False, width=1000))
     reason = "A container has the kernel, the resolver and the packages that it was given."
     more = {"host_audit_exceptions": [{"check": "lynis *-*", "reason": reason}], "image_scan_update_database": False}
+    # Lynis gives this container 79, and the default asks for 80.
+    more |= {"host_audit_minimum_index": 75, "image_scan_database": str(machine.home / "advisories")}
     project.edit("group_vars/all/main.yml", lambda settings: settings.update(more))
     secrets = yaml.safe_load(machine.succeed("ansible-vault", "view", "inventories/prod/group_vars/all/vault.yml"))
     words = ["playbooks/secrets.yml", "-i", "inventories/prod", "-e", "secrets_singly=true"]
@@ -114,7 +112,7 @@ class Jobs(Awx):
 
 @pytest.fixture(scope="module")
 def jobs():
-    with user_project.project("install-awx", 1, names=HOSTS, resumable=True) as project:
+    with user_project.project("install-awx", 2, names=HOSTS, resumable=True) as project:
         if not (project.machine.home / "mongodb-password").exists():
             write_project(project)
         # A job has no built images, so the registry is filled from here.
@@ -122,9 +120,9 @@ def jobs():
         yield Jobs(project)
 
 
-def containers():
+def containers(host="awx1"):
     listing = ["docker", "ps", "--quiet", "--filter=label=com.docker.compose.project"]
-    return set(lab_hosts.docker("exec", f"{support.LAB}-awx1", *listing).split())
+    return set(lab_hosts.docker("exec", f"{support.LAB}-{host}", *listing).split())
 
 
 def test_a_job_after_a_run_from_the_shell_replaces_no_container(jobs):
@@ -139,8 +137,38 @@ def test_a_template_runs(jobs, template, answers):
 
 
 def test_only_the_scheduled_scan_depends_on_the_image_gate(jobs):
+    database = jobs.machine.home / "advisories"
+    shutil.rmtree(database, ignore_errors=True)
     jobs.expect("scan_images", filled("scan_images"))
     jobs.expect("scan_images", {}, refusal="database")
+    invented = {name: [advisories.advisory("TEST-1", name, "absent", advisories.CRITICAL)] for name in ("Debian", "Go", "PyPI")}
+    advisories.write_database(database, invented)
+    jobs.expect("scan_images", {})
+
+
+@pytest.mark.parametrize("answers", [required("db_import"), filled("db_import") | {"db_import_from": "web"}], ids=["required", "filled"])
+def test_a_dump_is_imported(jobs, answers):
+    batch = uuid.uuid4().hex
+    dump = jobs.machine.home / f"{batch}.dump"
+    jobs.order(batch, "before")
+    jobs.project.run("sh", "-c", f"{support.REPO}/tools/corrente db dump web >{dump}")
+    jobs.order(batch, "after")
+    lab_hosts.docker("cp", str(dump), f"{support.LAB}-awx1:{answers['db_import_file']}")
+    jobs.expect("db_import", answers)
+    assert jobs.orders(batch) == {"before"}
+
+
+def test_a_host_is_added_and_removed(jobs):
+    def synced(change):
+        jobs.project.edit("hosts.yml", lambda content: change(content["all"]))
+        return Jobs(jobs.project)
+
+    synced(lambda hosts: hosts["hosts"].update(node2={"ansible_host": jobs.project.addresses[1]}))
+    synced(lambda hosts: hosts["children"]["app"]["hosts"].update(node2={})).expect("site", {})
+    assert containers("awx2")
+    synced(lambda hosts: hosts["children"]["app"]["hosts"].pop("node2")).expect("remove_host", {"remove_host": "node2"})
+    synced(lambda hosts: hosts["hosts"].pop("node2")).expect("site", {})
+    assert not containers("awx2") and "first" in jobs.environment()
 
 
 @pytest.mark.parametrize(("answers", "greeting"), [(required, "1.10"), (filled, "2.20")])

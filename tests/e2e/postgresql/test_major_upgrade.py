@@ -15,15 +15,16 @@ import lab_hosts
 import pytest
 import support
 import user_project
+from awx_jobs import survey_arguments
 from postgresql_versions import CONTENT, NEW, OLD, SCHEMA, add_next_version
 
 pytestmark = pytest.mark.long
 
 HOSTS = {"major1": 120, "major2": 121, "major3": 122}
 PLAYBOOK, NAME = "playbooks/postgresql_upgrade.yml", "platform-prod"
-DRY_RUN = ["-e", f"postgresql_upgrade_to={NEW}"]
+DRY_RUN = survey_arguments("postgresql_upgrade", postgresql_upgrade_to=str(NEW))
 # A test machine may be slow.
-UPGRADE = [*DRY_RUN, "-e", f"postgresql_upgrade_confirm={NAME}", "-e", "postgresql_upgrade_timeout=50"]
+UPGRADE = survey_arguments("postgresql_upgrade", postgresql_upgrade_to=str(NEW), postgresql_upgrade_confirm=NAME, postgresql_upgrade_timeout=50)
 # It has one connection, and ends with the first error.
 WRITER = """
 import os, time, psycopg2
