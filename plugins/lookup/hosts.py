@@ -60,7 +60,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.invent
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.tunnel_routes import environment_of, routes_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.preload import preload
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.preload import preload, preload_cluster_client
 
 TERMS = ("names", "managed", "others", "changed", "changed names", "unrecorded", "clusters", "all", "none", "controller", "tunnel", "tunnel environment")
 
@@ -91,6 +91,8 @@ class LookupModule(LookupBase):
             return [file if terms[0] == "tunnel" else environment_of(file)]
         everybody = list(variables["groups"]["all"])
         catalog = catalog_of(with_hostvars(variables, self._loader), self._templar) if everybody else {}
+        if any(entry["remote"] for entry in catalog.values()):
+            preload_cluster_client()
         if terms[0] == "names" and (role := kwargs.get("role")):
             return [sorted({host for entry in catalog.values() if entry["role"] == role for host in entry["hosts"]})]
         managed = managed_hosts(catalog, variables["groups"])

@@ -99,11 +99,14 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import Earlier, Evaluation, Question
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import gate as kubernetes
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import Api
 
 # Seconds between two polls at least. Each is several requests to an API server that others need, too.
 PAUSE = 1.0
+# The same while a pass is being confirmed.
+SHORT_PAUSE = 0.25
 
 
 def main() -> t.NoReturn:
@@ -121,12 +124,16 @@ def main() -> t.NoReturn:
     api = Api(params["kubeconfig"], params["context"], params["namespace"])
 
     def fetch() -> kubernetes.Snapshot:
-        nonlocal due
         time.sleep(max(0.0, due - time.monotonic()))
-        due = time.monotonic() + PAUSE
         return kubernetes.fetch(api, params["name"].replace("_", "-"))
 
-    gate.run(module, params["name"], fetch, kubernetes.evaluate)
+    def evaluate(snapshot: kubernetes.Snapshot, question: Question, earlier: Earlier[kubernetes.Snapshot]) -> Evaluation:
+        nonlocal due
+        found = kubernetes.evaluate(snapshot, question, earlier)
+        due = time.monotonic() + (PAUSE if found.reasons else SHORT_PAUSE)
+        return found
+
+    gate.run(module, params["name"], fetch, evaluate)
 
 
 if __name__ == "__main__":

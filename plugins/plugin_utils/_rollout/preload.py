@@ -10,8 +10,10 @@ Private to this collection.
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import gc
+import importlib
 import multiprocessing
 import os
 import typing as t
@@ -53,3 +55,11 @@ def preload(files: t.Any) -> None:
         role_options(os.path.realpath(os.path.join(ROLES, role)))
     # The collector of a worker then leaves these objects alone, and their memory is not copied.
     gc.freeze()
+
+
+@functools.cache
+def preload_cluster_client() -> None:
+    """Validation reports it if the client is missing."""
+    if multiprocessing.parent_process() is None:
+        with contextlib.suppress(ImportError):
+            importlib.import_module("ansible_collections.kubernetes.core.plugins.module_utils.k8s.client")
