@@ -241,7 +241,9 @@ def evaluate(snapshot: Snapshot, question: Question, earlier: contract.Earlier[S
     reasons += surrounding_reasons(snapshot, question)
     if question.phase == contract.BEFORE and margin < 1:
         reasons.append(Reason("KUBERNETES_TOO_FEW", FAIL, "no pod would be left if one stopped", forceable=True))
-    return Evaluation(tuple(reasons), observed, margin, newest.get("status", {}).get("availableReplicas", 0))
+    # More pods are no reason to wait longer for a route.
+    routed = not any(reason.code == "KUBERNETES_ROUTE" for reason in reasons)
+    return Evaluation(tuple(reasons), observed, margin, newest.get("status", {}).get("availableReplicas", 0) if routed else None)
 
 
 def without_secrets(api: Api, labels: t.Mapping[str, str], pods: t.Sequence[Object]) -> None:

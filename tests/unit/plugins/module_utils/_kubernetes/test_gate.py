@@ -79,3 +79,4 @@ def test_every_route_has_to_be_accepted_by_a_listener(parents, passes):
     routes = [{**route, "status": {"parents": [parent(Accepted=True)]}}, {**route, **({"status": {"parents": parents}} if parents else {})}]
     snapshot = gate.Snapshot({**recorded("healthy").objects, "HTTPRoute": routes})
     assert found_in(snapshot, contract.FINAL) == (("pass", "") if passes else ("wait", "ROUTE"))
+    assert evaluate(snapshot).progress == (2 if passes else None)
