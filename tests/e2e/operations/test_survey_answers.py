@@ -16,7 +16,7 @@ def launch(template, **answers):
 
 @pytest.mark.parametrize("answers", [{}, {"run_tables": '["weather"]', "run_timeout": 200}])
 def test_the_pipeline_runs(answers):
-    assert "weather" in launch("run_pipeline", **answers).text
+    assert " succeeded." in launch("run_pipeline", **answers).text
 
 
 @pytest.mark.parametrize("from_dump", [False, True])
