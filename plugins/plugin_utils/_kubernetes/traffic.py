@@ -29,10 +29,10 @@ INTERNAL = {
 
 
 def is_public(service: Object | None) -> bool:
-    """Whether a Service has a load balancer that the platform has not made internal."""
+    """Whether a Service has a load balancer that no annotation makes internal."""
     if not service or service["spec"]["type"] != "LoadBalancer":
         return False
-    return not INTERNAL.keys() <= (service["metadata"].get("annotations") or {}).keys()
+    return INTERNAL.items().isdisjoint((service["metadata"].get("annotations") or {}).items())
 
 
 def annotations_of(own: Object) -> dict[str, str]:

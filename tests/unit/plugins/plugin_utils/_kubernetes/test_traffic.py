@@ -66,6 +66,14 @@ def test_a_public_load_balancer_of_an_earlier_release_stays_with_a_warning():
     assert codes(api, CLUSTER, app) == ["PUBLIC_SERVICE", "FIXED_NODES"]
 
 
+def test_an_internal_load_balancer_that_has_lost_an_annotation_stays_internal():
+    drifted = service()
+    del drifted["metadata"]["annotations"][SCHEME]
+    public = service(internal=False, annotations={SCHEME: "internet-facing"})
+    app = application(kubernetes=BALANCED)
+    assert [access.with_scheme(app, live)["kubernetes"]["internal"] for live in (drifted, public)] == [None, False]
+
+
 def test_metrics_do_not_open_the_application_s_port():
     (rule,) = of_kind(wanted(metrics="/metrics"), "NetworkPolicy")["spec"]["ingress"]
     assert [each["port"] for each in rule["ports"]] == [8443, 8405]
