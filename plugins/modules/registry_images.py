@@ -68,6 +68,12 @@ options:
         description: Where the image comes from, in skopeo's words, such as C(oci:/srv/images/redis) or C(docker://docker.io/library/redis@sha256:...).
         type: str
         required: true
+  in_use:
+    description: References of images. Nothing is copied if that would move a tag that one of them has without a digest.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.3.0
   source_authfile:
     description: Credentials for the sources, a file in the form of C(containers-auth.json(5)).
     type: path
@@ -135,6 +141,7 @@ def main() -> t.NoReturn:
                     "source": {"type": "str", "required": True},
                 },
             },
+            "in_use": {"type": "list", "elements": "str", "default": []},
             "source_authfile": {"type": "path"},
             "skopeo": {"type": "str", "default": "skopeo"},
             "timeout": {"type": "int", "default": 15},

@@ -99,6 +99,7 @@ class RegistryImages:
                 raise RegistryError(f"The registry {self.registry} does not answer: {exc}. {ADVICE}") from exc
             missing = list(self.images)
         if missing and not self.module.check_mode:
+            self.check_tags(missing)
             self.copy(missing)
         held = [image.reference(self.registry) for image in self.images if image not in missing]
         pushed = [image.reference(self.registry) for image in missing]
@@ -110,11 +111,22 @@ class RegistryImages:
         held = together({image: functools.partial(self.holds, image, context) for image in self.images}, limit=8)
         return [image for image, there in held.items() if not there]
 
-    def holds(self, image: Image, context: ssl.SSLContext) -> bool:
+    def check_tags(self, missing: list[Image]) -> None:
+        for image in missing:
+            repository = f"{self.registry}/{image.name}"
+            spellings = {f"{repository}:{image.tag}", *([repository] if image.tag == "latest" else [])}
+            is_used = not spellings.isdisjoint(self.module.params["in_use"])
+            if is_used and self.holds(image, ssl.create_default_context(cadata=self.ca), image.tag):
+                raise RegistryError(
+                    f"registry_images would move the tag {repository}:{image.tag}, which an application uses. "
+                    f"Give {image.digest} a new tag."
+                )
+
+    def holds(self, image: Image, context: ssl.SSLContext, tag: str = "") -> bool:
         connection = http.client.HTTPSConnection(self.registry, timeout=self.module.params["timeout"], context=context)
         try:
             headers = {"Accept": ", ".join(MANIFEST_TYPES), "Authorization": f"Basic {self.token}"}
-            connection.request("HEAD", f"/v2/{image.name}/manifests/{image.digest}", headers=headers)
+            connection.request("HEAD", f"/v2/{image.name}/manifests/{tag or image.digest}", headers=headers)
             status = connection.getresponse().status
         finally:
             connection.close()

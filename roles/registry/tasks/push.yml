@@ -9,6 +9,7 @@
     password: "{{ platform_registry_password }}"
     ca_certificate: "{{ platform_ca_certificate | default(omit, true) }}"
     images: "{{ registry_images }}"
+    in_use: "{{ __registry_in_use | default([]) }}"
     source_authfile: "{{ registry_source_authfile | default(omit, true) }}"
     skopeo: "{{ registry_skopeo }}"
   delegate_to: localhost

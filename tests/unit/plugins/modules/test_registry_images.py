@@ -15,11 +15,12 @@ import typing as t
 
 import pytest
 from authority import Authority
+from plays import NOWHERE, run_playbook, write_files
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.registry import Image, RegistryError, RegistryImages, beside_proxy, copy_command
 
 HELD, MISSING, BROKEN = (f"sha256:{letter * 64}" for letter in "abc")
-ANSWERS = {HELD: 200, MISSING: 404, BROKEN: 500}
+ANSWERS = {HELD: 200, MISSING: 404, BROKEN: 500, "latest": 200, "1": 200, "2": 404}
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -46,7 +47,7 @@ def registry(authority: Authority) -> t.Iterator[tuple[str, str]]:
 def images(registry: tuple[str, str], *digests: str, check_mode: bool = False, **params: t.Any) -> RegistryImages:
     rows = [{"name": f"image{number}", "tag": "1", "digest": digest, "source": "oci:/nowhere"} for number, digest in enumerate(digests)]
     values = {"registry": registry[0], "username": "platform", "password": "right", "ca_certificate": registry[1], "images": rows, "timeout": 5}
-    values.update(source_authfile=None, skopeo="no-such-skopeo", copy_timeout=5)
+    values.update(source_authfile=None, skopeo="no-such-skopeo", copy_timeout=5, in_use=[])
     return RegistryImages(types.SimpleNamespace(params={**values, **params}, check_mode=check_mode))
 
 
@@ -130,3 +131,28 @@ def test_windows_images_are_reported_with_the_digest_for_linux(registry: tuple[s
     with pytest.raises(RegistryError, match="its digest is not"):
         copier.run()
     assert [text.rpartition(": ")[2] for text in warnings] == [f"amd64 {HELD}."] * warned
+
+
+@pytest.mark.parametrize(
+    ("tag", "used", "refused"),
+    [("1", ":1", True), ("latest", "", True), ("2", ":2", False), ("1", f":1@{HELD}", False), ("1", "", False)],
+)
+def test_a_tag_in_use_does_not_move(registry, tag, used, refused):
+    rows = [{"name": "shop", "tag": tag, "digest": MISSING, "source": "oci:/nowhere"}]
+    with pytest.raises(RegistryError, match="would move the tag" if refused else "install the package skopeo"):
+        images(registry, images=rows, in_use=[f"{registry[0]}/shop{used}"]).run()
+
+
+@pytest.mark.parametrize("wanted", [True, False])
+def test_the_images_of_a_copy_are_pushed_only_if_wanted(registry, tmp_path, wanted):
+    variables = {
+        "platform_registry": registry[0],
+        "platform_ca_certificate": registry[1],
+        "platform_registry_password": "right",
+        "platform_apps": {"shop": {"image": "{{ platform_registry }}/shop", "env": "{{ unset }}"}, "b": {"build": "."}},
+        "registry_images": [{"name": "shop", "digest": MISSING, "source": "oci:/nowhere"}],
+        "copy_images_wanted": wanted,
+    }
+    write_files(tmp_path, {"hosts.json": {"registry": {"hosts": {"ops1": NOWHERE}, "vars": variables}}})
+    code, shown = run_playbook(tmp_path, "playbooks/internal/copy_images.yml")
+    assert (code != 0, "would move the tag" in shown) == (wanted, wanted), shown
