@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import os
+import typing as t
 
 import click
 
@@ -12,7 +13,7 @@ from corrente.edits import Entries
 from corrente.project import Project
 
 
-def apply(project: Project, entries: Entries, app: str) -> None:
+def apply(project: Project, entries: Entries, app: str, **variables: t.Any) -> None:
     """An edit that validation refuses is undone. After that it stays, since some hosts may have it."""
     file = os.path.relpath(entries.path, project.root)
     entries.save()
@@ -22,5 +23,5 @@ def apply(project: Project, entries: Entries, app: str) -> None:
         entries.restore()
         raise
     advice = f"{file} keeps the change. Undo it there, or fix the cause and run {project.command('deploy')}."
-    playbooks.play(project, "site", advice=advice, deploy_app=app)
+    playbooks.play(project, "site", advice=advice, deploy_app=app, **variables)
     click.echo(f"The change is in {file}. Commit it.")

@@ -28,6 +28,8 @@ VERBS = {
     "init": Verb("init", "Write a new project into this directory."),
     "deploy": Verb("deploy", "Build what has changed, and roll it out."),
     "plan": Verb("deploy", "Show what a rollout would do."),
+    "test-release": Verb("copies", "Test a release on a copy of the data."),
+    "preview": Verb("copies", "Start, remove and list previews with masked data."),
     "status": Verb("status", "Show what runs where.", quick=True),
     "logs": Verb("logs", "Show the logs of all members, merged by time.", quick=True),
     "run": Verb("run", "Run a command in a new container of an application.", quick=True),
@@ -63,7 +65,7 @@ class Verbs(click.Group):
         if not verb.quick:
             installation.load_ansible()
         module = importlib.import_module(f"corrente.commands.{verb.module}")
-        return t.cast(click.Command, getattr(module, f"{cmd_name}_command"))
+        return t.cast(click.Command, getattr(module, f"{cmd_name.replace('-', '_')}_command"))
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         with formatter.section("Commands"):

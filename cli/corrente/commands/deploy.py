@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 import click
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
@@ -44,8 +46,9 @@ def lock_images(inventory: Inventory, app: str | None, rebuild: bool) -> None:
 @click.argument("app", required=False)
 @click.option("--tag", metavar="TAG", help="Write this tag of the application's image into the inventory first.")
 @click.option("--rebuild", is_flag=True, help="Build even if no file has changed.")
+@click.option("--skip-test", is_flag=True, help="Deploy without the release test that an application requires.")
 @pass_project
-def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: bool) -> None:
+def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: bool, skip_test: bool) -> None:
     """Build what has `build`, push it, and roll out what has changed. The first run sets up the hosts.
 
     With APP the other applications keep their releases, unless something that all share has changed.
@@ -57,10 +60,11 @@ def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: 
     inventory = project.read()
     if app:
         inventory.application(app)
+    options: dict[str, t.Any] = {"test_release_skip": True} if skip_test else {}
     if tag is None:
         lock_images(inventory, app, rebuild)
         advice = f"Fix it, and run {project.command('deploy')} again."
-        playbooks.play(project, "site", advice=advice, deploy_app=app or "")
+        playbooks.play(project, "site", advice=advice, deploy_app=app or "", **options)
         return
     names = [app] if app else inventory.applications()
     if len(names) != 1:
@@ -71,7 +75,7 @@ def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: 
     entries = Entries(inventory)
     image = images.with_tag(inventory.application(names[0], "image").get("image", ""), tag)
     images.set_image(inventory, entries, names[0], image)
-    changes.apply(project, entries, names[0])
+    changes.apply(project, entries, names[0], **options)
 
 
 @click.command()

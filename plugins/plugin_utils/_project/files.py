@@ -24,6 +24,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.ans
 TEMPLATES = os.path.join(ROLES, "init", "files")
 PLAYBOOKS = os.path.join(os.path.dirname(ROLES), "playbooks")
 NO_WRAPPER = ("init.yml", "lab.yml")
+WORKFLOWS = ("deploy", "preview", "rollback", "schedule")
 # The template of each path. Files that begin with a dot would be left out of the collection's archive.
 PROJECT = {
     "ansible.cfg": "ansible.cfg.j2",
@@ -35,7 +36,7 @@ PROJECT = {
     "tools/vault-password": "vault-password.j2",
     "tools/ci": "ci",
     "tools/ci_decide.py": "ci_decide.py",
-    **{f".github/workflows/{name}.yml": f"workflows/{name}.yml" for name in ("deploy", "rollback", "schedule")},
+    **{f".github/workflows/{name}.yml": f"workflows/{name}.yml" for name in WORKFLOWS},
 }
 BUILD_RUNNER = b"runs-on: ubuntu-24.04 # has the hosts' architecture"
 INVENTORY = {"hosts.yml": "hosts.j2", "group_vars/all/main.yml": "main.j2", "group_vars/all/apps.yml": "apps.j2"}

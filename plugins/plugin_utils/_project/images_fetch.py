@@ -28,6 +28,8 @@ DOCKERFILES = os.path.join(os.path.dirname(ROLES), "images")
 TIMEOUT = 3600
 # Of each application. They fill a registry that was lost, also after a rollback.
 EARLIER_BUILDS = 3
+# Below the inventory's directory: the last build of each application by `corrente test-release`.
+TESTED = f"{images.STORE}/tested"
 
 
 def run(*argv: str) -> None:
@@ -71,9 +73,8 @@ def build(source: Source, base: str, architecture: str, archive: str) -> None:
         run("docker", "rmi", "--no-prune", tag)
 
 
-def store_local(source: Source, inventory: str, base: str, destination: images.Destination) -> str:
-    """Puts an image into the inventory's store, pushes it where that is wanted, and returns its digest."""
-    store = os.path.join(inventory, images.STORE)
+def store_local(source: Source, store: str, base: str, destination: images.Destination) -> str:
+    """Puts an image into the directory ``store``, pushes it where that is wanted, and returns its digest."""
     os.makedirs(store, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=store, prefix=".new-") as folder:
         if source.text.startswith("build:"):
@@ -97,19 +98,38 @@ def store_local(source: Source, inventory: str, base: str, destination: images.D
 def digest_of(source: Source, inventory: str, base: str, destination: images.Destination, access: Access) -> str:
     try:
         if images.is_local(source.text):
-            return store_local(source, inventory, base, destination)
+            return store_local(source, os.path.join(inventory, images.STORE), base, destination)
         return inspect(image_of(source.text), access, tempfile.gettempdir()).reference.rpartition("@")[2]
     except ImageError as error:
         raise ImageError(f"The image {source.name} ({source.text}) is not available: {error}. The lock file is unchanged.") from None
+
+
+def remove_whole(directory: pathlib.Path) -> None:
+    """What is half removed must not look like an image."""
+    with tempfile.TemporaryDirectory(dir=directory.parent, prefix=".old-") as folder:
+        directory.rename(f"{folder}/layout")
+
+
+def tested_store(inventory: str, name: str, content: str, destination: images.Destination) -> str:
+    return os.path.join(inventory, TESTED, name, f"{destination.architecture}-{content}")
+
+
+def remove_tested(inventory: str, name: str) -> None:
+    if (directory := pathlib.Path(inventory, TESTED, name)).exists():
+        remove_whole(directory)
+
+
+def as_tested(source: Source, store: str) -> Source:
+    """The image that was tested, if there is one. Another build of the same files may have another digest."""
+    layout = next(pathlib.Path(store).glob(f"{source.name}-*"), None)
+    return dataclasses.replace(source, text=f"oci:{layout}:image") if layout else source
 
 
 def remove_old_builds(inventory: str, name: str, digest: str) -> None:
     store = pathlib.Path(inventory, images.STORE)
     earlier = set(store.glob(f"{name}-{'[0-9a-f]' * 16}")) - {store / images.layout_name(name, digest)}
     for layout in sorted(earlier, key=os.path.getmtime)[:-EARLIER_BUILDS]:
-        # What is half removed must not look like an image.
-        with tempfile.TemporaryDirectory(dir=store, prefix=".old-") as folder:
-            layout.rename(f"{folder}/layout")
+        remove_whole(layout)
 
 
 def lock(
@@ -148,8 +168,10 @@ def lock(
     for name in order:
         revision = revisions.get(name, {})
         source = Source(name, sources[name], builds.get(name), revision.get("tag", ""))
+        if revision and {name, "all"}.isdisjoint(update):
+            source = as_tested(source, tested_store(inventory, name, revision["content"], destination))
         digest = digest_of(source, inventory, base, destination, access)
-        entries[name] = {**images.inputs_of(source.text, destination), **revision, "digest": digest}
+        entries[name] = {**images.inputs_of(sources[name], destination), **revision, "digest": digest}
     variables = images.variables_of(entries, destination)
     text = images.text_of(variables)
     if text != before and not dry_run:
@@ -157,4 +179,5 @@ def lock(
         write_file(path, TreeFile(os.path.basename(path), text.encode(), "0644"), None)
     for name in builds.keys() & due:
         remove_old_builds(inventory, name, entries[name]["digest"])
+        remove_tested(inventory, name)
     return {"changed": text != before, "resolved": due, "images": variables["platform_images"]}

@@ -62,6 +62,14 @@ __awx_questions:
     help: With true, nothing is scanned unless the inventory sets image_scan_gate.
     choices: *boolean
     default: "false"
+  test_release_app: {title: Application, help: The application whose release is tested., required: true}
+  test_release_image: {title: New image, help: Blank for the inventory's.}
+  test_release_from: {title: Old image, help: Blank for the release that runs.}
+  preview_action: {title: Action, help: up replaces a preview of that name., choices: [list, up, down], default: list}
+  preview_name: {title: Name, help: "Up to 32 small letters, digits and hyphens. Blank only for list."}
+  preview_app: {title: Application, help: Blank if only one has copies.mask.}
+  preview_image: {title: Image, help: Blank for the inventory's.}
+  preview_hours: {title: Hours, help: The time until the preview expires., default: 24, min: 1, max: 720}
   run_tables: {title: Tables, help: 'A JSON list such as ["weather"]. Blank for all.'}
   run_timeout: {title: Timeout, help: Seconds to wait for the end of the run., default: 300, min: 1, max: 86400}
 
@@ -117,6 +125,13 @@ __awx_templates:
     changes:
       restore_tier: {required: false, help: "Tiers to restore, separated by commas. Blank only to remove the servers."}
       restore_to: {required: false, default: newest}
+  # For admins, since any image that is named here reads data that is not masked yet.
+  test_release:
+    description: Test a release on a copy of the newest backup.
+    survey: [test_release_app, test_release_image, test_release_from]
+  preview:
+    description: Start, remove or list previews on masked copies of the data.
+    survey: [preview_action, preview_name, preview_app, preview_image, preview_hours]
   restore:
     description: Replace the platform's data by those of a backup.
     survey: [restore_tier, restore_to, restore_only, restore_safety_copy, restore_confirm]

@@ -1,9 +1,10 @@
-"""Decides what a run of .github/workflows/deploy.yml may deploy. It only reads, from GitHub's API.
+"""Decides what a run of .github/workflows/deploy.yml or preview.yml may deploy. It only reads, from GitHub's API.
 
 python3 tools/ci_decide.py plan            choose the environments of this run
 python3 tools/ci_decide.py staged          fail unless staging runs this commit
 python3 tools/ci_decide.py approved        fail unless a reviewer has approved, where $REVIEWERS is true
 python3 tools/ci_decide.py newest NAME     fail if a newer run has deployed there, or a rollback was requested since
+python3 tools/ci_decide.py preview         choose whether pull request $NUMBER has a preview, and of which commit
 """
 
 from __future__ import annotations
@@ -71,8 +72,8 @@ def write_plan() -> None:
         print("::notice::This run does not deploy to production. For that, run Deploy by hand, and choose prod.")
 
 
-def get(path: str) -> t.Any:
-    url = f"{os.environ['GITHUB_API_URL']}/repos/{os.environ['GITHUB_REPOSITORY']}/actions/{path}"
+def get(path: str, section: str = "actions") -> t.Any:
+    url = f"{os.environ['GITHUB_API_URL']}/repos/{os.environ['GITHUB_REPOSITORY']}/{section}/{path}"
     request = urllib.request.Request(url, headers={"Accept": "application/vnd.github+json"})
     request.add_unredirected_header("Authorization", f"Bearer {os.environ['GITHUB_TOKEN']}")
     try:
@@ -158,6 +159,20 @@ def check_approved(own: Run) -> None:
     raise Refusal(f"The variable REVIEWERS is true, but nobody has approved this run. {advice}")
 
 
+def write_preview() -> None:
+    """From the present state and not from the event, since runs can be late or repeated."""
+    environment = os.environ["PREVIEWS"]
+    if not os.path.isfile(f"inventories/{environment}/hosts.yml"):
+        raise Refusal(f"The variable PREVIEWS is {environment!r}. Accepted is a name in inventories, or nothing.")
+    pull = get(os.environ["NUMBER"], "pulls")
+    # A deleted fork is null.
+    if (pull["head"]["repo"] or {}).get("full_name") != os.environ["GITHUB_REPOSITORY"]:
+        raise Refusal("A pull request from a fork gets no preview.")
+    with open(os.environ["GITHUB_OUTPUT"], "a", encoding="utf-8") as output:
+        print(f"action={'up' if pull['state'] == 'open' else 'down'}", file=output)
+        print(f"commit={pull['head']['sha']}", file=output)
+
+
 def this_run() -> Run:
     return t.cast(Run, get(f"runs/{os.environ['GITHUB_RUN_ID']}"))
 
@@ -165,6 +180,8 @@ def this_run() -> Run:
 def main(words: list[str]) -> None:
     if words == ["plan"]:
         write_plan()
+    elif words == ["preview"]:
+        write_preview()
     elif words == ["staged"]:
         check_staged(this_run())
     elif words == ["approved"]:
@@ -173,7 +190,8 @@ def main(words: list[str]) -> None:
     elif len(words) == 2 and words[0] == "newest" and words[1] in JOBS:
         check_newest(this_run(), words[1])
     else:
-        raise Refusal(f"The command is {words}. Accepted is plan, staged, approved, newest staging or newest prod.")
+        accepted = "plan, preview, staged, approved, newest staging or newest prod"
+        raise Refusal(f"The command is {words}. Accepted is {accepted}.")
 
 
 if __name__ == "__main__":

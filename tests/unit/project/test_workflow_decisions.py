@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs the steps of deploy.yml as they are written, against a stand-in of GitHub's API. tools/ci records its calls.
+"""Runs the steps of deploy.yml and preview.yml as they are written, against a stand-in of GitHub's API.
 
 Paths, fields and parameters are those of GitHub's OpenAPI description (npm @octokit/openapi-types 30.0.0, types.d.ts:
-workflow-run, job, environment-approvals). It does not state the order of runs. That the newest is first, and that a
-re-run keeps its place and created_at, is reported in Team-Commonly/commonly#1216.
+workflow-run, job, environment-approvals, pull-request). It does not state the order of runs. That the newest is first,
+and that a re-run keeps its place and created_at, is reported in Team-Commonly/commonly#1216.
 """
 
 from __future__ import annotations
@@ -23,6 +23,7 @@ from projects import Machine
 FILES = REPOSITORY / "roles/init/files"
 JOBS = yaml.safe_load((FILES / "workflows/deploy.yml").read_text())["jobs"]
 ROLLBACK = yaml.safe_load((FILES / "workflows/rollback.yml").read_text())
+PREVIEW = yaml.safe_load((FILES / "workflows/preview.yml").read_text())
 OWN = 500
 CI = """#!/bin/sh
 case $1 in
@@ -58,9 +59,10 @@ def rollback(number, environment, again=0):
 
 class Api(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
-        path, _mark, text = self.path.removeprefix("/repos/team/shop/actions/").partition("?")
+        path, _mark, text = self.path.removeprefix("/repos/team/shop/").removeprefix("actions/").partition("?")
         query = dict(urllib.parse.parse_qsl(text))
-        if self.headers["Authorization"] != "Bearer actions-read" or path not in self.server.answers:
+        needed = "pull-requests" if path.startswith("pulls/") else "actions"
+        if needed not in self.headers["Authorization"] or path not in self.server.answers:
             return self.send_error(404)
         answer = self.server.answers[path]
         if path.endswith("/jobs") and query.get("filter") != "all":
@@ -104,7 +106,7 @@ def filled(values, context):
 
 def run_job(machine, job, context, log):
     """Its result and its outputs. An environment holds nothing back, as in a private repository."""
-    context = {**context, "github.token": f"actions-{job.get('permissions', {}).get('actions')}"}
+    context = {**context, "github.token": ",".join(job.get("permissions", ()))}
     output, passed = machine.home / "output", True
     for step in job["steps"]:
         if "run" not in step or not applies(step, context, passed):
@@ -118,6 +120,16 @@ def run_job(machine, job, context, log):
         for name, value in re.findall(r"(\w+)=(.*)", output.read_text()):
             context[f"steps.{step['id']}.outputs.{name}"] = value
     return "success" if passed else "failure", filled(job.get("outputs", {}), context)
+
+
+def run_jobs(machine, jobs, context):
+    result, log = "success", []
+    for name, job in jobs.items():
+        runs = applies(job, context, result == "success")
+        result, outputs = run_job(machine, job, context, log) if runs else ("skipped", {})
+        context[f"needs.{name}.result"] = result
+        context.update({f"needs.{name}.outputs.{key}": value for key, value in outputs.items()})
+    return log
 
 
 @pytest.fixture(scope="module")
@@ -138,18 +150,13 @@ def check(tmp_path, api):
             "GITHUB_RUN_ID": str(OWN),
             "GITHUB_EVENT_NAME": "workflow_dispatch" if "manual" in case else "push",
         }
-        machine, log = Machine(tmp_path, environment={**github, "no_proxy": "*"}), []
+        machine = Machine(tmp_path, environment={**github, "no_proxy": "*"})
         inventories = {f"project/inventories/{name}/hosts.yml": "" for name in case.get("only", ("staging", "prod"))}
         write_files(tmp_path, {"project/tools/ci": CI, "calls": "", **inventories})
         (machine.project / "tools/ci").chmod(0o755)
         shutil.copy(FILES / "ci_decide.py", machine.project / "tools")
         context = {"inputs.environment": case.get("manual", ""), "vars.REVIEWERS": case.get("reviewers", "")}
-        result = "success"
-        for name, job in JOBS.items():
-            runs = applies(job, context, result == "success")
-            result, outputs = run_job(machine, job, context, log) if runs else ("skipped", {})
-            context[f"needs.{name}.result"] = result
-            context.update({f"needs.{name}.outputs.{key}": value for key, value in outputs.items()})
+        log = run_jobs(machine, JOBS, context)
         assert (tmp_path / "calls").read_text().splitlines() == deployed, log
         assert told in "".join(log)
 
@@ -208,3 +215,53 @@ def test_a_manual_run_promotes_only_what_staging_runs(check, case, deployed, tol
 )
 def test_an_old_run_undoes_neither_a_newer_one_nor_a_rollback(check, case, deployed, told):
     check({**APPROVED, **case}, deployed, told)
+
+
+DIGEST = "sha256:" + "a" * 64
+PREVIEWS = json.dumps({"previews": [{"name": name, "url": f"https://{name}.test"} for name in ("pr-1", "pr-12")]})
+PROGRAM = f"""#!/bin/bash
+echo "${{0##*/}} $*" | tee -a "$HOME/calls" | grep ansible
+[ "$1" != login ] || cat > /dev/null
+[ "$3" != --digestfile ] || echo {DIGEST} > "$4"
+[[ $7 != preview_file=* ]] || echo '{PREVIEWS}' > "${{7:14:-1}}"
+[[ $5 != *preview_app=broken* ]]
+"""
+BUILT = ["preview:candidate .pull-request", "docker save", "skopeo login", "docker://ghcr.io/team/shop/preview:pr-12"]
+UP = f"preview_action=up preview_name=pr-12 preview_app= preview_image=ghcr.io/team/shop/preview@{DIGEST}"
+HEAD = "github.event.pull_request.head.repo.full_name"
+
+
+@pytest.mark.parametrize(
+    ("given", "pull", "calls", "told"),
+    [
+        ({}, {}, [*BUILT, UP, "statuses/c0ffee .* target_url=https://pr-12.test$"], ""),
+        ({}, {"state": "closed"}, ["inventories/prod --extra-vars preview_action=down preview_name=pr-12"], ""),
+        ({"vars.PREVIEW_APP": "broken"}, {}, [*BUILT, "preview_app=broken"], ""),
+        ({"vars.PREVIEW_APP": "a b=c"}, {}, BUILT, "APP is 'a b=c'"),
+        ({"vars.PREVIEWS": ""}, {}, [], ""),
+        ({"vars.PREVIEWS": "true"}, {}, [], "PREVIEWS is 'true'"),
+        ({"github.event.pull_request.user.type": "Bot"}, {}, [], ""),
+        ({HEAD: "other/shop"}, {}, [], ""),
+        ({}, {"head": {"repo": None}}, [], "from a fork"),
+    ],
+)
+def test_a_preview_follows_its_pull_request(tmp_path, api, given, pull, calls, told):
+    api.answers = {"pulls/12": {"state": "open", "head": {"sha": "c0ffee", "repo": {"full_name": "team/shop"}}, **pull}}
+    github = {"GITHUB_API_URL": f"http://127.0.0.1:{api.server_port}", "GITHUB_REPOSITORY": "team/shop"}
+    machine = Machine(tmp_path, environment={**github, "no_proxy": "*"})
+    files = {f"bin/{name}": PROGRAM for name in ("docker", "skopeo", "ansible-playbook", "gh")}
+    files["project/tools/ci"] = f'#!/bin/sh\n[ "$1" = install ] || exec bash {FILES}/ci "$@"'
+    write_files(tmp_path, {**files, "calls": "", "project/inventories/prod/hosts.yml": ""})
+    (machine.project / "tools/ci").chmod(0o755)
+    shutil.copy(FILES / "ci_decide.py", machine.project / "tools")
+    context = {"vars.PREVIEWS": "prod", "github.event.number": "12", "github.repository": "team/shop"}
+    log = run_jobs(machine, PREVIEW["jobs"], {**context, HEAD: "team/shop", **given})
+    made = (tmp_path / "calls").read_text().splitlines()
+    assert len(made) == len(calls) and all(map(re.search, calls, made)) and told in "".join(log), (made, log)
+
+
+def test_a_job_with_the_files_of_a_pull_request_has_no_secrets():
+    assert list(PREVIEW["on"]) == ["pull_request_target"]
+    texts = {name: json.dumps(job) for name, job in PREVIEW["jobs"].items()}
+    assert [name for name, text in texts.items() if '"ref"' in text] == ["build"]
+    assert [name for name, text in texts.items() if re.search("secrets|environment|RUNNER", text)] == ["preview"]

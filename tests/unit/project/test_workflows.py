@@ -46,7 +46,7 @@ def jobs_of(name: str) -> dict:
 @pytest.mark.parametrize("path", WORKFLOWS, ids=lambda path: path.name)
 def test_actions_are_pinned_and_permissions_are_stated(path: pathlib.Path) -> None:
     text = path.read_text(encoding="utf-8")
-    used = re.findall(r"uses: (.*)", text)
+    used = re.findall(r"\buses: (.*)", text)
     assert used and all(re.fullmatch(r"[\w/-]+@[0-9a-f]{40} # v[\d.]+", action) for action in used) and "\npermissions:" in text
 
 
