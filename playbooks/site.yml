@@ -2,6 +2,7 @@
 # Converge the whole platform. Safe to run at any time: what is as it should be is left alone.
 # Options:
 # - `deploy_app`: other applications keep their releases, unless they have drifted or something that all share has changed.
+# - `test_release_skip`: `true` deploys a release without the test that its application requires.
 - name: Validate the inventory and the hosts
   import_playbook: validate.yml
 

@@ -15,6 +15,8 @@ platform_apps:
     routes: [/api/, /ws/, /health]
     probe: [/api/v1/tables]
     assets: false
+    # The drill has a fuller check of this API.
+    copies: {drill: false}
     memory_mib: 768
     writable: [/data]
     uses:

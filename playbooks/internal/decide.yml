@@ -1,5 +1,17 @@
 ---
 # Plans who changes, in which order, and why, from the fact `<prefix>_release` of each member. A refused plan changes nothing.
+- name: Test the releases that require it
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') if lookup('novacorrente.platform.rollout', 'tests') else 'nobody' }}"
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Test the release on a copy of the data, or read the result
+      novacorrente.platform.app_copy: {do: before_rollout, due: "{{ item }}"}
+      loop: "{{ lookup('novacorrente.platform.rollout', 'tests') }}"
+      loop_control: {label: "{{ item.app }}"}
+      delegate_to: "{{ groups['backup'][0] }}"
+      run_once: true
+
 - name: Check the clusters that will change
   hosts: "{{ lookup('novacorrente.platform.rollout', 'preflight') | join(',') or 'nobody' }}"
   gather_facts: false

@@ -49,7 +49,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import on_host
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import notifications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, maintenance, members, outcome, rollback, steps, tasks, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, maintenance, members, outcome, release_tests, rollback, steps, tasks, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Turn, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.parallel import Round
@@ -134,6 +134,10 @@ class Questions(Inputs):
                 if taken:
                     found.setdefault(host, []).extend(tasks.titled(taken, f"{tier} on {host}"))
         return found
+
+    def ask_tests(self) -> list[release_tests.Due]:
+        is_wanted = any(entry["update"]["tested"] for entry in self.tiers.values())
+        return release_tests.due(self.tiers, self.reported) if is_wanted else []
 
     def ask_turns(self, of: str) -> list[Values]:
         return [tasks.round_of(together) for together in self.rounds(of)]

@@ -282,6 +282,14 @@ def document(found: t.Mapping[str, Service]) -> str:
     return "# Managed by novacorrente.platform, role app.\n" + yaml.dump({"services": dict(found)}, Dumper=Dumper, width=10**6)
 
 
+def own_files(member: Member) -> dict[str, str]:
+    """The secrets and files that the application's container mounts, by their path in the release."""
+    files = {f"secrets/shared/env/{name}": value for name, value in environment_of(member)[1].items()}
+    files.update({f"secrets/shared/files/{name}": value for name, value in filled_in(member, member.app["secret_files"]).items()})
+    files.update({f"{MOUNTED}/{name}": content for name, (_path, content) in mounted_files(member).items()})
+    return files
+
+
 def files_of(member: Member) -> dict[str, str]:
     """The generated files of the release, by path. Those below secrets/shared can be read by the group, whatever user the image has."""
     app = member.app
@@ -290,9 +298,7 @@ def files_of(member: Member) -> dict[str, str]:
         files["before_deploy.yml"] = document(once_services(member, app["before_deploy"]))
     if app["kind"] == "job":
         files["job.yml"] = document(once_services(member, app["command"]))
-    files.update({f"secrets/shared/env/{name}": value for name, value in environment_of(member)[1].items()})
-    files.update({f"secrets/shared/files/{name}": value for name, value in filled_in(member, app["secret_files"]).items()})
-    files.update({f"{MOUNTED}/{name}": content for name, (_path, content) in mounted_files(member).items()})
+    files.update(own_files(member))
     files.update({f"secrets/proxy/PLATFORM_TOKEN_{number}": token for number, token in enumerate(member.tokens, 1)})
     # Each password by itself too, so that it is known and taken out of logs.
     files.update({f"secrets/proxy/{services.password_variable(name)}": fields["password"] for name, fields in member.uses.items()})

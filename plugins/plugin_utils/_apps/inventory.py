@@ -117,9 +117,12 @@ class Applications:
         return maintenance.token(str(self.inventory.value("platform_app_secret", "") or ""), name)
 
     def logins(self, name: str) -> str:
+        return self.hashed(name, self.read(name, {*spec.SHAPING, "logins"})["logins"])
+
+    def hashed(self, name: str, logins: t.Mapping[str, str]) -> str:
         """The password file of nginx. It is checked for each request, so the hash is a fast one."""
         lines = []
-        for user, password in sorted(self.read(name, {*spec.SHAPING, "logins"})["logins"].items()):
+        for user, password in sorted(logins.items()):
             salt = hmac.digest(self.inventory.value("platform_app_secret", "").encode(), f"{name}/{user}".encode(), "sha256")[:16]
             digest = hashlib.sha1(password.encode() + salt, usedforsecurity=False).digest()
             lines.append(f"{user}:{{SSHA}}{base64.b64encode(digest + salt).decode()}\n")
@@ -133,14 +136,16 @@ class Applications:
         listed = self.inventory.variables["hostvars"][hosts[0]].get("registry_images")
         return str((source_for(parsed, listed) or {}).get("source", ""))
 
-    def member(self, name: str) -> compose.Member:
+    def member(self, name: str, other_image: str = "") -> compose.Member:
         """The application on this host, or in its cluster."""
         app, value = self.read(name), self.inventory.value
+        app["image"] = other_image or app["image"]
         try:
             access = access_of({each: value(each, "") for each in REGISTRY_VARIABLES})
             config = image.resolve(app["image"], access, run_directory(), self.dry_run_source(app["image"], access))
         except image.ImageError as error:
-            raise AnsibleError(f"platform_apps.{name}.image ({app['image']!r}) cannot be had: {error}. Accepted is an image in a registry.") from None
+            subject = "The image" if other_image else f"platform_apps.{name}.image"
+            raise AnsibleError(f"{subject} ({app['image']!r}) cannot be had: {error}. Accepted is an image in a registry.") from None
         app = {**app, "env": traces.environment(value("__platform_otel", {}), app["env"], app["secrets"])}
         needs_proxy = app["kind"] == "web" or services.proxied(app, self.providers)
         member = compose.Member(

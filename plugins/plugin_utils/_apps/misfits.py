@@ -49,6 +49,8 @@ def misfits(
         if gateway and any(route["redirect"] or route["strip"] or route["login"] for route in app["routes"]):
             accepted = "routes with host and path only, or a cluster without a gateway"
             yield AppProblem(name, "routes", None, "has redirect, strip or login, which need the platform's edge", accepted, "APP_ROUTE")
+        if app["test_release"]["required"] and not groups.get("backup"):
+            yield AppProblem(name, "test_release", None, "needs backups, and the inventory has none", "test_release with a host in the group backup")
         unrouted = all(route["redirect"] for route in app["routes"]) and "routes" not in app["unread"]
         if app["maintenance"] and (gateway or unrouted):
             accepted = "maintenance with routes that reach the application, and without a cluster's gateway"

@@ -70,6 +70,9 @@ def written(app: App, providers: services.Providers) -> t.Iterator[tuple[str, st
     for variable, text in app["env"].items():
         for name in names_in(text):
             yield f"env.{variable}", name
+    for variable, text in app["copies"]["env"].items():
+        for name in names_in(text):
+            yield f"copies.env.{variable}", name
     offered = templates_of(providers, providers)
     texts = {f"{key}.{name}": text for key in ("secrets", "secret_files") for name, text in app[key].items()}
     texts.update({f"files.{path}": file["content"] for path, file in app["files"].items()})

@@ -96,7 +96,7 @@ def remote_source(app: App, path: str, groups: Groups, others: Catalog, provider
             "networks": cluster["networks"],
         },
         "certificate": {} if port else None,
-        "update": {"check_reload": True},
+        "update": {"check_reload": True, "tested": app["test_release"]["required"]},
         "gate": {"scope": "member", "findings": [{"code": f"KUBERNETES_{code}", "fixed": True} for code in FIXED]},
         "healing": {"enabled": False},
     }
@@ -154,7 +154,7 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
         "sizes": {"memory_mib": {size: member_memory_mib(app, size, proxied) for size in MEMORY_MIB}},
         "packages": ["busybox-static"],
         "uses": [providers[name]["name"] for name in app["uses"] if name in providers],
-        "update": {"slots": app["slots"], "canary": app["kind"] != "job"},
+        "update": {"slots": app["slots"], "canary": app["kind"] != "job", "tested": app["test_release"]["required"]},
         "gate": {"scope": "member"},
         "backup": {"after": [providers[name]["name"] for name in app["uses"] if name in providers and providers[name]["backup"]["restart_clients"]]},
         "alerts": job_alerts(app["name"]) if app["kind"] == "job" else [],

@@ -35,6 +35,8 @@ TEXTS = (
     "postgresql_upgrade_confirm", "postgresql_upgrade_to", "repair_lock", "restore_confirm", "restore_only",
     "restore_tier", "restore_to", "rollout_forced_because", "rollout_keeper", "rotate_secrets", "secrets_escrow",
     "secrets_file", "secrets_identity", "status_file", "stop_confirm", "stop_tier", "waf_exclusions_file",
+    "preview_action", "preview_app", "preview_file", "preview_image", "preview_name", "test_release_app",
+    "test_release_file", "test_release_from", "test_release_image",
 )  # fmt: skip
 # An empty one of these is removed, because it would hide the playbook's default.
 WITH_DEFAULT = (
@@ -42,6 +44,7 @@ WITH_DEFAULT = (
     "mongodb_finalize_burn_in", "neo4j_rebuild_outage", "postgresql_upgrade_backup", "postgresql_upgrade_timeout",
     "repair_lock", "restore_accept_damage", "restore_end", "restore_hours", "restore_to", "rollback_failed_only",
     "rollback_reminder", "run_tables", "run_timeout", "scan_only_with_gate", "secrets_singly", "validate_online",
+    "preview_action", "preview_hours", "test_release_skip",
 )  # fmt: skip
 ALL = frozenset({*TEXTS, *WITH_DEFAULT, *CHOICES, *NEVER_EMPTY})
 

@@ -97,6 +97,7 @@ UPDATE: Spec = {
     "together": flag("All members restart at once for a new release."),
     "canary": flag("The first new member is compared with the others before they follow."),
     "check_reload": flag("The gate is asked after a reload too, and a failure restores the files from before. For live files that come from outside."),
+    "tested": flag("For an application: a new release must pass a test on a copy of its data."),
     "checks_data": flag("The hook migrate checks whether a release fits the data. A dry run says that it has left this out."),
     "drain_first": flag("The drain may take long, so maintenance drains the member before it asks the gates of the host's tiers."),
     "holds": text("What the plan calls a member that the hook leader reports.", "leader"),
@@ -271,6 +272,13 @@ OFFERS: Spec = {
     "public": optional("An application can have a part of the service routed by the edge.", PUBLIC),
     "two_logins": flag("The service knows one password a user, so the user's name follows platform_logins.", True),
     "proxy": optional("The proxy beside each member of the application passes connections on, and adds TLS.", PROXY),
+    "copy": optional(
+        "Release tests and previews get a server of their own, from the tier's backup driver.",
+        {
+            "user": text("The user name there. By default the application's."),
+            "values": mapping("The ${...} values that are different there."),
+        },
+    ),
     "scaler": optional("How KEDA reads the length of a queue in the service.", SCALER),
 }
 

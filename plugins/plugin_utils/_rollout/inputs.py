@@ -147,7 +147,7 @@ class Inputs:
         zones = Lazy(facts, lambda host: facts[host].get("platform_zone", ""))
         policy = self.variables.get("rollout_policy") or "strict"
         outages = list(self.variables.get("rollout_accept_outages") or ())
-        return plan.plan(self.tiers, self.reported, gates, zones, leaders, policy, self.run.dry, self.run.apart, outages)
+        return plan.plan(self.tiers, self.reported, gates, zones, leaders, policy, self.run.dry, self.run.apart, outages, self.run.record.tests)
 
     def failure(self, silent: t.Sequence[str] = ()) -> outcome.Failure:
         result, switched = self.variables["ansible_failed_result"], self.variables["rollout_switched"]

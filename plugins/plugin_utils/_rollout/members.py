@@ -66,6 +66,8 @@ class Tier:
     members: tuple[Member, ...]
     gates: t.Mapping[str, Values]
     starts_first: bool
+    # What the test of its release has found: a note, and maybe a refusal.
+    tested: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
 
     @property
     def new(self) -> list[Member]:

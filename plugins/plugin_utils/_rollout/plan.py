@@ -10,6 +10,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import POLICIES, STRICT
@@ -34,11 +35,13 @@ def plan(
     dry: bool = False,
     apart: bool = False,
     outages: t.Container[str] = (),
+    tests: Values | None = None,
 ) -> Plan:
     """The plan of a rollout, see the filter rollout_plan. A tier that `catalog` does not have gets the defaults of a descriptor."""
     if policy not in POLICIES:
         raise ValueError(f"policy is {policy!r}; accepted is {', '.join(POLICIES)}.")
     tiers = [tier_of(name, catalog.get(name) or complete({}), hosts, gates.get(name), leaders.get(name) or ()) for name, hosts in members.items()]
+    tiers = [dataclasses.replace(tier, tested=(tests or {}).get(tier.name, {})) for tier in tiers]
     fixing = {tier.name for tier in tiers if tier.fixed}
     against = {
         tier.name: [*unsupported(tier.name, tier.descriptor, members[tier.name], policy), *refusals(tier, fixing, policy, outages), *split_by_limit(tier)]

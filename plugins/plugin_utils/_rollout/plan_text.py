@@ -67,6 +67,8 @@ def staying(member: Member) -> str:
 
 
 def cautions(tier: Tier, dry: bool) -> t.Iterator[str]:
+    if tier.tested.get("note"):
+        yield tier.tested["note"]
     # Members that go together are not asked before.
     waits = "not waited for" if tier.together else "waits first"
     for result in tier.gates.values() if tier.stopping else ():

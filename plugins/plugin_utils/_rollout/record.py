@@ -32,6 +32,8 @@ class Record:
     gates: dict[tuple[str, str], dict[str, t.Any]] = dataclasses.field(default_factory=dict)
     # By host, the ids of its silences by Alertmanager.
     silences: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)
+    # By application, what the plan says about the test of its release.
+    tests: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)
     problems: list[str] = dataclasses.field(default_factory=list)
     notes: list[str] = dataclasses.field(default_factory=list)
     times: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)
@@ -47,6 +49,7 @@ class Record:
         self.rollout = event.get("rollout", self.rollout)
         self.prober = event.get("prober", self.prober)
         self.locked = event.get("locked", self.locked)
+        self.tests.update(event.get("tests", {}))
         if "unchanged" in event:
             self.unchanged = Unchanged(**event["unchanged"])
         if "silences" in event:

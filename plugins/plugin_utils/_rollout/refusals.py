@@ -29,6 +29,8 @@ def rule_for(reason: Values, tier: Tier) -> Values:
 
 def refusals(tier: Tier, fixing: t.Collection[str], policy: str, outages: t.Container[str]) -> t.Iterator[str]:
     """Why nothing of the tier may be changed, each a sentence with what would help. ``outages`` has the tiers whose only member may restart."""
+    if tier.tested.get("refusal"):
+        yield tier.tested["refusal"]
     if policy == STRICT:
         for member in tier.members:
             if member.state == SILENT:

@@ -22,6 +22,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import api_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import kubernetes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import previews
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images_fetch import RegistryAccess, registry_presence
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
@@ -77,6 +79,7 @@ def check_apps(
     placed = {name: entry["hosts"] for name, entry in catalog.items()}
     for problem in [*sharing.volume_problems(apps, placed), *sharing.database_problems(apps, providers, separate)]:
         report(findings, problem, hosts_of(problem.app))
+    check_previews(findings, view(first), first)
     if images:
         check_app_images(findings, images, view, [host for entry in catalog.values() if entry["kind"] == "service" for host in entry["hosts"]], online)
     architectures = {}
@@ -87,6 +90,19 @@ def check_apps(
                 for problem in sharing.image_volume_problems(apps[name], config.volumes, hosts_of(name)):
                     report(findings, problem, hosts)
     return architectures
+
+
+def check_previews(findings: Findings, inventory: Inventory, host: str) -> None:
+    if not inventory.value("platform_preview_domain", ""):
+        return
+    names = [f"platform_preview_{key}" for key in ("domain", "limit", "hours", "logins")]
+    try:
+        settings = previews.settings_of({name: inventory.resolved(inventory.variables.get(name)) for name in names})
+        if not inventory.groups.get("backup"):
+            raise Problem(names[0], settings.domain, "needs backups", "previews with a host in the group backup")
+    except Problem as refused:
+        fix = "Correct it. docs/guides/previews.md has an example."
+        report(findings, spec.AppProblem("", "", refused.value, refused.problem, refused.accepted, root=refused.variable, fix=fix), [host])
 
 
 def read_app(name: str, inventory: Inventory, providers: services.Providers) -> tuple[spec.App, list[spec.AppProblem]]:

@@ -43,6 +43,7 @@
       etc/platform-backup/settings.json: "0600"
       etc/platform-backup/neo4j/private.key: "0600"
       usr/local/sbin/platform-backup: "0755"
+      usr/local/sbin/platform-copy: "0755"
     directories:
       # The server's user has to pass.
       - path: "{{ backup_directory }}"
@@ -67,6 +68,10 @@
   loop: "{{ __backup_members if __backup_fetches else [] }}"
   loop_control:
     loop_var: __backup_member
+
+- name: Tell the drill how to start the applications
+  novacorrente.platform.app_copy: {do: drill}
+  when: __backup_fetches and not ansible_check_mode
 
 - name: Keep the services and the timers running
   ansible.builtin.systemd_service:

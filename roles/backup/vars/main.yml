@@ -4,18 +4,21 @@ __backup_required_facts: [ansible_local]
 __backup_local: "{{ ansible_facts.ansible_local.platform | default({}) }}"
 __backup_packages: "{{ ([] if backup_programs_image else ['restic', 'restic-rest-server', 'rclone'])
   + ([] if host_pinned_clients | default(false) | bool else ['python3-pymongo', 'python3-redis'])
+  + (['busybox-static', 'python3-jmespath'] if __backup_copies else [])
   + (['rsync'] if 'volumes' in __backup_tiers else [])
   + (['python3-psycopg2'] if 'postgresql' in __backup_tiers else []) }}"
 
 # The packages in files/, as the module files takes them.
 __backup_sources: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/platform_backup/*.py', role_path ~ '/files/platform_neo4j/*.py',
-  role_path ~ '/files/platform_volumes/*.py') | sort }}"
+  role_path ~ '/files/platform_volumes/*.py', role_path ~ '/files/platform_copy/*.py') | sort }}"
 __backup_program: >-
   {{ dict(__backup_sources | map('regex_replace', '^.*/files/', 'usr/local/lib/platform/') | zip(__backup_sources))
      | dict2items(key_name='path', value_name='src') }}
 
 # The first host fetches the backups, the others keep copies.
 __backup_fetches: "{{ inventory_hostname == groups['backup'][0] }}"
+# It also runs the copies of applications.
+__backup_copies: "{{ __backup_fetches and platform_apps | length > 0 }}"
 
 # A dry run on a bare host has not installed the server, nor made its user.
 __backup_bare: "{{ ansible_check_mode and (__backup_installed is changed
@@ -109,6 +112,7 @@ __backup_schedules: "{{ dict(__backup_scheduled | map(attribute='key') | zip(__b
 # Old snapshots are removed by each host, as nobody else may.
 __backup_timers: >-
   {{ [] if backup_paused | bool else ['platform-backup-prune.timer']
+     + (['platform-backup-copies.timer'] if __backup_copies else [])
      + ((__backup_scheduled | map(attribute='key') | map('regex_replace', '^(.*)$', 'platform-backup@\1.timer') | list)
         + (['platform-backup-base.timer'] if 'mongodb' in __backup_tiers else [])
         + (['platform-backup-wal.timer'] if 'postgresql' in __backup_tiers else [])

@@ -43,6 +43,8 @@ offers:
     database: "{database}"
     username: "{username}"
     password: "{password}"
+  copy:
+    values: {url: "mongodb://{username}:{password}@mongodb:27017/{database}?directConnection=true&authSource=admin"}
   account:
     name: "{username}"
     password: "{password}"

@@ -47,6 +47,10 @@ __platform_edge_tls_name: >-
   {{ '' if (platform_pki_dir ~ '/acme/platform.pem') is file or (platform_pki_dir ~ '/acme/platform.pem.replaced') is file else __platform_edge_name }}
 platform_apps: {}
 platform_kubernetes: {}
+platform_preview_domain: ""
+platform_preview_logins: {}
+platform_preview_limit: 3
+platform_preview_hours: 72
 platform_app_secret: "{{ platform_ca_passphrase }}"
 # Allows a restore of volumes. Their hosts store its digest, and the backup host has it only during a restore.
 __platform_volume_password: "{{ ('restore of volumes/' ~ platform_app_secret) | hash('sha256') }}"

@@ -35,6 +35,22 @@ argument_specs:
         type: dict
         default: {}
         description: Your applications by name, the same on all hosts. C(docs/reference/applications.md) lists their keys.
+      platform_preview_domain:
+        type: str
+        default: ""
+        description: Turns on previews. Each gets a name below this domain, which must lead to the edge.
+      platform_preview_logins:
+        type: dict
+        default: {}
+        description: The passwords with which people open previews, by user name. Keep them in the vault.
+      platform_preview_limit:
+        type: int
+        default: 3
+        description: How many previews may run at the same time.
+      platform_preview_hours:
+        type: float
+        default: 72
+        description: Hours after which a preview is removed, with its data.
       platform_kubernetes:
         type: dict
         default: {}

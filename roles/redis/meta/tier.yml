@@ -50,6 +50,7 @@ offers:
     database: "{number}"
     username: "{username}"
     password: "{password}"
+  copy: {}
   account:
     name: "{username}"
     password: "{password}"

@@ -7,7 +7,7 @@
     platform-backup status                       what there is, and what can be restored
     platform-backup reach [TIER ...] --to TIME   check that a recovery would find a backup for that time
     platform-backup prune                        remove old snapshots of this host's repositories, read a part of the rest, and spread the escrow
-    platform-backup drill [--to TIME]            restore all beside the platform, compare, start the API on it; then see that damage is noticed
+    platform-backup drill [--to TIME]            restore all beside the platform, compare, start the applications; then see that damage is noticed
     platform-backup beside [TIER ...] [--to TIME] [--hours N]    restore into servers on this host that stay for some hours, to copy from them by hand
     platform-backup try-upgrade --version N      upgrade a restored copy of PostgreSQL to that major version, and remove it
     platform-backup end                          remove these servers now
@@ -23,6 +23,8 @@ import datetime
 import json
 import sys
 import typing as t
+
+from platform_copy.drill import start_applications
 
 from . import escrow, postgresql_upgrade
 from .beside import beside, end, tidy
@@ -107,7 +109,7 @@ def main(arguments: t.Sequence[str]) -> int:
                 problems.append(f"{tier}: {exc}")
         problems += escrow.spread(settings)
     elif given.command == "drill":
-        answer = drill(settings, tiers, given.to)
+        answer = drill(settings, tiers, given.to, start_applications)
         problems = answer["wrong"]
     elif given.command == "beside":
         answer = beside(settings, tiers, given.to, given.hours)

@@ -76,6 +76,15 @@ def answers(url: str) -> bool:
         return False
 
 
+def self_signed(home: pathlib.Path, host: str) -> None:
+    """Write public.crt and private.key for a throw-away server. They outlast any preview."""
+    name = [f"-subj=/CN={host}", f"-addext=subjectAltName=DNS:{host}"]
+    files = ["-newkey=rsa:2048", "-noenc", f"-keyout={home}/private.key", f"-out={home}/public.crt"]
+    done = subprocess.run(["openssl", "req", "-x509", "-days=40", *name, *files], capture_output=True, text=True, check=False)
+    if done.returncode:
+        raise Failure("FAILED", f"openssl req: {done.stderr.strip()[-800:]}")
+
+
 class Scratch:
     """Servers that live as long as the `with` block, in a network from which nothing else can be reached.
 

@@ -22,6 +22,9 @@ from .repository import Repository
 from .restore import Copies, Restored, room, scratch_in, timed
 from .settings import Failure, Json, Settings, locked, read, write
 
+# Starts the users' applications on the restored data.
+Starter = t.Callable[[Settings, t.Mapping[str, Restored]], Json]
+
 
 def in_turn(copies: Copies, today: datetime.date) -> Copies:
     """Another repository's copy first each month, so that drills prove all of them."""
@@ -84,7 +87,7 @@ def ask(url: str, body: Json | None = None, token: str = "") -> Json:
         return t.cast(Json, json.load(answer))
 
 
-def drill(settings: Settings, tiers: t.Sequence[str], moment: float | None) -> Json:
+def drill(settings: Settings, tiers: t.Sequence[str], moment: float | None, start: Starter | None = None) -> Json:
     """Restore the systems beside the platform, compare, ask the API on them, see that damage would be noticed, write the report, and remove all again."""
     # The timer's next drill is a month away, so that this one waits for a rollout.
     while any(rolled_until(settings, tier) for tier in tiers):
@@ -104,13 +107,15 @@ def drill(settings: Settings, tiers: t.Sequence[str], moment: float | None) -> J
             except Exception as exc:  # whatever a client raises is a restore that was not proven
                 systems[tier] = {"wrong": [said(exc)], "lost": [], "seconds": 0}
         others = ask_api(settings, restored, build_graph(settings, restored, scratch), scratch)
+        applications = start(settings, restored) if start else {}
+        others += [f"the application {name}: {found['problem']}" for name, found in applications.items() if found["fails"]]
         # Last, because a dry run may change or stop its server.
         for tier, one in restored.items():
             dry_run(settings, tier, one, scratch)
         seconds = round(time.time() - began, 1)
         others += self_test(settings, tiers[0], restored)
         report: Json = {
-            "time": began, "seconds": seconds, "systems": systems,
+            "time": began, "seconds": seconds, "systems": systems, "applications": applications,
             "wrong": [f"{tier}: {problem}" for tier, found in systems.items() for problem in found["wrong"] + found["lost"]] + others,
             # Up to here all of them can be restored: what `--to` may name.
             "common": min((found["moment"] for found in systems.values() if "moment" in found), default=None),

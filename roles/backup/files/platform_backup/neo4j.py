@@ -18,7 +18,7 @@ import urllib.request
 import pymongo
 
 from . import mongodb_restore
-from .containers import LABEL, Scratch, docker, wait
+from .containers import LABEL, Scratch, docker, self_signed, wait
 from .settings import Failure, Json, Settings, write
 
 HOME = "graph"  # beside the restored sets: what the throw-away server and its clients read
@@ -74,11 +74,7 @@ def furnish(home: pathlib.Path, settings: t.Mapping[str, str]) -> None:
     home.mkdir(parents=True, mode=0o700)
     lines = [*{**CONFIGURATION, **settings}.items(), *(("server.jvm.additional", option) for option in JVM)]
     write(home / "neo4j.conf", "".join(f"{name}={value}\n" for name, value in lines))
-    name = ["-subj=/CN=neo4j", "-addext=subjectAltName=DNS:neo4j"]
-    key = ["-newkey=rsa:2048", "-noenc", f"-keyout={home}/private.key"]
-    done = subprocess.run(["openssl", "req", "-x509", "-days=7", *name, *key, f"-out={home}/public.crt"], capture_output=True, text=True, check=False)
-    if done.returncode:
-        raise Failure("FAILED", f"openssl req: {done.stderr.strip()[-800:]}")
+    self_signed(home, "neo4j")
 
 
 def start(scratch: Scratch, image: str, home: pathlib.Path, before: str = "true", options: t.Sequence[str] = (), settings: Json | None = None) -> str:

@@ -113,11 +113,9 @@ def start(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, un
     return Copy(scratch, home, name, image, major, Endpoint(f"{address}:{config['port']}", "postgres", scratch.password))
 
 
-def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, moment: float | None) -> Revived:
-    copy = start(scratch, config, home, manifest, manifest["to"] if moment is None else max(moment, manifest["from"]))
-
+def await_replay(copy: Copy) -> None:
     def has_password() -> bool:
-        scratch.demand_running(NAME)
+        copy.scratch.demand_running(NAME)
         with contextlib.suppress(Failure):
             copy.run_file("password.sql")
             return True
@@ -125,6 +123,11 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, m
         return False
 
     wait("the throw-away PostgreSQL has replayed its log", has_password, RECOVERY_TIMEOUT)
+
+
+def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, moment: float | None) -> Revived:
+    copy = start(scratch, config, home, manifest, manifest["to"] if moment is None else max(moment, manifest["from"]))
+    await_replay(copy)
     with copy.endpoint.connect() as server:
         databases = server.column(DATABASES)
         closed = server.column("SELECT datname FROM pg_database WHERE NOT datallowconn")

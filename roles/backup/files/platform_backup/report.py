@@ -44,6 +44,11 @@ HEAD = ["System", "Restored to", "RPO", "Size", "Time", "Compared"]
 
 def verdict(report: Json) -> str:
     found = f"Wrong: {'; '.join(report['wrong'])}." if report["wrong"] else "All is as it was written down."
+    for name, application in report.get("applications", {}).items():
+        if not application["problem"]:
+            found += f" {name} answers on the restored data."
+        elif not application["fails"]:
+            found += f" {name} is not verified: {application['problem'].rstrip('.')}."
     if report.get("shared"):
         found += f" All restored stores have the ledger's entry of {iso(report['shared'])}."
     return f"{found} All systems can be restored to a moment up to {iso(report['common'])}." if report.get("common") else found

@@ -3,11 +3,13 @@
 
 from __future__ import annotations
 
+import json
+import pathlib
 import subprocess
 import typing as t
 
 from .host import Volume, run
-from .wire import Problem
+from .wire import Json, Problem
 
 BUSYBOX = "/.platform/busybox"
 LABEL = "novacorrente.app"
@@ -18,6 +20,26 @@ WITH_CHILDREN = 'trap "kill -KILL -$$" TERM; "$@" & wait $!'
 def running(*filters: str) -> list[str]:
     """The newest first."""
     return run("docker", "ps", "--quiet", "--no-trunc", *(f"--filter={each}" for each in filters)).split()
+
+
+def release_of(member: pathlib.Path) -> Json:
+    """What a copy needs to start the current release, without its secrets. Empty if there is none."""
+    current = member / "current"
+    if not current.exists():
+        return {}
+    labels = (f"{LABEL}={member.name}", f"novacorrente.release={current.resolve().name}", "com.docker.compose.service=app")
+    found = run("docker", "ps", "--all", "--quiet", *(f"--filter=label={label}" for label in labels)).split()
+    if not found:
+        return {}
+    config = json.loads(run("docker", "inspect", "--format={{json .Config}}", found[0]))
+    return {
+        "image": config["Image"],
+        "command": config["Cmd"],
+        "user": config["User"],
+        "environment": dict(pair.partition("=")[::2] for pair in config["Env"]),
+        "secrets": [file.name for file in current.glob("secrets/shared/env/*")],
+        "since": current.lstat().st_mtime,
+    }
 
 
 def users_of(volumes: t.Iterable[Volume], members_only: bool = False) -> list[str]:

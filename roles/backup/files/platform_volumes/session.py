@@ -64,6 +64,10 @@ class Session:
             "deployed": [app for app in self.host.apps if pathlib.Path(self.host.root, app, "current").exists()],
         }
 
+    def do_release(self) -> Json:
+        app = self.request["app"]
+        return containers.release_of(pathlib.Path(self.host.root, app)) if app in self.host.apps else {}
+
     def do_prepare(self) -> Json:
         volume = self.volume()
         has_command = bool(volume.options.get("before_backup"))

@@ -1,0 +1,146 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action: asks the backup host for release tests and previews."""
+
+from __future__ import annotations
+
+import json
+import pathlib
+import typing as t
+
+from ansible.errors import AnsibleError
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import ClusterError
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import previews
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies.inventory import Original
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, api_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import record, release_tests
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
+
+IMAGE = v.matching(r"(\w\S*)?", "an image, such as registry.example.org/team/shop:1.4.2")
+
+
+class ActionModule(RolloutAction):
+    def ask(self, do: str, **request: t.Any) -> Result:
+        """The answer of platform-copy, or `failed` and `msg`."""
+        result = self.execute(Call("app_copy", {"do": do, "request": json.dumps({"do": do, **request})}))
+        if result.get("failed"):
+            return {"failed": True, "msg": "The backup host cannot be reached." if result.get("lost") else result["msg"]}
+        return dict(result["answer"])
+
+    def originals(self) -> dict[str, Original]:
+        found = {}
+        for name in Inventory(self.inputs.raw, self.inputs.templar).applications():
+            host = min(self.inputs.catalog[name]["hosts"])
+            found[name] = Original(name, host, self.inputs.raw["hostvars"], self._loader, self._templar)
+        return found
+
+    def option(self, name: str, read: v.Reader, default: t.Any = "") -> t.Any:
+        return previews.option(self.variables, name, read, default)
+
+    def save(self, option: str, content: Result) -> None:
+        if file := self.variables.get(option):
+            pathlib.Path(file).expanduser().write_text(json.dumps(content, indent=2) + "\n", encoding="utf-8")
+
+    def image_in_cluster(self, original: Original) -> str:
+        """Empty for an application on hosts, which the backup host asks itself."""
+        remote = self.inputs.catalog[original.name]["remote"]
+        if not remote:
+            return ""
+        cluster = plain(clusters_of(original.applications.inventory)[0])[remote["name"]]
+        member = Member(api_of(cluster), cluster, original.name)
+        try:
+            deployment = member.api.get("Deployment", member.name)
+        except ClusterError as error:
+            raise AnsibleError(f"Cluster {remote['name']}: {error}") from None
+        return str(deployment["spec"]["template"]["spec"]["containers"][0]["image"]) if deployment else ""
+
+    def test(self, due: release_tests.Due, dry: bool = False, image: str = "", old_image: str = "") -> Result:
+        original = self.originals()[due["app"]]
+        old_image = old_image or self.image_in_cluster(original)
+        recipes = {"recipe": original.recipe(image), "old": original.recipe(old_image) if old_image else None}
+        answer = self.ask("test", **recipes, **due, limits=original.read()["test_release"], dry=dry)
+        if "report" in answer and not dry:
+            self._display.display(answer["report"])
+        return answer
+
+    def tested_app(self) -> str:
+        return str(self.option("test_release_app", v.one_of(*self.originals())))
+
+    def preview_request(self) -> Result:
+        """Without its recipe, whose image may not be in the registry yet."""
+        action = self.option("preview_action", v.one_of("up", "down", "list"), "list")
+        request = {"do": action, "name": "" if action == "list" else self.option("preview_name", previews.NAME)}
+        if action == "up":
+            settings = previews.settings_of(self.variables)
+            apps = {name: original.read() for name, original in self.originals().items()}
+            request.update(app=previews.chosen(apps, self.option("preview_app", str)), limit=settings.limit)
+            request.update(hours=self.option("preview_hours", previews.HOURS, settings.hours))
+            request.update(image=self.option("preview_image", IMAGE), host=f"{request['name']}.{settings.domain}")
+        return request
+
+    def do_check(self, of: str) -> Result:
+        """Before anything is sent to a host."""
+        backup = self.inputs.groups.get("backup")
+        if not backup or backup[0] in self.inputs.left_out:
+            return {"failed": True, "msg": "Copies run on the first host of the group backup, and this run has none."}
+        try:
+            {"test": self.tested_app, "preview": self.preview_request}[of]()
+        except Problem as problem:
+            return {"failed": True, "msg": str(problem)}
+        return {}
+
+    def do_test(self) -> Result:
+        images = [self.option(name, IMAGE) for name in ("test_release_image", "test_release_from")]
+        answer = self.test({"app": self.tested_app(), "current": [], "staged": []}, False, *images)
+        if answer.get("failed"):
+            return answer
+        self.save("test_release_file", answer)
+        return {"failed": bool(answer["findings"]), "msg": answer["report"].splitlines()[-1]}
+
+    def do_before_rollout(self, due: release_tests.Due) -> Result:
+        """It never fails. The plan refuses, and so the run ends in order."""
+        app, dry = due["app"], self.inputs.run.dry
+        if self.variables.get("rollout", {}).get("back_to"):
+            tested = release_tests.recalled(self.ask("recall", **due))
+        elif self.inputs.flag("test_release_skip"):
+            tested = {"note": "not tested, because of test_release_skip", "refusal": ""}
+        else:
+            try:
+                answer = self.test(due, dry)
+            except AnsibleError as error:
+                answer = {"failed": True, "msg": str(error)}
+            tested = release_tests.tested(app, answer, dry)
+        record.add(self.host, tests={app: tested})
+        return {}
+
+    def do_preview(self) -> Result:
+        request = self.preview_request()
+        if request["do"] == "up":
+            request["recipe"] = self.originals()[request["app"]].recipe(request["image"], request["host"])
+        answer = self.ask(**request)
+        if not answer.get("failed"):
+            self._display.display("\n".join([*previews.table(answer["previews"]), *answer.get("notes", ())]))
+            self.save("preview_file", {"previews": answer["previews"]})
+        return answer
+
+    def do_drill(self) -> Result:
+        """No change is reported: the recipes follow each release, and only a drill reads them."""
+        wanted: Result = {}
+        for name, original in self.originals().items():
+            try:
+                app = original.read()
+                if app["copies"]["drill"] is not False and app["kind"] == "web":
+                    recipe = original.recipe()
+                    if recipe["stores"] or recipe["volumes"]:
+                        wanted[name] = {"recipe": recipe, "required": bool(app["copies"]["drill"])}
+            except AnsibleError as error:
+                self._display.warning(f"The drill may not be able to start {name}: {error}")
+                wanted[name] = None
+        return self.ask("drill", applications=wanted)

@@ -1,0 +1,75 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+---
+module: app_copy
+short_description: Run an application on a copy of its data
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Private to the collection's playbooks, and may change. Use C(test_release.yml) and C(preview.yml).
+attributes:
+  check_mode:
+    support: partial
+    details: The playbooks only read stored results in check mode.
+    description: It can run without a change.
+  diff_mode:
+    support: none
+    description: It shows no differences.
+options:
+  do:
+    description: The step. Further options depend on it.
+    type: str
+    required: true
+  request:
+    description: The request to C(platform-copy), which the action writes.
+    type: str
+"""
+
+EXAMPLES = r"""
+- name: Test the release of test_release_app
+  novacorrente.platform.app_copy: {do: test}
+"""
+
+RETURN = r"""
+previews:
+  description: The open previews.
+  returned: if O(do=preview)
+  type: list
+  elements: dict
+"""
+
+import json
+import os
+import typing as t
+
+from ansible.module_utils.basic import AnsibleModule
+
+PROGRAM = "/usr/local/sbin/platform-copy"
+MAKES_COPY = ("test", "up")
+
+
+def main() -> t.NoReturn:
+    arguments = {"do": {"type": "str", "required": True}, "request": {"type": "str", "no_log": True}}
+    module = AnsibleModule(argument_spec=arguments, supports_check_mode=True)
+    if not os.path.exists(PROGRAM):
+        module.fail_json(msg="The backup host cannot run copies yet. Run playbooks/backup_host.yml.")
+    command = [PROGRAM, "request"]
+    if module.params["do"] in MAKES_COPY:
+        # It goes on if the connection is lost. By its name, playbooks/restore.yml ends it as it ends a drill.
+        unit = f"--unit=platform-backup-drill-copy-{os.getpid()}"
+        command = ["systemd-run", "--quiet", "--collect", "--wait", "--pipe", "--nice=10", unit, *command]
+    code, out, err = module.run_command(command, data=module.params["request"])
+    if code or not out:
+        module.fail_json(msg=err.strip() or "platform-copy was stopped, perhaps by a restore. Run this again.")
+    module.exit_json(changed=False, answer=json.loads(out))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,57 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The keys `copies` and `test_release` of an application. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
+
+VARIABLE = v.matching(r"[A-Za-z_][\w.-]*", "a name of letters, digits and ._-")
+HOST = v.matching(rf"(?![\d.]+$){v.HOST_NAME}", "a host name and a port, such as mail.example.org:587")
+TEST = v.record(
+    required=(v.boolean, True),
+    max_lock_seconds=(v.number(0.1, 86400, float), 2.0),
+    safe_rollback=(v.boolean, True),
+)
+
+
+def destination(value: t.Any) -> tuple[str, int]:
+    host, _colon, port = str(value).lower().rpartition(":")
+    return HOST(host), v.port(port)
+
+
+def mask(value: t.Any) -> list[str]:
+    """Empty if the data need no masking. An empty text may be a template that went wrong."""
+    command = [] if value is False else words.command(value)
+    if value is True or (value is not False and not command):
+        raise Problem("", value, "is not a command", "a command, or false if previews may show the data as they are")
+    return list(command)
+
+
+COPIES = v.record(
+    env=(v.dict_of(VARIABLE, v.variable), {}),
+    secrets=(v.dict_of(v.file_name, v.text), {}),
+    keep=(v.list_of(v.text), []),
+    outgoing=(v.list_of(destination), []),
+    mask=(mask, None),
+    drill=(v.boolean, None),
+)
+
+
+def test_release(value: t.Any) -> dict[str, t.Any]:
+    return dict(TEST(value if isinstance(value, t.Mapping) else {"required": v.boolean(value)}))
+
+
+def faults(app: t.Mapping[str, t.Any]) -> t.Iterator[tuple[str, str, str, str]]:
+    """Key, value, problem and what is accepted, for each name that the application does not have."""
+    secret = [*app["secrets"], *app["secret_files"]]
+    for key, known in (("secrets", secret), ("keep", [*secret, *app["env"], *app["files"]])):
+        for name in app["copies"][key]:
+            if name not in known:
+                problem = f"has a name that the application does not have{v.suggestion(name, known)}"
+                yield f"copies.{key}", name, problem, f"one of {', '.join(known) or 'its secrets, and it has none'}"

@@ -1,0 +1,74 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the recipe of an application from the variables of a run."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import pathlib
+import typing as t
+
+from ansible.errors import AnsibleError
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import APP_ROLE
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import recipe
+
+LAUNCHER = pathlib.Path(APP_ROLE, "templates/release/config/launch.sh")
+# Nothing could take the spans of a copy.
+NO_TRACES = {"OTEL_SDK_DISABLED": "true"}
+
+
+def texts_in(name: str, value: t.Any) -> t.Iterator[tuple[str, str]]:
+    if isinstance(value, str):
+        yield name, value
+    elif isinstance(value, (list, dict)):
+        for number, item in enumerate(value.values() if isinstance(value, dict) else value):
+            yield from texts_in(f"{name}.{number}", item)
+
+
+class Original:
+    """An application as its first host sees it, since its entry may use the variables of its group."""
+
+    def __init__(self, name: str, host: str, hostvars: t.Any, loader: t.Any, templar: t.Any) -> None:
+        defaults = role_variables(loader, os.path.join(ROLES, "platform"))
+        variables = {**defaults, **hostvars.raw_get(host), "hostvars": hostvars, "__platform_otel": NO_TRACES}
+        self.name, self.hostvars = name, hostvars
+        self.applications = Applications(variables, templar.copy_with_new_env(available_variables=variables))
+
+    def read(self) -> spec.App:
+        return self.applications.read(self.name, {*spec.SHAPING, "copies", "secrets"})
+
+    def vault(self) -> dict[str, str]:
+        inventory, found = self.applications.inventory, {}
+        for name in inventory.variables:
+            if name.startswith("vault_"):
+                # One that cannot be resolved is in no text of the application.
+                with contextlib.suppress(AnsibleError):
+                    found.update(dict(texts_in(name, plain(inventory.value(name, "")))))
+        return found
+
+    def ports(self) -> dict[str, list[int]]:
+        """The ports of all tiers, on every address of the platform."""
+        ports, hosts = set(), set()
+        for entry in self.applications.catalog.values():
+            ports.update({port["port"] for port in entry["ports"]})
+            hosts.update(entry["hosts"])
+        found = addresses(sorted(hosts), self.hostvars)
+        found += [str(self.applications.inventory.value("platform_vip", ""))]
+        return {address: sorted(ports) for address in found if address}
+
+    def recipe(self, image: str = "", host_name: str = "") -> dict[str, t.Any]:
+        value = self.applications.inventory.value
+        proxy_image = value("app_proxy_image", "") or value("platform_images", {}).get("haproxy")
+        if not proxy_image:
+            raise AnsibleError("platform_images.haproxy is missing. A copy reaches its stores through that image.")
+        launcher = LAUNCHER.read_text(encoding="utf-8")
+        site = recipe.Site(value("platform_root", ""), proxy_image, launcher, self.vault(), self.ports())
+        return dict(plain(recipe.recipe_of(self.applications.member(self.name, image), site, host_name)))

@@ -1,0 +1,75 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The settings of previews, the options of playbooks/preview.yml, and its output. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.preview_proxy import DOMAIN
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import USER_NAME, App
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.tables import aligned
+
+NAME = v.matching(r"[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?", "at most 32 small letters, digits and hyphens, such as pr-12")
+HOURS = v.number(0.01, 720, float)
+COLUMNS = ("name", "app", "url", "expires")
+Values = t.Mapping[str, t.Any]
+
+
+@dataclasses.dataclass(frozen=True)
+class Settings:
+    domain: str
+    limit: int
+    hours: float
+
+
+def option(values: Values, name: str, read: v.Reader, default: t.Any = "") -> t.Any:
+    """An empty one was not given. Raises Problem."""
+    value = values.get(name)
+    return v.parts([(name, read, default if value in (None, "") else value)])[0]
+
+
+def logins(value: t.Any) -> None:
+    """No password gets into the problem."""
+    accepted = "a dictionary of user names and passwords of at least 12 characters"
+    if not isinstance(value, t.Mapping) or not value:
+        raise Problem("", None, "has no login", accepted)
+    for user, password in value.items():
+        if not isinstance(password, str) or len(password) < 12:
+            raise Problem(f".{USER_NAME(user)}", None, "is too short", accepted)
+        USER_NAME(user)
+
+
+def settings_of(values: Values) -> Settings:
+    """Raises Problem."""
+    domain = v.matching(DOMAIN.pattern, "a domain in small letters whose names lead to the edge, such as preview.example.net")
+    found = Settings(
+        option(values, "platform_preview_domain", domain),
+        option(values, "platform_preview_limit", v.number(1, 30)),
+        option(values, "platform_preview_hours", HOURS),
+    )
+    option(values, "platform_preview_logins", logins)
+    return found
+
+
+def chosen(apps: t.Mapping[str, App], wanted: str) -> str:
+    """The application of a preview. Raises Problem."""
+    web = [name for name, app in apps.items() if app["kind"] == "web" and app["protocol"] == "http"]
+    masked = [name for name in web if apps[name]["copies"]["mask"] is not None]
+    candidates = [wanted] if wanted else masked or web
+    if len(candidates) != 1 or candidates[0] not in web:
+        problem = "is no application with pages" if wanted else "is missing"
+        raise Problem("preview_app", wanted or None, problem, f"one of {', '.join(web) or 'none'}")
+    if candidates[0] not in masked:
+        accepted = "a command that removes personal data, or false if previews may show the data as they are"
+        raise Problem(f"platform_apps.{candidates[0]}.copies.mask", None, "is missing", accepted)
+    return candidates[0]
+
+
+def table(previews: t.Sequence[Values]) -> list[str]:
+    rows = [COLUMNS, *([preview[key] for key in COLUMNS] for preview in previews)]
+    return list(aligned(rows)) if previews else ["There are no previews."]

@@ -1,0 +1,151 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How the backup host runs an application on a copy of its data, without the secrets of production. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, references, services
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App
+
+# A shorter value of the vault may be in a text by chance.
+SHORTEST_SECRET = 8
+SECRET_VARIABLES = "./secrets/shared/env:/.platform/env:ro"
+
+
+@dataclasses.dataclass(frozen=True)
+class Site:
+    """What a recipe needs of the platform. ``vault`` has values by variable, and ``ports`` those of tiers by address."""
+
+    root: str
+    proxy_image: str
+    launcher: str
+    vault: t.Mapping[str, str]
+    ports: t.Mapping[str, list[int]]
+
+
+def placeholder(name: str) -> str:
+    """Each copy puts a random value of its own in its place."""
+    return f"@@copy:{name}@@"
+
+
+def without_vault(text: str, vault: t.Mapping[str, str]) -> str:
+    names = {value: name for name, value in sorted(vault.items()) if len(value) >= SHORTEST_SECRET}
+    pattern = "|".join(re.escape(value) for value in sorted(names, key=len, reverse=True))
+    return re.sub(pattern, lambda match: placeholder(names[match[0]]), text) if names else text
+
+
+def own_secrets(app: App, key: str, known: t.Container[str], vault: t.Mapping[str, str]) -> dict[str, str]:
+    """A secret with a reference, such as a database's URL, is a template that the copy needs."""
+    found = {}
+    for name, text in app[key].items():
+        if name in app["copies"]["secrets"]:
+            found[name] = app["copies"]["secrets"][name]
+        elif name in app["copies"]["keep"] or not text:
+            found[name] = text
+        elif any(reference in known for reference in references.names_in(text, references.NAMED)):
+            found[name] = without_vault(text, vault)
+        else:
+            found[name] = placeholder(f"secret.{name}")
+    return found
+
+
+def harmless(app: App, known: t.Container[str], vault: t.Mapping[str, str]) -> App:
+    """The application with the secrets of a copy, and without capabilities that could change its network."""
+
+    def cleaned(name: str, text: str) -> str:
+        return text if name in app["copies"]["keep"] else without_vault(text, vault)
+
+    external = {}
+    for name, service in app["external"].items():
+        secret = {key: placeholder(f"{name}.{key}") for key in service.secret}
+        external[name] = dataclasses.replace(service, secret=secret)
+    env, secrets = app["copies"]["env"], own_secrets(app, "secrets", known, vault)
+    return {
+        **app,
+        "env": {**{name: cleaned(name, text) for name, text in app["env"].items()}, **env},
+        "secrets": {name: text for name, text in secrets.items() if name not in env},
+        "secret_files": own_secrets(app, "secret_files", known, vault),
+        "files": {path: {**file, "content": cleaned(path, file["content"])} for path, file in app["files"].items()},
+        "external": external,
+        "capabilities": [name for name in app["capabilities"] if name in compose.ROOT_CAPABILITIES],
+    }
+
+
+def copy_of(member: compose.Member, vault: t.Mapping[str, str], host_name: str) -> compose.Member:
+    providers, uses = {}, {}
+    for name, fields in member.uses.items():
+        offer = member.providers[name]["offers"]
+        own = offer["copy"] or {"user": "", "values": {}}
+        providers[name] = {**member.providers[name], "offers": {**offer, "values": {**offer["values"], **own["values"]}}}
+        username = own["user"] or services.username_of(member.app["name"], offer, "")
+        uses[name] = {**fields, "username": username, "password": placeholder("password")}
+    app, domain = harmless(member.app, member.values, vault), host_name or member.domain
+    return dataclasses.replace(member, app=app, providers=providers, uses=uses, domain=domain, host="copy", proxy_image="")
+
+
+def stores_of(copy: compose.Member) -> list[dict[str, t.Any]]:
+    found = []
+    for name, fields in copy.uses.items():
+        offer, driver = copy.providers[name]["offers"], copy.providers[name]["backup"]["driver"]
+        if offer["copy"] and driver:
+            options = {key: fields[key] for key in offer["options"]}
+            found.append({"service": name, "driver": driver, "username": fields["username"], "options": options})
+    return found
+
+
+def service_of(copy: compose.Member) -> compose.Service:
+    service = compose.app_service(copy, compose.command_of(copy, copy.app["command"]))
+    # The running release may have secrets even if this one has none.
+    mounts = [SECRET_VARIABLES, *compose.mounts_of(copy, has_secrets=False)]
+    return {**service, "volumes": mounts, "healthcheck": {"disable": True}}
+
+
+def command_of(copy: compose.Member, words: list[str] | None) -> list[str]:
+    return list(compose.literal(compose.command_of(copy, words))) if words else []
+
+
+def replaced_in(copy: App, original: App) -> list[str]:
+    """The variables that the running release must not bring from production."""
+    found = set(copy["copies"]["env"])
+    for name, text in copy["env"].items():
+        if text != original["env"].get(name) or references.names_in(text):
+            found.add(name)
+    return sorted(found)
+
+
+def recipe_of(member: compose.Member, site: Site, host_name: str = "") -> dict[str, t.Any]:
+    """The fields of platform_copy.recipe.Recipe. A preview has a ``host_name`` of its own."""
+    copy = copy_of(member, site.vault, host_name)
+    app, stores, service = copy.app, stores_of(copy), service_of(copy)
+    outgoing: dict[str, list[int]] = {}
+    for host, port in sorted(set(app["copies"]["outgoing"])):
+        outgoing.setdefault(host, []).append(port)
+    absent = sorted({*app["uses"], *app["external"]} - {store["service"] for store in stores})
+    return {
+        "app": app["name"],
+        "root": site.root,
+        "kind": "worker" if app["protocol"] == "grpc" else app["kind"],
+        "stops_first": not app["starts_first"],
+        "port": app["port"],
+        "host": host_name or app["host_name"] or copy.domain,
+        "health": app["health"],
+        "requests": [{**request, "host": host_name or request["host"] or copy.domain} for request in app["smoke"]],
+        "service": service,
+        "files": {**compose.own_files(copy), "config/launch.sh": site.launcher},
+        "replaced": replaced_in(app, member.app),
+        "before_deploy": command_of(copy, app["before_deploy"]),
+        "mask": command_of(copy, app["copies"]["mask"]),
+        "command_seconds": app["before_deploy_seconds"],
+        "memory_mib": app["memory_mib"],
+        "stores": stores,
+        "volumes": {f"{each['from'] or app['name']}/{name}": each["path"] for name, each in copy.volumes.items()},
+        "outgoing": outgoing,
+        "closed": site.ports if outgoing else {},
+        "proxy_image": site.proxy_image,
+        "notes": [f"The copy has no {name}, and cannot reach that of production." for name in absent],
+    }
