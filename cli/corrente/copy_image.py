@@ -45,14 +45,20 @@ def named(inventory: Inventory, app: str, tag: str | None, image: str | None) ->
     return Choice(with_tag(entry.get("image", ""), tag))
 
 
+def entry_of(inventory: Inventory, app: str, key: str) -> spec.App:
+    """The application, with ``key`` checked. The playbook reports its other problems."""
+    keys = {*spec.SHAPING, key}
+    entry, problems = spec.parse(app, inventory.view().application(app, keys), keys)
+    for problem in problems:
+        if problem.key.startswith(key):
+            raise Failure(str(problem), "Nothing was changed.")
+    return entry
+
+
 def build_of(inventory: Inventory, app: str) -> tuple[str, Build | None]:
     """The name in the lock file, and how the image is built."""
-    entry, problems = spec.parse(app, inventory.view().application(app, ["build"]), ["build"])
-    for problem in problems:
-        if problem.key.startswith("build"):
-            raise Failure(str(problem), "Correct it.")
-    if entry["build"]:
-        return image_name(app), Build(**entry["build"])
+    if given := entry_of(inventory, app, "build")["build"]:
+        return image_name(app), Build(**given)
     # As earlier releases of `init` wrote it.
     kind, _colon, context = str(inventory.value("registry_sources", {}).get(app)).partition(":")
     return app, Build(context) if kind == "build" and context else None

@@ -5,21 +5,22 @@ from __future__ import annotations
 
 import json
 import pathlib
-import re
 import tempfile
 import typing as t
 
 import click
 
-from corrente import copy_image, playbooks, text
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import previews
+from corrente import copy_image, playbooks
 from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.project import Project, common_options, pass_project
 
-COLUMNS = ("name", "app", "url", "expires", "image")
+SETTINGS = [f"platform_preview_{name}" for name in ("domain", "limit", "hours", "logins")]
 tag_option = click.option("--tag", metavar="TAG", help="Use this tag of the application's image.")
 image_option = click.option("--image", metavar="IMAGE", help="Use this image.")
-json_option = click.option("--json", "as_json", is_flag=True, help="Print only JSON.")
+json_option = click.option("--json", "as_json", is_flag=True, help="Print only the list of previews, as JSON.")
 
 
 @click.command()
@@ -54,51 +55,35 @@ def preview_command() -> None:
     """
 
 
-def checked_name(_context: click.Context, _parameter: click.Parameter, name: str) -> str:
-    """The playbook checks it too, but only after the build."""
-    if not re.fullmatch(r"[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?", name):
-        raise click.BadParameter(f"It is {name!r}. Accepted are up to 32 small letters, digits and inner hyphens.")
-    return name
+def checked_app(inventory: Inventory, app: str | None, options: previews.Values) -> str:
+    """The application of a preview. The playbook has the same checks, but they come after the build."""
+    apps = {name: copy_image.entry_of(inventory, name, "copies") for name in inventory.applications()}
+    try:
+        settings = previews.settings_of({name: inventory.value(name) for name in SETTINGS})
+        previews.option(options, "NAME", previews.NAME)
+        previews.option(options, "--hours", previews.HOURS, settings.hours)
+        return previews.chosen(apps, app or "")
+    except Problem as problem:
+        raise Failure(str(problem).replace("preview_app", "--app", 1), "Nothing was changed.") from None
 
 
-def previewed_app(inventory: Inventory, app: str | None) -> str:
-    if not inventory.value("platform_preview_domain"):
-        raise Failure("Previews are off.", f"Set platform_preview_domain, and run {inventory.project.command('deploy')}.")
-    masked = []
-    for name in [app] if app else inventory.applications():
-        copies = inventory.application(name, "copies").get("copies")
-        if isinstance(copies, dict) and copies.get("mask"):
-            masked.append(name)
-    if not masked:
-        raise Failure("A preview needs a masking command.", f"Set platform_apps.{app or '<name>'}.copies.mask.")
-    if len(masked) > 1:
-        raise Failure("Several applications have copies.mask.", f"Accepted for --app is one of {', '.join(masked)}.")
-    return masked[0]
-
-
-def previews_after(project: Project, action: str, quiet: bool, **variables: t.Any) -> list[dict[str, t.Any]]:
+def play(project: Project, action: str, as_json: bool, **variables: t.Any) -> None:
+    """Ends with the list of previews. Only `up` takes long enough to show its progress."""
+    quiet = as_json or action != "up"
     with tempfile.TemporaryDirectory() as folder:
         file = pathlib.Path(folder, "previews.json")
         playbooks.play(project, "preview", quiet=quiet, preview_action=action, preview_file=str(file), **variables)
-        return list(json.loads(file.read_bytes())["previews"])
-
-
-def show(previews: list[dict[str, t.Any]], as_json: bool) -> None:
-    if as_json:
-        click.echo(json.dumps({"previews": previews}, indent=2))
-        return
-    rows = [[column.upper() for column in COLUMNS]]
-    for preview in previews:
-        rows.append([preview[column] for column in COLUMNS])
-    click.echo(text.table(rows) if previews else "There is no preview.")
+        answer = json.loads(file.read_bytes())
+    if quiet:
+        click.echo(json.dumps(answer, indent=2) if as_json else "\n".join(previews.table(answer["previews"])))
 
 
 @preview_command.command("up")
-@click.argument("name", callback=checked_name)
+@click.argument("name")
 @click.option("--app", metavar="APP", help="Needed if several applications have copies.mask.")
 @tag_option
 @image_option
-@click.option("--hours", metavar="N", type=click.FloatRange(0, min_open=True), help="The time until it expires.")
+@click.option("--hours", metavar="N", type=float, help="The time until it expires. Default: platform_preview_hours.")
 @json_option
 @pass_project
 def up_command(
@@ -109,23 +94,22 @@ def up_command(
     The image is the inventory's, or with `build` that of the working tree.
     """
     inventory = project.read()
-    app = previewed_app(inventory, app)
+    app = checked_app(inventory, app, {"NAME": name, "--hours": hours})
     with tempfile.TemporaryDirectory(prefix="corrente-preview-") as store:
         choice = copy_image.named(inventory, app, tag, image) or copy_image.built(inventory, app, store)
         variables = {"preview_name": name, "preview_app": app, "preview_image": choice.image, **choice.variables}
         if hours:
             variables["preview_hours"] = hours
-        previews = previews_after(project, "up", quiet=as_json, **variables)
-    show([each for each in previews if each["name"] == name], as_json)
+        play(project, "up", as_json, **variables)
 
 
 @preview_command.command("down")
-@click.argument("name", callback=checked_name)
+@click.argument("name")
 @json_option
 @pass_project
 def down_command(project: Project, name: str, as_json: bool) -> None:
     """Remove a preview and its data, and list the others."""
-    show(previews_after(project, "down", quiet=True, preview_name=name), as_json)
+    play(project, "down", as_json, preview_name=name)
 
 
 @preview_command.command("list")
@@ -133,4 +117,4 @@ def down_command(project: Project, name: str, as_json: bool) -> None:
 @pass_project
 def list_command(project: Project, as_json: bool) -> None:
     """List the previews."""
-    show(previews_after(project, "list", quiet=True), as_json)
+    play(project, "list", as_json)

@@ -25,7 +25,7 @@ KUBERNETES_TYPE = "OpenShift or Kubernetes API Bearer Token"
 
 
 def question(variable: str, given: Values) -> Object:
-    kind = "multiplechoice" if "choices" in given else "integer" if isinstance(given.get("default"), int) else "text"
+    kind = "multiplechoice" if "choices" in given else "integer" if "min" in given else "text"
     # AWX accepts empty text for a required question, unless it has a minimum length.
     least = given.get("min", int(given.get("required", False)))
     limits = {"choices": given["choices"]} if "choices" in given else {"min": least, "max": given.get("max", 1024)}

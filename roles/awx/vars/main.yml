@@ -1,5 +1,5 @@
 ---
-# The questions of the surveys, by variable. A question is text unless it has `choices`, or a number as its default.
+# The questions of the surveys, by variable. A question is text unless it has `choices`, or `min` and `max`.
 # Each variable is listed in plugin_utils/_base/playbook_options.py, which says what a blank answer means.
 __awx_questions:
   tier: {title: Tier, help: A tier or an application of the inventory., required: true}
@@ -69,7 +69,7 @@ __awx_questions:
   preview_name: {title: Name, help: "Up to 32 small letters, digits and hyphens. Blank only for list."}
   preview_app: {title: Application, help: Blank if only one has copies.mask.}
   preview_image: {title: Image, help: Blank for the inventory's.}
-  preview_hours: {title: Hours, help: The time until the preview expires., default: 24, min: 1, max: 720}
+  preview_hours: {title: Hours, help: The time until it expires. Blank for platform_preview_hours., min: 1, max: 720}
   run_tables: {title: Tables, help: 'A JSON list such as ["weather"]. Blank for all.'}
   run_timeout: {title: Timeout, help: Seconds to wait for the end of the run., default: 300, min: 1, max: 86400}
 

@@ -30,7 +30,7 @@ VAULT_PASSWORD = ".config/novacorrente/platform/vault-password"
 WITHOUT_SUBJECT = {"contract": "example API", "neo4j_rebuild": "Nothing was changed", "postgresql_upgrade": "has no PostgreSQL"}
 RESTORING = ("restore", "rebuild", "disaster_recovery")
 WITH_OWN_TEST = {*RESTORING, "restore_beside", "restore_drill", "mongodb_finalize"}
-WITH_OWN_TEST |= {"rollback", "scan_images", "stop", "ca_rotation", "db_import", "remove_host"}
+WITH_OWN_TEST |= {"rollback", "scan_images", "stop", "ca_rotation", "db_import", "remove_host", "test_release", "preview"}
 # status wants a backup.
 PLAIN = sorted((name for name in TEMPLATES if name not in WITH_OWN_TEST), key=lambda name: name != "backup")
 CASES = [(name, required) for name in PLAIN] + [(name, filled) for name in PLAIN if filled(name) != required(name)]
@@ -204,6 +204,14 @@ def test_a_point_in_time_is_restored_beside_the_platform(jobs):
     jobs.expect("restore_beside", {}, refusal="restore_tier is")
     jobs.expect("restore_beside", filled("restore_beside") | {"restore_to": moment})
     jobs.expect("restore_beside", {"restore_end": "true"})
+
+
+def test_a_release_is_tested_and_previews_are_listed(jobs):
+    jobs.expect("backup", {})
+    jobs.expect("test_release", required("test_release"))
+    jobs.expect("preview", {})
+    jobs.expect("preview", filled("preview") | {"preview_action": "down"})
+    jobs.expect("preview", filled("preview"), refusal="platform_preview_domain")
 
 
 def test_a_rebuild_to_a_time_without_a_backup_stops_nothing(jobs):

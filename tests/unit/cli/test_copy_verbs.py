@@ -21,11 +21,13 @@ from corrente import main
 INVENTORY = pathlib.Path("inventories/prod")
 APPS = """
 platform_preview_domain: preview.test
+platform_preview_logins: {ana: twelve-letters}
 platform_apps:
-  shop: {build: shop, hosts: app, copies: {mask: mask}}
+  shop: {build: shop, hosts: app, port: 80, secrets: {A: a}, env: {B: b}, copies: {mask: false, keep: [A, B]}}
   blog:
     image: blog:1
     hosts: app
+    port: 80
 """
 PREVIEWS = [{"name": name, "app": "shop", "image": "i", "url": f"https://{name}.test", "expires": "e"} for name in "ab"]
 
@@ -91,7 +93,7 @@ def changed(tmp_path):
 
 def test_a_preview_never_changes_the_inventory_or_its_builds(played, changed):
     before = files_in(INVENTORY)
-    assert json.loads(corrente("preview up b --json --hours 2").stdout) == {"previews": PREVIEWS[1:]}
+    assert json.loads(corrente("preview up b --json --hours 2").stdout) == {"previews": PREVIEWS}
     assert played["files"] == before == files_in(INVENTORY)
     assert played["preview_image"].startswith("127.0.0.1:5000/preview-shop:dirty-") and played["preview_hours"] == 2
     assert [each["name"] for each in played["registry_images"]] == ["app-shop", "preview-shop"]
@@ -122,9 +124,9 @@ def test_a_build_for_another_registry_gets_only_the_tag_of_its_digest(played, ch
     ("words", "variables", "shown"),
     [
         ("test-release blog --tag 1.10", {"test_release_app": "blog", "test_release_image": "blog:1.10"}, ""),
-        ("preview up a --image a:2", {"preview_app": "shop", "preview_image": "a:2", "preview_hours": None}, "a.test"),
+        ("preview up a --image a:2", {"preview_app": "shop", "preview_image": "a:2", "preview_hours": None}, ""),
         ("preview down c", {"preview_action": "down", "preview_name": "c"}, "b.test"),
-        ("preview -e prod list", {"preview_action": "list"}, "EXPIRES"),
+        ("preview -e prod list", {"preview_action": "list"}, "a.test"),
         ("deploy blog", {"playbook": "site", "test_release_skip": None}, ""),
         ("deploy blog --skip-test", {"test_release_skip": True}, ""),
         ("deploy blog --tag 2 --skip-test", {"test_release_skip": True}, ""),
@@ -143,10 +145,12 @@ def test_options_reach_the_playbook(played, words, variables, shown):
         ("test-release shop --tag 2", APPS, 1, "comes from the lock file"),
         ("test-release blog --tag 2 --image a", APPS, 2, "not both"),
         ("test-release blog --image ''", APPS, 1, "--image is ''"),
-        ("preview up Fix/cart", APPS, 2, "It is 'Fix/cart'"),
+        ("preview up Fix/cart", APPS, 1, "Fix/cart"),
+        ("preview up a --hours 0", APPS, 1, "--hours"),
+        ("preview up a", APPS.replace("false", "true"), 1, "copies.mask"),
         ("preview up a --app blog", APPS, 1, "platform_apps.blog.copies.mask"),
         ("preview up a", APPS + "    copies: {mask: mask}", 1, "one of shop, blog"),
-        ("preview up a", APPS.replace("preview.test", ""), 1, "Previews are off"),
+        ("preview up a", APPS.replace("preview.test", ""), 1, "platform_preview_domain"),
     ],
 )
 def test_bad_input_starts_nothing(played, words, apps, status, told):
