@@ -17,7 +17,7 @@ from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import build as builds
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, preview_proxy
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.calls import with_named
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, AppProblem, Unresolved
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.target import cluster_of
@@ -155,8 +155,10 @@ def survey(inventory: Inventory) -> tuple[Catalog, list[AppProblem]]:
     named = inventory.value("platform_images", {}) if given else {}
     images = list(named) if isinstance(named, t.Mapping) else []
     domain = inventory.value("platform_domain", "") if given else ""
+    previews = str(inventory.value("platform_preview_domain", "")) if given else ""
+    sources += preview_proxy.sources_of(previews, ROLES, groups)
     kept = getattr(manager_of(inventory.variables), "__dict__", {}).setdefault("_platform_catalogs", {})
-    key = repr([[(source.name, source.role) for source in sources], groups, given, clusters, images, domain])
+    key = repr([[(source.name, source.role) for source in sources], groups, given, clusters, images, domain, previews])
     if key not in kept:
         if given:
             catalog, misfits = with_applications(sources, given, APP_ROLE, groups, images, domain, flag, clusters)

@@ -13,7 +13,7 @@ import re
 import typing as t
 import zlib
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import build, external, routes, target, volumes, words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import build, copy_keys, external, routes, target, volumes, words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
@@ -64,6 +64,8 @@ KEYS: dict[str, Key] = {
     "uses": Key(external.own_uses, {}, shapes=True),
     "before_deploy": Key(words.command),
     "before_deploy_seconds": Key(v.number(1, DAY), 1800),
+    "test_release": Key(copy_keys.test_release, copy_keys.test_release(False), shapes=True),
+    "copies": Key(copy_keys.COPIES, copy_keys.COPIES({}), secret=True),
     "schedule": Key(v.schedule, "", shapes=True),
     "port": Key(v.port, 0, shapes=True),
     "protocol": Key(v.one_of("http", "grpc"), "http", shapes=True, web=True),
@@ -161,6 +163,8 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
         app.update(target.completed(app, stated))
         # They need all keys.
         problems += [AppProblem(name, *fault) for fault in target.faults(app, stated)] if only is KEYS else []
+    if only is KEYS and not app["unread"]:
+        problems += [AppProblem(name, *fault) for fault in copy_keys.faults(app)]
     problems += contradictions(app, intended)
     app["follows_host"] = "memory_mib" not in stated and not app["kubernetes"]
     return {**app, **derived(app, stated)}, problems

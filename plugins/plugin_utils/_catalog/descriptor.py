@@ -276,7 +276,7 @@ OFFERS: Spec = {
         "Release tests and previews get a server of their own, from the tier's backup driver.",
         {
             "user": text("The user name there. By default the application's."),
-            "values": mapping("The ${...} values that are different there."),
+            "values": table("The ${...} values that are different there."),
         },
     ),
     "scaler": optional("How KEDA reads the length of a queue in the service.", SCALER),
