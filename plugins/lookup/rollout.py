@@ -49,7 +49,17 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import on_host
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import notifications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, maintenance, members, outcome, release_tests, rollback, steps, tasks, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
+    calls,
+    maintenance,
+    members,
+    outcome,
+    release_tests,
+    rollback,
+    steps,
+    tasks,
+    turns,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Turn, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.parallel import Round

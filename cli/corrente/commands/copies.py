@@ -63,7 +63,9 @@ def checked_name(_context: click.Context, _parameter: click.Parameter, name: str
 
 def previewed_app(inventory: Inventory, app: str | None) -> str:
     if not inventory.value("platform_preview_domain"):
-        raise Failure("Previews are off.", f"Set platform_preview_domain, and run {inventory.project.command('deploy')}.")
+        raise Failure(
+            "Previews are off.", f"Set platform_preview_domain, and run {inventory.project.command('deploy')}."
+        )
     masked = []
     for name in [app] if app else inventory.applications():
         copies = inventory.application(name, "copies").get("copies")

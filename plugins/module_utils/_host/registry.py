@@ -117,10 +117,7 @@ class RegistryImages:
             spellings = {f"{repository}:{image.tag}", *([repository] if image.tag == "latest" else [])}
             is_used = not spellings.isdisjoint(self.module.params["in_use"])
             if is_used and self.holds(image, ssl.create_default_context(cadata=self.ca), image.tag):
-                raise RegistryError(
-                    f"registry_images would move the tag {repository}:{image.tag}, which an application uses. "
-                    f"Give {image.digest} a new tag."
-                )
+                raise RegistryError(f"registry_images would move the tag {repository}:{image.tag}, which an application uses. Give {image.digest} a new tag.")
 
     def holds(self, image: Image, context: ssl.SSLContext, tag: str = "") -> bool:
         connection = http.client.HTTPSConnection(self.registry, timeout=self.module.params["timeout"], context=context)

@@ -26,9 +26,11 @@ def destination(value: t.Any) -> tuple[str, int]:
 
 
 def mask(value: t.Any) -> list[str]:
-    """Empty if the data need no masking. An empty text may be a template that went wrong."""
-    command = [] if value is False else words.command(value)
-    if value is True or (value is not False and not command):
+    """Empty if the data need no masking. An empty text, or the program `true`, would leave them unmasked by mistake."""
+    if str(value).lower() in ("false", "no"):
+        return []
+    command = words.command(value)
+    if not command or str(value).lower() in ("true", "yes"):
         raise Problem("", value, "is not a command", "a command, or false if previews may show the data as they are")
     return list(command)
 

@@ -18,12 +18,12 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.invent
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import source_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import previews
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import api_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import kubernetes
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import previews
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images_fetch import RegistryAccess, registry_presence
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show

@@ -130,10 +130,10 @@ def test_a_killed_test_leaves_nothing(site):
     site.describe(notes={"before_deploy": "sleep 600"})
     with concurrent.futures.ThreadPoolExecutor() as pool:
         run = pool.submit(site.play, "test_release", test_release_app="notes")
-        support.wait_until(lambda: site.on_host("docker", "ps", "-qf", "name=copy-test-notes-app-new"), "the migration runs", 300)
+        support.wait_for("the migration runs", lambda: site.on_host("docker", "ps", "-qf", "name=copy-test-notes-app-new"), 300, 3)
         site.on_host("systemctl", "kill", "--signal=KILL", "platform-backup-drill-copy-*")
         assert run.result()[0]
-    support.wait_until(lambda: not site.left(), "the copy is removed", 150)
+    support.wait_for("the copy is removed", lambda: not site.left(), 150, 3)
 
 
 def test_the_drill_starts_the_applications(site):

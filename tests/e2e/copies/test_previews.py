@@ -27,7 +27,7 @@ def test_two_previews_have_their_own_masked_data_until_they_expire(site):
     assert site.ask("/share/seven", preview="one", login=("team", "wrong"))[0] == 401
     status, shown = up(site, "three")
     assert status and "platform_preview_limit is 2. Remove one of one, two first." in shown
-    support.wait_until(lambda: not site.left(), "the previews are removed", 330)
+    support.wait_for("the previews are removed", lambda: not site.left(), 330, 3)
     assert [site.ask("/", preview=name)[0] for name in ("one", "two")] == [404, 404]
 
 

@@ -11,7 +11,6 @@ import json
 import math
 import pathlib
 import shutil
-import subprocess
 import typing as t
 import urllib.request
 

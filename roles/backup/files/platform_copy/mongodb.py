@@ -18,7 +18,10 @@ from .locks import Poll, Seen
 from .recipe import Store
 from .source import Served, Source
 
-OPERATIONS: list[Json] = [{"$currentOp": {"allUsers": True, "idleSessions": True}}, {"$match": {"locks.Global": {"$exists": True}}}]
+OPERATIONS: list[Json] = [
+    {"$currentOp": {"allUsers": True, "idleSessions": True}},
+    {"$match": {"locks.Global": {"$exists": True}}},
+]
 
 
 def connect(server: Revived) -> pymongo.MongoClient[Json]:

@@ -11,7 +11,7 @@ import subprocess
 import time
 
 from platform_backup.containers import docker
-from platform_backup.settings import Failure, Json
+from platform_backup.settings import Failure
 
 from . import gateway, pages
 from .place import CPU_SHARES, OOM_SCORE, UID, Place, has_room

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import copy
-import os
 import subprocess
 import typing as t
 
@@ -19,7 +18,6 @@ from platform_backup.volumes_set import entries_of
 from . import gateway, mongodb, postgresql
 from .gateway import Way
 from .locks import Watcher
-from .place import UID
 from .recipe import Recipe, Store
 from .source import Served, Source
 
