@@ -52,8 +52,9 @@ def accepts(question: Values, answer: t.Any) -> bool:
 
 def answered(template: str, answers: Values) -> Values:
     """models/mixins.py, _update_unified_job_kwargs: a job gets each valid default, also an empty one."""
-    found = {each["variable"]: each["default"] for each in SURVEYS[template]} | answers
-    refused = [each["variable"] for each in SURVEYS[template] if not accepts(each, found[each["variable"]])]
+    found = {each["variable"]: each["default"] for each in SURVEYS[template] if accepts(each, each["default"])} | answers
+    asked = [each for each in SURVEYS[template] if each["variable"] in found]
+    refused = [each["variable"] for each in asked if not accepts(each, found[each["variable"]])]
     # variables_needed_to_start: a default is no answer to a required question.
     refused += [each["variable"] for each in SURVEYS[template] if each["required"] and each["variable"] not in answers]
     assert not refused, f"AWX would refuse {refused}"

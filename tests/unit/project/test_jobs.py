@@ -26,6 +26,7 @@ WITHOUT_HOST = {
     "prometheus": "no hosts matched",
     "remove_host": "ADDRESS_INVALID",
     "run_pipeline": "no hosts matched",
+    "test_release": "cannot be had",
 }
 SSH = '#!/bin/sh\necho "$*" >> "$HOME/ssh.log"\necho "The stand-in of ssh reaches no host." >&2\nexit 255\n'
 

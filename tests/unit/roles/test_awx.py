@@ -30,6 +30,7 @@ SURVEYS = {name: {each["variable"]: each for each in survey(template, QUESTIONS)
 NOT_FOR_JOBS = {"awx", "images", "init", "lab", "rotate_secrets", "secrets"}
 # Variables that a role or a plugin reads: the file that does, and the text by which a playbook gets there.
 READ_ELSEWHERE = {
+    **dict.fromkeys([*SURVEYS["test_release"], *SURVEYS["preview"]], ("plugins/action/app_copy.py", "app_copy:")),
     "platform_restart": ("roles/rollout/tasks/stage.yml", "tasks_from: stage.yml"),
     "rollout_policy": ("plugins/plugin_utils/_rollout/calls.py", "tasks_from: turn.yml"),
     "rollout_forced_because": ("plugins/plugin_utils/_rollout/calls.py", "tasks_from: turn.yml"),
@@ -94,7 +95,7 @@ def test_a_survey_asks_for_what_its_playbook_needs(template: str) -> None:
 
 
 def test_the_choices_are_those_that_the_playbooks_accept() -> None:
-    accepted = dict(playbook_options.CHOICES)
+    accepted = dict(playbook_options.CHOICES, preview_action=["list", "up", "down"])
     accepted["gate_phase"] = yaml.safe_load(ModuleDocFragment.DOCUMENTATION)["options"]["phase"]["choices"]
     assert {name: each["choices"] for name, each in QUESTIONS.items() if each.get("choices", ["true", "false"]) != ["true", "false"]} == accepted
     assert all(each["default"] in each["choices"] for each in QUESTIONS.values() if "choices" in each)
