@@ -152,8 +152,8 @@ class Site:
         return result
 
     def left(self):
-        script = "docker ps -aqf name=copy-; docker network ls -qf name=copy-; find /srv/platform/backup/copies /srv/platform/backup/previews -mindepth 1 -maxdepth 1"
-        return self.on_host("sh", "-c", f"{script} 2>/dev/null || true").split()
+        script = "docker ps -aqf name=copy-; docker network ls -qf name=copy-; find /srv/platform/backup/{copies,previews} -mindepth 1 -maxdepth 1"
+        return self.on_host("bash", "-c", f"{script} 2>/dev/null || true").split()
 
     def state(self):
         schema = "SELECT count(*) FROM pg_attribute WHERE attrelid = 'entries'::regclass AND NOT attisdropped"

@@ -39,7 +39,7 @@ def due(catalog: t.Mapping[str, Values], reported: Reported) -> list[Due]:
 
 def tested(app: str, answer: Values, dry: bool) -> Tested:
     """``answer`` is that of the module app_copy. A dry run refuses nothing, since the rollout tests again."""
-    advice = "To deploy it without a test, add -e test_release_skip=true."
+    advice = "To deploy it without a test, use `corrente deploy --skip-test` or -e test_release_skip=true."
     if answer.get("failed"):
         cause = f"the release could not be tested: {answer['msg']}"
         return Tested(note=cause if dry else "", refusal="" if dry else f"{app}: {cause} {advice}")

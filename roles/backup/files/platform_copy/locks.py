@@ -62,7 +62,7 @@ class Locks:
 
 @contextlib.contextmanager
 def repeated(work: t.Callable[[], None], pause: float) -> t.Iterator[None]:
-    """Runs beside the block. Its error is raised afterwards, so that a failed measurement does not pass as a good one."""
+    """Runs beside the block. Its error is raised afterwards, so a failed measurement is not taken for a good one."""
     ended = threading.Event()
 
     def loop() -> None:

@@ -18,7 +18,7 @@ VALID_SECONDS = 86400
 
 @dataclasses.dataclass
 class Result:
-    """`releases` are those that it was the test for. `alike` came after them, and differ in nothing that a copy gets."""
+    """`releases` were tested by it. `alike` came after them, and differ in nothing that a copy gets."""
 
     fingerprint: str
     time: float
