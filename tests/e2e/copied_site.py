@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One host from `init`, with Miniflux on a million rows of PostgreSQL and applications on the other stores."""
+"""A project from `init`, with Miniflux on a million rows of PostgreSQL and applications on the other stores."""
 
 import base64
 import contextlib
@@ -12,7 +12,9 @@ import visitors
 from lab_hosts import docker
 from plays import write_files
 
-HOSTS = {"copies1": 140}
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.layout import RISKS
+
+HOSTS = {"copies1": 140, "copies2": 141, "copies3": 142}
 PREVIEWS = "preview.lab.test"
 LOGIN = ("team", "a password for previews")
 MAIL_PASSWORD = "the password of the real mail server"
@@ -90,12 +92,27 @@ APPS = {
 }
 
 
+SINGLE = {
+    "platform_accept_risks": [code for code, _least in RISKS.values()],
+    "rollout_accept_outages": list(RISKS),
+    "platform_observability": False,
+}
+
+
+def on_one_host(inventory):
+    """Only MinIO needs three. A copy is hardest to isolate on production's own host."""
+    groups = inventory["all"]["children"]
+    del groups["prometheus"]
+    for name in groups.keys() - {"minio"}:
+        groups[name] = {"hosts": {"node3": {}}}
+
+
 class Site:
     def __init__(self, project):
-        self.project, self.address, self.file = project, project.addresses[0], project.machine.home / "result.json"
+        self.project, self.address, self.file = project, project.addresses[-1], project.machine.home / "result.json"
 
     def on_host(self, *words):
-        return docker("exec", f"{support.LAB}-copies1", *words).strip()
+        return docker("exec", f"{support.LAB}-copies3", *words).strip()
 
     def in_production(self, app, words):
         labels = (f"--filter=label=novacorrente.app={app}", "--filter=label=com.docker.compose.service=app")
@@ -112,9 +129,11 @@ class Site:
         project, done = self.project, self.project.machine.home / "filled"
         if not project.inventory().exists():
             project.init(project.addresses, "miniflux-psql:1", more=["notes"], services=SERVICES, app="feeds", port=8080)
+            project.edit("hosts.yml", on_one_host)
+            project.edit("group_vars/all/main.yml", lambda values: values.update(SINGLE))
         previews = {"platform_preview_domain": PREVIEWS, "platform_preview_logins": dict([LOGIN]), "platform_preview_limit": 2}
         # The edge keeps its limits for this machine.
-        lab = {"mongodb_open_files": project.settings["mongodb_open_files"]}
+        lab = dict.fromkeys(["mongodb_open_files", "neo4j_open_files"], project.settings["mongodb_open_files"])
         write_files(project.inventory(), {"group_vars/all/previews.yml": previews, "group_vars/all/lab.yml": lab})
         if not done.exists():
             self.describe(**{name: {"probe": []} for name in APPS})

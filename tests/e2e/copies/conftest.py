@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""These tests share a project with a host of its own. `E2E_KEEP=1` leaves it."""
+"""These tests share a project with hosts of its own. `E2E_KEEP=1` leaves it."""
 
 import copied_site
 import pytest
@@ -13,7 +13,7 @@ def converged_lab():
 
 @pytest.fixture(scope="session")
 def site():
-    with user_project.project("copies", 1, names=copied_site.HOSTS, resumable=True) as project:
+    with user_project.project("copies", 3, names=copied_site.HOSTS, resumable=True) as project:
         made = copied_site.Site(project)
         made.create()
         yield made

@@ -47,7 +47,7 @@ def ask(path: pathlib.Path, request: Json) -> Answer:
             connect(connection.sock, path)
             connection.request("GET", request["path"], headers=HEADERS)
             answer = connection.getresponse()
-            status, body = answer.status, answer.read(content.LIMIT + 1)
+            status, body = answer.status, answer.read(content.LONGEST)
         except (OSError, http.client.HTTPException):
             return Answer(status=0, seconds=time.monotonic() - began, problem="no answer")
     seconds = time.monotonic() - began

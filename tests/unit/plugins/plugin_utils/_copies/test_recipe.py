@@ -20,7 +20,7 @@ ENTRY = {
     "image": "r/shop:2",
     "hosts": "app",
     "port": 80,
-    "command": "serve $HOME",
+    "command": "serve",
     "uses": {"mongodb": {}, "redis": {"url": "rediss://u:SECRET-managed@cache.example"}},
     "env": {"DB": "${mongodb.url}", "CACHE": "${redis.url}", "HOOK": "https://a/SECRET.token+", "NAME": "shop"},
     "secrets": {"KEY": "SECRET-key", "DSN": "${mongodb.url}&x=SECRET.token+"},
