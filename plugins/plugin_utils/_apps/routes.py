@@ -25,7 +25,12 @@ class Route(t.TypedDict):
     login: bool
 
 
-class Request(t.TypedDict):
+class Content(t.TypedDict, total=False):
+    contains: str
+    json: str
+
+
+class Request(Content):
     """A status below ``below`` is a success."""
 
     host: str
@@ -97,18 +102,19 @@ def inner_path(given: Route | None, path: str) -> str:
     return "/" + path.removeprefix(given["path"].rstrip("/")).removeprefix("/")
 
 
-def requests_of(routes: t.Sequence[Route], paths: t.Sequence[str] | None) -> tuple[list[Request], list[Request]]:
+def requests_of(routes: t.Sequence[Route], paths: t.Sequence[dict[str, str]] | None) -> tuple[list[Request], list[Request]]:
     """The requests of the probe through the edge, and those of the smoke test beside the container. ``paths`` is the key `probe`."""
     if paths is None:
         # Nobody said that a route's own path is a page, so any answer but a server error will do.
-        asked: list[tuple[Route | None, str]] = [(each, each["path"]) for each in sorted(served(routes), key=lambda each: each["login"])[:1]]
+        first = sorted(served(routes), key=lambda each: each["login"])[:1]
+        asked: list[tuple[Route | None, dict[str, str]]] = [(each, {"path": each["path"]}) for each in first]
     else:
-        asked = [(route_of(routes, path), path) for path in paths]
+        asked = [(route_of(routes, entry["path"]), entry) for entry in paths]
     public: list[Request] = []
     smoke: list[Request] = []
-    for taken, path in asked:
-        request: Request = {"host": asked_host(taken), "path": path, "below": 500 if paths is None else 400}
-        smoke.append({**request, "path": inner_path(taken, path)})
+    for taken, entry in asked:
+        request = t.cast(Request, {"host": asked_host(taken), **entry, "below": 500 if paths is None else 400})
+        smoke.append({**request, "path": inner_path(taken, entry["path"])})
         if not (taken and taken["login"]):
             public.append(request)
     return public, smoke

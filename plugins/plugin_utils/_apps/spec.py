@@ -13,7 +13,7 @@ import re
 import typing as t
 import zlib
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import build, external, routes, target, volumes, words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import build, external, probe, routes, target, volumes, words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
@@ -76,7 +76,7 @@ KEYS: dict[str, Key] = {
     "maintenance": Key(v.boolean, False, shapes=True, web=True),
     "retry": Key(v.boolean, True, shapes=True, web=True),
     "assets": Key(v.boolean, True, shapes=True, web=True),
-    "probe": Key(v.list_of(v.request_path), shapes=True, web=True),
+    "probe": Key(v.list_of(probe.entry), shapes=True, web=True),
     "metrics": Key(v.request_path, "", shapes=True, web=True),
     "max_body_mib": Key(v.number(1, 102400), 0, shapes=True, web=True),
     "drain_seconds": Key(v.number(1, 3600), 30, web=True),
@@ -208,7 +208,7 @@ def contradictions(app: App, stated: t.Sequence[str]) -> t.Iterator[AppProblem]:
         yield AppProblem(name, "files", path, "is also a writable directory", "the path of a file")
     if app["before_deploy"] == []:
         yield AppProblem(name, "before_deploy", None, "is empty", "a command")
-    for path in app["probe"] or ():
+    for path in [entry["path"] for entry in app["probe"] or ()]:
         if app["routes"] and routes.route_of(app["routes"], path) is None:
             yield AppProblem(name, "probe", path, "is below none of its routes", "a path that the edge passes to this application")
     guarded = any(route["login"] for route in app["routes"])

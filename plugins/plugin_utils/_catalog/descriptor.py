@@ -361,6 +361,8 @@ DESCRIPTOR: Spec = {
                     "path": required("str", "Path of the request."),
                     "host": text("Host name. By default platform_domain."),
                     "below": whole("A status below this is a success.", 400),
+                    "contains": text("A text that the answer must contain."),
+                    "json": text("A JMESPath expression that must be true for the answer."),
                 },
             ),
         },

@@ -19,7 +19,7 @@ def request_of(entry: Entry) -> dict[str, t.Any] | None:
         return None
     if entry["backend"]["through"]:
         return {"host": "", "path": entry["backend"]["through"], "below": 300}
-    return next((dict(request) for request in entry["probe"]["requests"]), None)
+    return next(({key: request[key] for key in ("host", "path", "below")} for request in entry["probe"]["requests"]), None)
 
 
 def targets(catalog: t.Mapping[str, Entry], domain: str, objective: float, objectives: t.Mapping[str, t.Any]) -> dict[str, dict[str, t.Any]]:
