@@ -42,7 +42,7 @@ class ActionModule(RolloutAction):
             return {"skipped": True}
         if self._task.delegate_to != "localhost":
             self.shell(["mkdir", "-p", directory])
-            for name in ("client.py", "assets.py", "stop.py"):
+            for name in ("client.py", "assets.py", "content.py", "stop.py"):
                 self._transfer_file(f"{PROGRAMS}/{name}", f"{directory}/{name}")
         config = {**self.variables["__probe_plan"], **self.variables["__probe_systems"], "directory": directory}
         answer = self.shell([*self.program("client.py", directory), "start"], config | self.variables["__probe_client"])

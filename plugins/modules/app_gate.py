@@ -21,7 +21,7 @@ extends_documentation_fragment:
   - novacorrente.platform.gate
 notes:
   - C(CONTAINER_NOT_READY) the application does not listen on its port, or its health path fails. The text names the key.
-  - C(CONTAINER_SMOKE_TEST) it is healthy, but a path of the key C(probe) fails. It gets no requests.
+  - C(CONTAINER_SMOKE_TEST) it is healthy, but a path of the key C(probe) fails or has the wrong content.
   - C(APP_LAST_MEMBER) no other member takes requests. Bring one back.
   - C(APP_MEMBER_NOT_READY) another member takes no requests. Ask the gate on its host.
   - C(APP_CANARY_ERRORS) the canary has at least 5 server errors, and their share is above 1.5 times that of the others plus 2 %.
@@ -154,7 +154,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import https
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.addresses import AddressError
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import shown
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate import app, container, contract
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import answers, app, container, contract
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Place, project_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
@@ -188,6 +188,8 @@ def fetcher_of(params: dict[str, t.Any], engine: container.Fetcher) -> app.Fetch
     peers = params["peers"] if params["canary"] or params["phase"] in (contract.BEFORE, contract.FINAL) else {}
     others = {f"{name}-{slot}": client(name, address, port) for name, address in peers.items() for slot, port in params["slots"].items()}
     fetcher = app.Fetcher(engine, on_this_host(here), others, clean)
+    if params["phase"] in (contract.AFTER, contract.FINAL):
+        fetcher.expected = answers.expected_by(releases.path(here.release))
     old = releases.switch.rollback_target()
     if not is_canary(params) or old is None or old.slot == here.slot:
         return fetcher

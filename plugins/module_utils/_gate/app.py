@@ -21,6 +21,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import advice
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import container, evidence, pages
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.answers import mismatches
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import (
     AFTER,
     BEFORE,
@@ -95,6 +96,7 @@ class Snapshot:
     own: Proxy | None = None
     peers: t.Mapping[str, Proxy] = dataclasses.field(default_factory=dict)
     beside: Proxy | None = None
+    wrong_content: tuple[str, ...] = ()
 
 
 def evaluate(snapshot: Snapshot, question: Question, earlier: Earlier[Snapshot], canary: bool, hints: t.Mapping[str, str]) -> Evaluation:
@@ -109,6 +111,9 @@ def evaluate(snapshot: Snapshot, question: Question, earlier: Earlier[Snapshot],
     elif snapshot.own and snapshot.containers.containers:
         # Before a rollout nothing is waited for: the rollout may be what fixes it.
         reasons += [dataclasses.replace(each, verdict=FAIL) if question.phase == PREFLIGHT else each for each in unready(snapshot.own)]
+        warm = all(replica.health.seconds >= WARM_UP for replica in snapshot.own.replicas.values())
+        for text in snapshot.wrong_content:
+            reasons.append(Reason("CONTAINER_SMOKE_TEST", FAIL if warm else WAIT, text, question.target))
         if question.phase == FINAL:
             reasons += absent(snapshot.peers)
         if canary and earlier.first:
@@ -228,13 +233,16 @@ class Fetcher:
 
     def __init__(self, engine: container.Fetcher, own: https.Client | None, peers: t.Mapping[str, https.Client], clean: t.Callable[[str], str]) -> None:
         self.engine, self.own, self.peers, self.clean = engine, own, peers, functools.lru_cache(maxsize=None)(clean)
+        self.expected: list[dict[str, t.Any]] = []
 
     def fetch(self) -> Snapshot:
         seen = self.engine.poll()
         if seen.containers:
             seen = dataclasses.replace(seen, containers=tuple(dataclasses.replace(each, log=self.clean(each.log)) for each in seen.containers))
         answers = together({name: functools.partial(client.get, READY) for name, client in self.peers.items()})
-        return Snapshot(seen, proxy_of(self.own.get(READY)) if self.own else None, {name: proxy_of(answer) for name, answer in answers.items()})
+        own = proxy_of(self.own.get(READY)) if self.own else None
+        wrong = tuple(mismatches(self.own, self.expected)) if self.own and own and own.serves else ()
+        return Snapshot(seen, own, {name: proxy_of(answer) for name, answer in answers.items()}, wrong_content=wrong)
 
 
 class BesideFetcher:

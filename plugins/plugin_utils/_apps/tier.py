@@ -152,7 +152,7 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
         "images": ["haproxy"] if proxied else [],
         "memory_mib": member_memory_mib(app, "full", proxied),
         "sizes": {"memory_mib": {size: member_memory_mib(app, size, proxied) for size in MEMORY_MIB}},
-        "packages": ["busybox-static"],
+        "packages": ["busybox-static", *["python3-jmespath"] * any("json" in request for request in app["smoke"])],
         "uses": [providers[name]["name"] for name in app["uses"] if name in providers],
         "update": {"slots": app["slots"], "canary": app["kind"] != "job"},
         "gate": {"scope": "member"},

@@ -30,6 +30,7 @@ import typing as t
 import aiohttp
 import aiohttp.abc
 import assets
+import content
 import yarl
 
 TIMEOUT = 30.0  # seconds after which a request has failed
@@ -117,6 +118,8 @@ def http(session: aiohttp.ClientSession, url: str, requests: list[Config], token
     caches = [assets.Cache() for _request in requests]
 
     unrouted: dict[int, float] = {}  # by path, the time until which it is not asked
+    # By path, whether its first answer had the content. If not, the old release lacks it, and may serve to the end.
+    had_content: dict[int, bool] = {}
 
     async def load(path: str, headers: dict[str, str], cache: assets.Cache) -> None:
         async with session.get(url + path, headers=headers, allow_redirects=False) as answer:
@@ -140,8 +143,9 @@ def http(session: aiohttp.ClientSession, url: str, requests: list[Config], token
         # A redirect may lead away from the platform.
         async with session.get(url + request["path"], headers=headers, allow_redirects=False) as answer:
             body = b""
+            longest = content.LONGEST if content.expected(request) else assets.LONGEST_PAGE
             async for part in answer.content.iter_any():
-                body += part[: assets.LONGEST_PAGE - len(body)]
+                body += part[: longest - len(body)]
             # The edge has another token while platform_app_secret changes.
             if answer.status == 503 and MAINTENANCE in answer.headers:
                 raise NotAsked
@@ -151,9 +155,12 @@ def http(session: aiohttp.ClientSession, url: str, requests: list[Config], token
                 raise Refused("answered by another application")
             if answer.status >= request["below"]:
                 raise Refused(f"HTTP {answer.status}")
+        wrong = content.mismatch(request, body)
+        if had_content.setdefault(page, not wrong) and wrong:
+            raise Refused("wrong content")
         if answer.status == 200 and answer.content_type == "text/html":
             address = (f"https://{request['host']}" if request["host"] else url) + request["path"]
-            for path in caches[page].due(body.decode("utf-8", "replace"), address):
+            for path in caches[page].due(body[: assets.LONGEST_PAGE].decode("utf-8", "replace"), address):
                 await load(path, headers, caches[page])
 
     return get

@@ -56,7 +56,7 @@ def test_an_application_that_does_not_run_yet_is_not_asked(new, asked):
 def test_an_application_has_rate_and_budget_by_its_name():
     found = plan({"edge": ["h1", "h2"], "app": ["h1"]}, "shop", "blog", rates={"shop": "20"}, budget={"blog": {"gap": 1}})
     assert (found["rates"], found["budget"]) == ({"shop": 20, "blog": 5}, {"shop": {"failed": 0}, "blog": {"failed": 0, "gap": 1}})
-    assert (found["http"]["shop"], found["roles"]) == ([{"path": "/", "host": "", "below": 400, "tier": "shop"}], [])
+    assert (found["http"]["shop"], found["roles"]) == ([{"path": "/", "host": "", "below": 400, "contains": "", "json": "", "tier": "shop"}], [])
 
 
 def test_many_applications_share_a_rate():
