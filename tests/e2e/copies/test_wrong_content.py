@@ -9,11 +9,6 @@ import user_project
 pytestmark = pytest.mark.long
 
 
-@pytest.fixture(scope="module", autouse=True)
-def converged_lab() -> None:
-    """The lab's own hosts are left alone."""
-
-
 def describe(project, page, **expected):
     keys = {"health": "/health", "files": {"/etc/welcome.html": page}, "probe": [{"path": "/", **expected}]}
     project.edit("group_vars/all/apps.yml", lambda content: content["platform_apps"]["web"].update(keys))
