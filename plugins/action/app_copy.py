@@ -102,7 +102,8 @@ class ActionModule(RolloutAction):
         if answer.get("failed"):
             return answer
         self.save("test_release_file", answer)
-        return {"failed": bool(answer["findings"]), "msg": answer["report"].splitlines()[-1]}
+        codes = ", ".join(answer["findings"])
+        return {"failed": True, "msg": f"{codes}. docs/guides/test-a-release.md says what helps."} if codes else {}
 
     def do_before_rollout(self, due: release_tests.Due) -> Result:
         """It never fails. The plan refuses, and so the run ends in order."""

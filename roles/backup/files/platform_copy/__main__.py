@@ -14,6 +14,9 @@ from . import drill, place, previews, recipe, results
 
 def answer(settings: Settings, request: Json) -> Json:
     found: Json = {}
+    # A copy that cannot be removed must not hold up a rollback or site.yml.
+    if request["do"] not in ("recall", "drill") and not request.get("dry"):
+        place.sweep(settings)
     match request["do"]:
         case "test":
             old = recipe.read(request["old"]) if request["old"] else None
@@ -37,8 +40,9 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="platform-copy", description=__doc__)
     parser.add_argument("command", choices=["sweep", "request"])
     command, settings = parser.parse_args().command, Settings.load()
-    place.sweep(settings)
-    if command == "request":
+    if command == "sweep":
+        place.sweep(settings)
+    else:
         print(json.dumps(answer(settings, json.load(sys.stdin))))
 
 

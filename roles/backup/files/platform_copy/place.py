@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import concurrent.futures
 import contextlib
 import json
 import pathlib
@@ -90,12 +91,16 @@ def remove_images(record: Json) -> None:
 def made(settings: Settings, name: str, recipes: t.Sequence[Recipe]) -> t.Iterator[Place]:
     """It replaces a copy of that name. It is removed afterwards, unless its entrance has been opened."""
     place = Place(settings, name)
-    with locked(place.lock):
+    with locked(place.lock), concurrent.futures.ThreadPoolExecutor() as pool:
         place.remove()
         try:
             place.create(recipes)
+            # While the data are restored. An error shows when the image is used.
+            for image in {each.image for each in recipes}:
+                pool.submit(docker, "pull", "--quiet", image)
             yield place
         finally:
+            pool.shutdown()
             if not place.entrance.exists():
                 place.remove()
 

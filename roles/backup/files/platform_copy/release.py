@@ -52,7 +52,7 @@ class Release:
         self.name_user()
         for volume, path in self.recipe.volumes.items():
             self.make_volume(self.place.home / "apps" / volume.replace("/", "/data/"), path)
-        self.stop()
+        self.remove()
 
     def name_user(self) -> None:
         uid = self.recipe.service["user"].partition(":")[0]
@@ -95,6 +95,9 @@ class Release:
     def stop(self) -> None:
         with contextlib.suppress(Failure):
             docker("stop", "-t", "3", self.container)
+        self.remove()
+
+    def remove(self) -> None:
         docker("rm", "--force", "--volumes", self.container)
 
     def output(self) -> str:
@@ -130,7 +133,7 @@ class Release:
         if status is None:
             problem = f"did not end within {self.recipe.command_seconds} s (before_deploy_seconds)"
         problem = "" if status == 0 else f"{problem}\n{self.output()}"
-        self.stop()
+        self.remove()
         return problem
 
     def is_ready(self, seconds: float) -> bool:
@@ -141,7 +144,7 @@ class Release:
 
     def start(self) -> str:
         self.launch(self.recipe.service["command"])
-        began, pause = time.monotonic(), 0.25
+        began, pause = time.monotonic(), 0.1
         while not self.is_ready(time.monotonic() - began):
             if (status := self.exit_status(pause)) is not None:
                 return f"ended with status {status}\n{self.output()}"

@@ -214,3 +214,10 @@ def test_a_canary_needs_answers_of_the_members_that_it_is_compared_with(theirs, 
 @pytest.mark.parametrize(("requests", "errors", "enough"), [(20, 0, True), (19, 0, False), (900, 1, False)])
 def test_when_the_gate_of_another_member_has_seen_enough(requests, errors, enough):
     assert has_evidence(counting(None, requests, errors)) is enough
+
+
+@pytest.mark.parametrize(("seconds", "verdict"), [(2, "wait"), (30, "fail")])
+def test_wrong_content_fails_once_the_member_is_warm(seconds, verdict):
+    own = Proxy(replicas={"app": Replica(True, dataclasses.replace(OK, seconds=seconds), OK)})
+    (reason,) = found(dataclasses.replace(snapshot(own), wrong_content=("lacks a text",)))
+    assert (reason.code, reason.verdict) == ("CONTAINER_SMOKE_TEST", verdict)

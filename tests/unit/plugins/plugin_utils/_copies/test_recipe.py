@@ -75,6 +75,8 @@ def test_the_running_release_keeps_its_variables_except_those_that_a_copy_replac
         ({"copies": {"mask": True}}, "copies.mask"),
         ({"copies": {"mask": "true"}}, "copies.mask"),
         ({"test_release": "always"}, "test_release"),
+        ({"probe": [{"path": "/", "json": "a =="}]}, "probe[0].json"),
+        ({"probe": [{"path": "/", "contains": None}]}, "probe[0].contains"),
         ({"test_release": {"max_lock": 1}}, "test_release.max_lock"),
     ],
 )
