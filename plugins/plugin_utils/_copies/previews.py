@@ -63,7 +63,7 @@ def chosen(apps: t.Mapping[str, App], wanted: str) -> str:
     candidates = [wanted] if wanted else masked or web
     if len(candidates) != 1 or candidates[0] not in web:
         problem = "is no application with pages" if wanted else "is missing"
-        raise Problem("preview_app", wanted or None, problem, f"one of {', '.join(web) or 'none'}")
+        raise Problem("preview_app", wanted or None, problem, f"one of {', '.join(masked or web) or 'none'}")
     if candidates[0] not in masked:
         accepted = "a command that removes personal data, or false if previews may show the data as they are"
         raise Problem(f"platform_apps.{candidates[0]}.copies.mask", None, "is missing", accepted)
