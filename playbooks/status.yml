@@ -61,6 +61,7 @@
       ansible.builtin.set_fact:
         status_report: "{{ status_members | novacorrente.platform.status_report(status_wanted, status_gates, status_backups,
           catalog=lookup('novacorrente.platform.catalog'),
+          alerting=hostvars[groups['prometheus'] | default(status_hosts, true) | first | default('localhost')],
           repositories=hostvars[status_backup_host].backup_extra_repositories | default([], true),
           backup_problems=hostvars[status_backup_host].platform_members.backup_problems | default([])) }}"
       vars:

@@ -43,6 +43,9 @@ options:
     type: list
     elements: str
     default: []
+  alerting:
+    description: The variables of a Prometheus host, or of any host without one. With them, alerts that reach nobody are a warning.
+    type: raw
 """
 
 EXAMPLES = r"""
@@ -70,7 +73,7 @@ _value:
       type: list
       elements: dict
     warnings:
-      description: What is wrong with the backups. It does not change C(ok).
+      description: What is wrong with the backups and the alert channels. It does not change C(ok).
       type: list
       elements: str
     text:
@@ -84,6 +87,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import place
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.tables import aligned
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import channels
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import clusters_of
 
 Values = t.Mapping[str, t.Any]
@@ -101,6 +105,7 @@ def status_report(
     catalog: Catalog | None = None,
     repositories: t.Sequence[str] = (),
     backup_problems: t.Sequence[str] = (),
+    alerting: Values | None = None,
 ) -> dict[str, t.Any]:
     clusters = {tier: clusters_of(tier, gates.get(tier) or {"msg": "no member of it could be asked"}) for tier in wanted}
     members = [
@@ -113,6 +118,8 @@ def status_report(
     warnings = list(backup_problems)
     if catalog and (warning := place.warning_of(catalog, repositories, with_volumes(catalog, hosts))):
         warnings.append(f"{warning} {place.FIX}")
+    if alerting is not None and (warning := channels.warning_of(alerting, "prometheus" in alerting["group_names"])):
+        warnings.append(warning)
     text = text_of(members, tiers, warnings, ok)
     return {"ok": ok, "tiers": tiers, "members": members, "warnings": warnings, "text": text}
 

@@ -15,6 +15,7 @@ ANSWERS: Values = {
     **dict.fromkeys(("validate_online", "maintenance_reboot", "restore_safety_copy"), "false"),
     **dict.fromkeys(("rollback_failed_only", "restore_end"), "false"),
     **dict.fromkeys(("gate_healthy_deadline", "postgresql_upgrade_timeout", "run_timeout"), 60),
+    "alert_test_only": "team",
     "db_import_file": "/var/tmp/web.dump",
     "db_import_from": "2026",
     "gate_phase": "preflight",

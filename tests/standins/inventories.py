@@ -19,12 +19,14 @@ PLAYBOOKS = pathlib.Path(sys.executable).with_name("ansible-playbook")
 
 
 class Inventory:
-    """A copy of an example with a vault of its own, and a key for the escrow."""
+    """A copy of an example with a vault of its own, a key for the escrow, and an alert channel."""
 
     def __init__(self, directory: pathlib.Path, example: str = "prod") -> None:
         self.path = directory / example
         shutil.copytree(REPOSITORY / "inventories" / example, self.path, ignore=shutil.ignore_patterns("pki", "vault.yml"))
         (self.path / "group_vars/all/escrow.yml").write_text("backup_escrow_recipient: age1example\n", encoding="utf-8")
+        mail = "platform_alert_smtp_host: smtp.example.org\nplatform_alert_email_to: [ops@example.org]\n"
+        (self.path / "group_vars/all/alerts.yml").write_text(mail, encoding="utf-8")
         self.password = directory / "password"
         self.password.write_text("a password of thirty characters\n", encoding="utf-8")
 

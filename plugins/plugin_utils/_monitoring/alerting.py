@@ -16,10 +16,13 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import rota
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.channels import destinations
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.receivers import ACKNOWLEDGE, Values, receiver
 
 Route = dict[str, t.Any]
 HEARTBEAT = "Watchdog"
+TEST = "TestAlert"
+TEST_TIMING = {"group_by": ["alertname", "run"], "group_wait": "0s", "group_interval": "10s"}
 # An alert without a known severity counts as a warning, so that none is dropped.
 SEVERITIES = {"critical": 'severity="critical"', "warning": 'severity!~"critical|info"', "info": 'severity="info"'}
 # What users of a tier notice when one that it uses is down.
@@ -73,6 +76,10 @@ def configuration(catalog: t.Mapping[str, Entry], channels: t.Sequence[Values], 
         {"name": "heartbeat", "webhook_configs": [{"url": heartbeat, "send_resolved": False}] * bool(heartbeat)},
     ]
     intervals: list[dict[str, t.Any]] = []
+    for label, given in destinations(channels, oncall["people"]).items():
+        name = f"test/{label}"
+        routes.append({"matchers": [f'alertname="{TEST}"', f'to="{label}"'], "receiver": name, **TEST_TIMING})
+        receivers.append(receiver(name, given, urgent=given in oncall["people"]))
     for channel in channels:
         for severity in dict.fromkeys(channel.get("severities") or ("critical", "warning")):
             name = f"{channel['name']}/{severity}"

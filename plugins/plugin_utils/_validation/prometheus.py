@@ -15,6 +15,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.local_
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import channels
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.receivers import KINDS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.rota import moment_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.uptime import request_of
@@ -97,6 +98,9 @@ def problems(values: Values) -> t.Iterator[Problem]:
 def check_prometheus(findings: Findings, name: str, tier: Tier, members: t.Sequence[str], hosts: Hosts) -> None:
     check_mail(findings, {host: hosts[host] for host in members}, has_alertmanager=True)
     for host in members:
+        if not channels.has_channel(hosts[host]):
+            fields = {"variable": "prometheus_channels", "value": "empty", "accepted": "at least one channel"}
+            findings.add("ALERTS_NO_CHANNEL", channels.NO_CHANNEL, host, fix=channels.FIX, **fields)
         for problem in problems(hosts[host]):
             variable, value, accepted = problem.variable, problem.value, problem.accepted
             findings.add("VARIABLE_VALUE", f"{variable} is {value}.", host, variable=variable, value=value, accepted=accepted, fix=f"Change {variable}.")

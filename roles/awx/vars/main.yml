@@ -2,6 +2,7 @@
 # The questions of the surveys, by variable. A question is text unless it has `choices`, or a number as its default.
 # Each variable is listed in plugin_utils/_base/playbook_options.py, which says what a blank answer means.
 __awx_questions:
+  alert_test_only: {title: Destination, help: The name of one channel or person. Blank for all.}
   tier: {title: Tier, help: A tier or an application of the inventory., required: true}
   platform_restart: {title: Restart, help: A tier or application to restart even if nothing changed. Blank for none.}
   rollout_policy:
@@ -99,6 +100,7 @@ __awx_templates:
   repair_lock: {description: "Release the lock of a run that seems to be alive, and undo what it left open.", playbook: repair, survey: [repair_lock]}
   drift: {for: viewer, description: Fail if a member does not run what the inventory asks for.}
   scan_images: {description: Check the running images for known vulnerabilities., survey: [scan_only_with_gate]}
+  alert_test: {for: deployer, description: Send a test alert through each channel., survey: [alert_test_only]}
   audit: {description: Audit the hosts and write a report.}
   waf_exclusions: {description: Propose exclusions from the log of the web application firewall.}
   status: {for: viewer, description: Report the health of the platform.}

@@ -38,6 +38,7 @@ __prometheus_oncall:
   overrides: "{{ prometheus_oncall_overrides }}"
   escalation_minutes: "{{ prometheus_oncall_escalation_minutes }}"
   alerts: "{{ prometheus_oncall_alerts }}"
+__prometheus_alertmanager_url: "https://{{ __platform_ip }}:9093"
 __prometheus_alertmanagers: >-
   {{ groups['prometheus'] | sort | novacorrente.platform.addresses(hostvars) if platform_alert_routing | bool else [platform_address] }}
 __prometheus_uptime: >-

@@ -11,6 +11,7 @@ import pytest
 from monitoring_hosts import Site, answering, needs, until
 from people import Mail, served
 from platform_watch import web
+from plays import run_playbook
 from ports import free_ports
 
 pytestmark = [pytest.mark.servers, needs("prometheus", "prometheus-alertmanager")]
@@ -208,3 +209,37 @@ def test_two_alertmanagers_notify_once_and_one_is_enough(tmp_path, inbox):
         until(lambda: "caio" in inbox.told("Survivor"))
         assert (inbox.told("Both")[:3], inbox.told("Survivor")[:2]) == (["bea", "caio", "ana"], ["bea", "caio"])
     assert all(site.url(host, 9093).removeprefix("https://") in site.path("ops2", "etc/prometheus/platform/prometheus.yml").read_text() for host in hosts)
+
+
+def alert_test(site, *words, **variables):
+    variables["__prometheus_alertmanager_url"] = site.url("ops1", 9093)
+    return run_playbook(site.home, "playbooks/alert_test.yml", "-v", "-e", json.dumps(variables), *words)
+
+
+def test_a_test_alert_reaches_each_destination_once_and_a_broken_one_is_named(tmp_path, inbox):
+    channels = [
+        {"name": "old", "webhook": inbox.url("broken"), "chat": inbox.url("secret-chat")},
+        {"name": "ana", "webhook": inbox.url("team"), "severities": ["critical"]},
+        {"name": "pager", "pagerduty": "secret-key", "pagerduty_url": inbox.url("pagerduty")},
+    ]
+    given = {"platform_alert_routing": True, "prometheus_channels": channels, **rota(inbox)}
+    with Site(tmp_path, {"prometheus": ["ops1"]}, **given) as site:
+        alertmanagers(site, "ops1")
+        assert "has to be one of old, ana, pager" in alert_test(site, alert_test_only="nobody")[1]
+        assert "Run site.yml first" in alert_test(site, platform_alert_webhook_url=inbox.url("new"))[1]
+        assert alert_test(site, "--check")[0] == 0 and not inbox
+        code, shown = alert_test(site)
+        assert code and "did not reach channel/old. " in shown and "failed by webhook" in shown, shown
+        assert "secret-" not in shown
+        assert [name for name in inbox.told("TestAlert") if name != "broken"] == ["team", "ana", "bea", "caio"]
+        assert [event["event_action"] for event in inbox.got("pagerduty")] == ["trigger", "resolve"]
+        assert json.loads(site.ask("ops1", 9093, "/api/v2/alerts")) == []
+
+
+def test_a_test_alert_needs_no_routing(tmp_path, inbox):
+    with Site(tmp_path, {"prometheus": ["ops1"]}, platform_alert_webhook_url=inbox.url("chat")) as site:
+        alertmanagers(site, "ops1")
+        code, shown = alert_test(site)
+        assert code == 0 and "delivered" in shown, shown
+    titles = [body["attachments"][0]["title"] for body in inbox.got("chat")]
+    assert titles == ["[test] firing: TestAlert", "[test] resolved: TestAlert"]

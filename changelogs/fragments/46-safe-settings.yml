@@ -1,0 +1,4 @@
+---
+minor_changes:
+  - validate, status - they warn if no alert channel is set (``ALERTS_NO_CHANNEL``).
+  - alert_test - the new playbook sends a test alert through each channel, and fails if one is not delivered.
