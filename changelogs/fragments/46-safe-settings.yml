@@ -2,3 +2,4 @@
 minor_changes:
   - validate, status - they warn if no alert channel is set (``ALERTS_NO_CHANNEL``).
   - alert_test - the new playbook sends a test alert through each channel, and fails if one is not delivered.
+  - validate - it says once which protections of new projects an inventory lacks (``PROTECTION_OFF``).

@@ -48,6 +48,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.minio import check_access_keys
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.names import check_names
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets, required_variables
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.notices import check_protections, remember
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.people import check_people
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import with_preflight
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.prometheus import check_monitored_names
@@ -118,6 +119,8 @@ class ActionModule(ActionBase):
                     # What nobody asked for as data would push the report off the screen.
                     for name in ("findings", "hosts", "stoppable", "inputs", "report"):
                         result.pop(name)
+            elif not self._task.check_mode:
+                remember(final, task_vars.get("inventory_dir") or "")
         return result
 
     def _check(self, asked: list[str] | None, online: bool, task_vars: dict[str, t.Any]) -> tuple[Findings, dict[str, t.Any], set[str]]:
@@ -188,6 +191,9 @@ class ActionModule(ActionBase):
         check_ca_files(findings, hosts)
         check_edge_certificate(findings, hosts, datetime.datetime.now(datetime.UTC))
         check_risks(findings, hosts, tiers_of({**self._known, **catalog}))
+        if catalog and not asked:
+            stated = {name for values in raw.values() for name in values}
+            check_protections(findings, stated, task_vars.get("inventory_dir") or "")
 
         if online and not asked:
             check_packages(findings, [roles[role].path for view in views for role in view.roles])

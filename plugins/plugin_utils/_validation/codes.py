@@ -135,6 +135,7 @@ CODES: dict[str, Code] = {
     "IMAGE_UNSEEN": Code(WARNING, False, "Another registry than the platform's does not tell whether it has an image."),
     "BACKUP_S3": Code(ERROR, False, "A repository for backups in S3 has no bucket or no keys."),
     "BACKUP_KEEP": Code(ERROR, False, "A period of `backup_keep` is negative."),
+    "PROTECTION_OFF": Code(WARNING, False, "The inventory has not decided on a protection that new projects have."),
     "ALERTS_NO_CHANNEL": Code(WARNING, False, "No alert channel is set, so alerts reach nobody."),
     "MAIL_SETTINGS": Code(WARNING, False, "Some senders cannot use these settings of the mail server."),
     "BACKUP_SAME_HOST": Code(WARNING, False, "The only backup is on a host that also has the data."),

@@ -200,6 +200,7 @@ def test_a_platform_without_the_example_needs_only_what_its_tiers_need(tmp_path:
         "platform_extra_tiers": {"cache": outside_role(tmp_path / "cache", {"group": "caches"})},
         "platform_apps": {"web-shop": {"image": "images.example.org/shop:1", "hosts": "app", "port": 8000, "routes": ["/"], "uses": {"redis": {}}}},
         "app_of_my_own": 1,
+        "platform_observability": False,
     }
     children = {name: {"hosts": dict.fromkeys(members)} for name, members in groups.items()}
     write_files(inventory.path, {"hosts.yml": {"all": {"hosts": hosts, "children": children}}, "group_vars/all/main.yml": variables})
@@ -210,7 +211,8 @@ def test_a_platform_without_the_example_needs_only_what_its_tiers_need(tmp_path:
     redis = {f"redis_{user}_password" for user in ("admin", "replication", "sentinel")}
     assert set(made) == {"cache_password", "edge_vrrp_password", "platform_ca_passphrase", *redis}
     code, output = inventory.validate()
-    assert code == 0 and "Validation: 0 errors and 0 warnings." in output, output
+    assert code == 0 and found(output) == {"PROTECTION_OFF"}, output
+    assert [path.name for path in (inventory.path / ".platform/notices").iterdir()] == ["platform_security_profile"]
 
     broken = {"gone": "no_such_role", "typo": outside_role(tmp_path / "typo", {"prots": []})}
     broken["rule"] = outside_role(tmp_path / "rule", {"validation": {"rule": "nothing"}})
