@@ -85,6 +85,7 @@ class ActionModule(ActionBase):
                 answers = dataclasses.replace(answers, user=NEW_USER, from_root=True)
             answers = dataclasses.replace(answers, architecture=machines.architecture_of(answers, hosts))
             answers = dataclasses.replace(answers, with_backups=machines.gets_backups(answers, hosts))
+            answers = dataclasses.replace(answers, with_monitoring=machines.gets_monitoring(hosts))
             entries = machines.variables_of(answers, hosts)
             if hosts and answers.from_root:
                 self._replace_root(answers, hosts)

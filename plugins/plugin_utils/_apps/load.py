@@ -100,8 +100,9 @@ class Inventory:
         found = (self.variables.get("hostvars") or {}).get(host, {}).get(name)
         if found is None:
             found = shared_defaults().get(name)
-            if other := re.fullmatch(r"\{\{ (\w+) \}\}", str(found)):
-                return self.flag(host, other[1])
+            # A default that names other switches is on if one of them is.
+            if others := re.findall(r"\bplatform_\w+", str(found)):
+                return any(self.flag(host, other) for other in others)
         return None if found is None else boolean(found, strict=False)
 
     def stated(self, host: str, names: t.Sequence[str]) -> dict[str, t.Any]:

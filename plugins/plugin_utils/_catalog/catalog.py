@@ -72,6 +72,8 @@ def add_extras(entry: Entry, flags: Flags) -> None:
         if flags(entry["hosts"][0], extra["when"]):
             entry["ports"] = [*entry["ports"], *(complete(port, PORT) for port in extra["ports"])]
             entry["alerts"] = [*entry["alerts"], *extra["alerts"]]
+            if extra["in_reserve"]:
+                entry["memory"] = []
             if entry["certificate"]:
                 entry["certificate"]["usages"] = [*entry["certificate"]["usages"], *extra["usages"]]
 

@@ -176,6 +176,11 @@ EXTRA: Spec = {
     "when": required("str", "Boolean variable, as the tier's first host or else the defaults of the role platform have it."),
     "ports": {"type": "list", "elements": "dict", "default": [], "description": "Further entries of `ports`."},
     "usages": names("Further entries of `certificate.usages`."),
+    "in_reserve": {
+        "type": "bool",
+        "default": False,
+        "description": "The limits in `memory` are not counted, as the member fits into platform_memory_reserve_mib.",
+    },
     "alerts": {"type": "list", "elements": "dict", "default": [], "description": "Further entries of `alerts`."},
 }
 

@@ -86,8 +86,9 @@ class Answers:
     backup_region: str
     backup_access_key: str = dataclasses.field(repr=False)
     backup_secret_key: str = dataclasses.field(repr=False)
-    # Not an answer: it follows from the size of the hosts.
+    # Not answers: they follow from the size of the hosts.
     with_backups: bool = True
+    with_monitoring: bool = True
 
 
 class InitError(Exception):

@@ -57,6 +57,8 @@ def layout_of(answers: Answers) -> layout.Layout:
     found = layout.lay_out(answers.profile, [login.host for login in answers.hosts], answers.services, not answers.push_to, bool(answers.vip))
     if not answers.with_backups:
         del found.groups["backup"]
+    if not answers.with_monitoring:
+        del found.groups["prometheus"]
     return found
 
 

@@ -89,7 +89,7 @@ def lay_out(profile: str, addresses: t.Sequence[str], services: t.Collection[str
         APP_GROUP: apps,
         **{name: members[name] for name in services if name in members},
         "registry": ops if registry else [],
-        "prometheus": [] if profile == "one_host" else ops,
+        "prometheus": ops,
         # Also without a data service, for the volumes of applications.
         "backup": ops,
         "ops": ops,

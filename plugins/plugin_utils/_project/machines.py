@@ -20,8 +20,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.ans
 VIRTUAL = ("lo", "docker", "br-", "veth", "virbr", "cni", "podman", "lxc", "lxd", "tun", "tap", "wg", "tailscale", "zt")
 PRIVATE = [ipaddress.IPv4Network(network) for network in ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")]
 
-# A host of 1 GiB has room for an application, but not for the backups as well.
-LEAST_MIB_FOR_BACKUPS = 1536
+# A host of 1 GiB has room for an application, but not for backups or monitoring as well.
+LEAST_MIB_FOR_SERVICES = 1536
 
 
 @dataclasses.dataclass(frozen=True)
@@ -97,4 +97,8 @@ def variables_of(answers: Answers, hosts: t.Sequence[Facts]) -> list[dict[str, s
 
 def gets_backups(answers: Answers, hosts: t.Sequence[Facts]) -> bool:
     """They run on the last host. If it is small, they are left out unless a database or a bucket calls for them."""
-    return bool(answers.services or answers.backup_url or not hosts or hosts[-1].memory_mib >= LEAST_MIB_FOR_BACKUPS)
+    return bool(answers.services or answers.backup_url or not hosts or hosts[-1].memory_mib >= LEAST_MIB_FOR_SERVICES)
+
+
+def gets_monitoring(hosts: t.Sequence[Facts]) -> bool:
+    return len(hosts) != 1 or hosts[0].memory_mib >= LEAST_MIB_FOR_SERVICES

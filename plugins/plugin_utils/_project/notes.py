@@ -26,6 +26,10 @@ def notes_of(answers: Answers, is_new: bool, inspected: bool) -> list[str]:
         notes.append("site.yml orders certificates from Let's Encrypt, and so agrees to its terms. To decline, remove tls_acme_directory from main.yml.")
     elif not answers.acme_directory:
         notes.append(f"No public certificate is ordered for {answers.domain}. Browsers need inventories/{answers.environment}/.platform/pki/ca.crt.")
+    if answers.with_monitoring:
+        notes.append("Alerts reach nobody until you set prometheus_channels in main.yml.")
+    else:
+        notes.append("The host is too small for monitoring. main.yml shows how to turn it on with 2 GiB.")
     if answers.backup_url:
         notes.append(f"Backups are copied to {answers.backup_url}. Test that with playbooks/backup.yml after site.yml.")
     elif not answers.with_backups:

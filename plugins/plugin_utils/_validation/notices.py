@@ -39,10 +39,10 @@ NOTICES = (
     ),
     Notice(
         "platform_observability",
-        ("platform_self_healing", "platform_service_metrics", "platform_uptime", "platform_central_logs"),
+        ("platform_small_monitoring", "platform_self_healing", "platform_service_metrics", "platform_central_logs"),
         "false",
         "Self-healing, uptime, central logs and most alerts of the databases are off.",
-        "Set it to true, with a host in the group prometheus (docs/guides/monitoring.md).",
+        "Set it to true, or platform_small_monitoring on one host. Both need the group prometheus (docs/guides/monitoring.md).",
     ),
 )
 

@@ -114,9 +114,10 @@ __platform_prometheus: "{{ groups['prometheus'] | default([]) | novacorrente.pla
 platform_prometheus_username: platform
 platform_prometheus_password: "{{ prometheus_password | default('') }}"
 platform_observability: false
-platform_alert_routing: "{{ platform_observability }}"
+platform_small_monitoring: false
+platform_alert_routing: "{{ platform_observability | bool or platform_small_monitoring | bool }}"
 platform_uptime: "{{ platform_observability }}"
-platform_self_healing: "{{ platform_observability }}"
+platform_self_healing: "{{ platform_observability | bool or platform_small_monitoring | bool }}"
 platform_service_metrics: "{{ platform_observability }}"
 platform_dashboards: "{{ platform_observability }}"
 platform_central_logs: "{{ platform_observability }}"
@@ -138,7 +139,7 @@ __platform_otel_all:
   # Exporters append /v1/traces.
   OTEL_EXPORTER_OTLP_ENDPOINT: "{{ platform_traces_endpoint | default('', true) | regex_replace('/v1/traces/?$', '') }}"
 platform_restart: ""
-platform_scrape_seconds: 5
+platform_scrape_seconds: "{{ 15 if platform_small_monitoring | bool else 5 }}"
 platform_health_check_factor: 1
 platform_canary_seconds: 60
 platform_canary_requests: "{{ 0 if __platform_sets_waits else 100 }}"

@@ -338,6 +338,13 @@ argument_specs:
         type: bool
         default: false
         description: The default of the seven switches below. Set them in C(group_vars/all). All but O(platform_traces) need the group C(prometheus).
+      platform_small_monitoring:
+        type: bool
+        default: false
+        description:
+          - Monitoring for a platform of one host. It needs the group C(prometheus).
+          - Turns on O(platform_alert_routing) and O(platform_self_healing). Prometheus stores fewer metrics, and its memory
+            counts as part of O(platform_memory_reserve_mib).
       platform_alert_routing:
         type: bool
         description: Routes alerts to channels and to the person on call, and joins the Alertmanagers. By default O(platform_observability).
@@ -369,8 +376,7 @@ argument_specs:
         description: Share of new traces that are recorded, from 0 to 1.
       platform_scrape_seconds:
         type: int
-        default: 5
-        description: Seconds between two scrapes of Prometheus, and between two checks of a canary.
+        description: Seconds between two scrapes of Prometheus, and between two checks of a canary. By default 5, or 15 with O(platform_small_monitoring).
       platform_health_check_factor:
         type: int
         default: 1

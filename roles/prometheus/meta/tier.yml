@@ -21,3 +21,4 @@ extras:
       - {port: 9093, purpose: Alertmanager, from: [self], tls: true}
       - {port: 9094, purpose: the cluster of Alertmanagers, from: [self]}
     usages: [clientAuth]
+  - {when: platform_small_monitoring, in_reserve: true}

@@ -124,7 +124,7 @@ def test_a_secret_in_the_wrong_place_is_not_repeated(key: str, value: str) -> No
 @pytest.mark.parametrize(
     ("profile", "count", "services", "sizes", "risks"),
     [
-        ("one_host", 1, [], {"edge": 1, "app": 1, "backup": 1, "ops": 1}, ["EDGE_TOO_FEW_HOSTS"]),
+        ("one_host", 1, [], {"edge": 1, "app": 1, "prometheus": 1, "backup": 1, "ops": 1}, ["EDGE_TOO_FEW_HOSTS"]),
         ("three_hosts", 3, ["mongodb"], {"edge": 2, "app": 3, "mongodb": 3, "prometheus": 1, "backup": 1, "ops": 1}, []),
         ("production", 5, [], {"edge": 2, "app": 2, "prometheus": 1, "backup": 1, "ops": 1}, []),
         ("production", 12, ["redis", "minio"], {"edge": 2, "app": 5, "redis": 3, "minio": 4, "prometheus": 1, "backup": 1, "ops": 1}, []),
@@ -260,3 +260,12 @@ def test_a_host_of_one_gib_gets_backups_only_if_something_calls_for_them(mib, mo
     read = answers.read({**GIVEN, **more})
     read = dataclasses.replace(read, with_backups=machines.gets_backups(read, [types.SimpleNamespace(memory_mib=mib)]))
     assert ("backup" in files.layout_of(read).groups) == expected
+
+
+@pytest.mark.parametrize(("mib", "expected"), [(970, False), (1950, True)])
+def test_one_host_gets_small_monitoring_from_two_gib(mib, expected):
+    wanted = machines.gets_monitoring([types.SimpleNamespace(memory_mib=mib)])
+    read = dataclasses.replace(answers.read(GIVEN), with_monitoring=wanted)
+    (main,) = (each.content for each in files.files_of(read, [], [{}]) if each.path.endswith("all/main.yml"))
+    assert ("prometheus" in files.layout_of(read).groups) == expected
+    assert (b"\nplatform_small_monitoring: true" in main) == expected
