@@ -4,3 +4,4 @@ minor_changes:
   - alert_test - the new playbook sends a test alert through each channel, and fails if one is not delivered.
   - validate - it says once which protections of new projects an inventory lacks (``PROTECTION_OFF``).
   - prometheus - ``platform_small_monitoring`` gives one host alerts and self-healing. ``init`` sets it for a host of 2 GiB or more.
+  - prometheus - the distribution's exporters read Redis and nginx. The released metrics keep their names and labels.

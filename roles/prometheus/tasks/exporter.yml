@@ -7,21 +7,24 @@
 
 - name: Install the exporter
   ansible.builtin.apt:
-    name: prometheus-node-exporter
+    name: "{{ __prometheus_missing_exporters }}"
     state: present
     install_recommends: false
     cache_valid_time: 86400
     lock_timeout: 120
   register: __prometheus_installed
-  when: "'prometheus-node-exporter' not in __prometheus_local.packages | default([])"
+  when: __prometheus_missing_exporters | length > 0
 
 # It listens on all addresses. Where the package was there before, its service is somebody's own.
 - name: Stop the service that came with the package
   ansible.builtin.systemd_service:
-    name: prometheus-node-exporter.service
+    name: "{{ item }}.service"
     enabled: false
     state: stopped
-  when: __prometheus_installed is changed and not ansible_check_mode
+  loop: "{{ __prometheus_missing_exporters }}"
+  when:
+    - __prometheus_installed is changed and not ansible_check_mode
+    - ('Setting up ' ~ item) in __prometheus_installed.stdout
 
 # Certificates and passwords are read anew for each connection. Where the CA's key is lost there is no certificate before the CA has been replaced.
 - name: Write the exporter's secrets

@@ -56,6 +56,13 @@ __prometheus_dashboard_files: >-
 __prometheus_collectors: >-
   {%- set mine = __platform_catalog.values() | selectattr('collector') | selectattr('hosts', 'contains', inventory_hostname) | list -%}
   {{ dict(mine | map(attribute='name') | zip(mine | map(attribute='collector'))) }}
+# The collector runs the distribution's exporter for these of its drivers.
+__prometheus_exporters: >-
+  {{ __prometheus_collectors.values() | map(attribute='driver') | intersect(['nginx', 'redis'])
+     if platform_service_metrics | bool else [] }}
+__prometheus_missing_exporters: >-
+  {{ (['node'] + __prometheus_exporters) | map('regex_replace', '^(.+)$', 'prometheus-\1-exporter')
+     | difference(__prometheus_local.packages | default([])) | sort }}
 
 # The package in files/, as the module files takes it.
 __prometheus_sources: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/platform_watch/*.py') | sort }}"

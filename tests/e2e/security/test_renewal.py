@@ -33,8 +33,9 @@ record = {"host": "_acme-challenge." + os.environ["CERTBOT_DOMAIN"] + ".", "valu
 urllib.request.urlopen(os.environ["DNS_API"] + {"add": "/set-txt", "remove": "/clear-txt"}[sys.argv[1]], json.dumps(record).encode())
 """
 # On a host: the serial number that each listening port shows, also after PostgreSQL's own greeting.
+# The exporter of Redis has a new port for each certificate.
 SERIALS = r"""
-for place in $(ss -Hltn | awk '{print $4}' | grep -v '^\[' | sed 's/^\(\*\|0.0.0.0\)/127.0.0.1/' | sort -u); do
+for place in $(ss -Hltnp | grep -v prometheus-redi | awk '{print $4}' | grep -v '^\[' | sed 's/^\(\*\|0.0.0.0\)/127.0.0.1/' | sort -u); do
   (for how in "" "-starttls postgres"; do
     serial=$(timeout 4 openssl s_client $how -connect $place </dev/null 2>/dev/null | openssl x509 -noout -serial 2>/dev/null) && echo $place $serial && break
   done) &

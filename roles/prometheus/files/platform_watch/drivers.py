@@ -15,6 +15,7 @@ import typing as t
 
 from . import metrics, readings, web
 from .engine import PROJECT, SERVICE, TIER, Engine, label
+from .exporters import Exporter
 from .readings import Samples
 
 MINIO = {
@@ -25,7 +26,7 @@ MINIO = {
 
 @dataclasses.dataclass
 class Server:
-    """`root` is the tier's directory. `client` is a connection that a driver keeps until a reading fails."""
+    """`root` is the tier's directory. `client` is a connection or an exporter that a driver keeps until a reading fails."""
 
     tier: str
     driver: str
@@ -72,15 +73,27 @@ def mongodb(server: Server) -> Samples:
     yield from readings.mongodb_replication(admin.command("replSetGetStatus"), admin.command("replSetGetConfig")["config"])
 
 
-def redis(server: Server) -> Samples:
-    from redis import Redis
+def redis_exporter(server: Server) -> Exporter:
+    """It asks its clients for a certificate: its path /scrape reads keys, and sends the password to any address."""
+    certificate, key = "live/tls/tls.crt", "live/tls/private/tls.key"
+    tls = web.unverified()
+    tls.load_cert_chain(server.root / certificate, server.root / key)
+    files = {
+        "--tls-ca-cert-file": server.text("live/tls/ca.crt"),
+        # Only the member's own certificate is accepted.
+        "--tls-server-ca-cert-file": server.text(certificate),
+        "--tls-server-cert-file": server.text(certificate),
+        "--tls-server-key-file": server.text(key),
+    }
+    login = {"REDIS_USER": "admin", "REDIS_PASSWORD": server.text("current/secrets/admin_password")}
+    return Exporter("redis", [f"--redis.addr=rediss://{server.address}:{server.port}"], files, login, tls)
 
-    if server.client is None:
-        server.client = Redis(
-            server.address, server.port, username="admin", password=server.text("current/secrets/admin_password"),
-            ssl=True, ssl_ca_certs=str(server.root / "live/tls/ca.crt"), socket_timeout=5, socket_connect_timeout=5,
-        )  # fmt: skip
-    yield from readings.redis(server.client.info())
+
+def redis(server: Server) -> Samples:
+    if server.client and server.text("live/tls/tls.crt") not in server.client.files.values():
+        server.close()
+    server.client = server.client or redis_exporter(server)
+    yield from readings.redis(server.client.samples())
 
 
 def neo4j(server: Server) -> Samples:
@@ -110,7 +123,8 @@ def minio(server: Server) -> Samples:
 
 
 def nginx(server: Server) -> Samples:
-    yield from readings.nginx(web.fetch("127.0.0.1", server.port, "/status"))
+    server.client = server.client or Exporter("nginx", [f"--nginx.scrape-uri=http://127.0.0.1:{server.port}/status"])
+    yield from server.client.samples()
 
 
 def relay(server: Server) -> Samples:

@@ -3,27 +3,12 @@
 
 from __future__ import annotations
 
-import re
 import typing as t
 
 from .files import Json
 from .metrics import Sample
 
 Samples = t.Iterator[Sample]
-# The names are those of redis_exporter.
-REDIS = {
-    "uptime_in_seconds": "redis_uptime_in_seconds",
-    "connected_clients": "redis_connected_clients",
-    "blocked_clients": "redis_blocked_clients",
-    "used_memory": "redis_memory_used_bytes",
-    "maxmemory": "redis_memory_max_bytes",
-    "total_commands_processed": "redis_commands_processed_total",
-    "rejected_connections": "redis_rejected_connections_total",
-    "keyspace_hits": "redis_keyspace_hits_total",
-    "keyspace_misses": "redis_keyspace_misses_total",
-    "evicted_keys": "redis_evicted_keys_total",
-    "connected_slaves": "redis_connected_slaves",
-}
 # Neo4j Community has no metrics of its own. The counts come from its count store, and read no data.
 NEO4J = {
     "neo4j_nodes": "MATCH (n) RETURN count(n)",
@@ -61,12 +46,17 @@ def mongodb_replication(status: Json, config: Json) -> Samples:
         yield Sample("mongodb_replication_lag_seconds", max(0, (primary["optimeDate"] - own["optimeDate"]).total_seconds() - delay))
 
 
-def redis(info: Json) -> Samples:
-    yield from (Sample(name, info[field]) for field, name in REDIS.items() if field in info)
-    yield Sample("redis_master", info["role"] == "master")
-    yield Sample("redis_keys", sum(value["keys"] for field, value in info.items() if re.fullmatch(r"db\d+", field)))
-    if "master_link_status" in info:
-        yield Sample("redis_master_link_up", info["master_link_status"] == "up")
+def redis(exported: t.Iterable[Sample]) -> Samples:
+    """From redis_exporter. Series with labels are left out: it has some for each command and database."""
+    keys = 0.0
+    for name, value, labels in exported:
+        if name == "redis_db_keys":
+            keys += value
+        elif name == "redis_instance_info":
+            yield Sample("redis_master", labels["role"] == "master")
+        elif name == "redis_master_link_up" or not labels:
+            yield Sample(name, value)
+    yield Sample("redis_keys", keys)
 
 
 def neo4j(answer: Json) -> Samples:
@@ -75,14 +65,6 @@ def neo4j(answer: Json) -> Samples:
         raise ValueError(f"Neo4j answers {answer['errors'][0]['code']}")
     for name, result in zip(NEO4J, answer["results"], strict=True):
         yield Sample(name, result["data"][0]["row"][0])
-
-
-def nginx(text: str) -> Samples:
-    """From stub_status. The names are those of nginx-prometheus-exporter."""
-    names = [*(f"connections_{state}" for state in ("active", "accepted", "handled")), "http_requests_total"]
-    names += [f"connections_{state}" for state in ("reading", "writing", "waiting")]
-    for name, number in zip(names, re.findall(r"\d+", text), strict=True):
-        yield Sample(f"nginx_{name}", int(number))
 
 
 def container(inspected: Json, stats: Json) -> Samples:

@@ -18,6 +18,11 @@ from platform_watch.engine import Engine
 from platform_watch.metrics import Sample
 from ports import free_ports
 
+RELEASED_OF_REDIS = """
+uptime_in_seconds connected_clients blocked_clients memory_used_bytes memory_max_bytes commands_processed_total keys
+rejected_connections_total keyspace_hits_total keyspace_misses_total evicted_keys_total connected_slaves
+"""
+
 
 def source(home, driver, port, written, **more):
     for path, text in written.items():
@@ -50,9 +55,19 @@ def test_a_containers_memory_is_without_its_cache(parts):
     assert [sample.value for sample in found] == [True, 4, 200, 70, 2]
 
 
-def test_nginx():
+@pytest.mark.servers
+@needs("prometheus-nginx-exporter")
+def test_nginx(tmp_path, request):
     text = "Active connections: 2 \nserver accepts handled requests\n 16 15 31 \nReading: 0 Writing: 1 Waiting: 1 \n"
-    assert {sample.name: sample.value for sample in readings.nginx(text)}.items() >= {"nginx_connections_active": 2, "nginx_http_requests_total": 31}.items()
+    (port,) = free_ports(1)
+    nginx = source(tmp_path, "nginx", port, {})
+    request.addfinalizer(nginx.close)
+    with answering(port, lambda _request: (200, text)):
+        found = read(nginx)
+    states = ("active", "accepted", "handled", "reading", "writing", "waiting")
+    assert [found[f"nginx_connections_{state}"] for state in states] == [2, 16, 15, 0, 1, 1]
+    assert found["nginx_http_requests_total"] == 31
+    assert read(nginx) == {"platform_collector_up": 0}
 
 
 def test_minio_gets_a_short_lived_token_and_only_chosen_metrics_are_kept(tmp_path):
@@ -93,16 +108,26 @@ def test_only_the_newest_rollouts_are_kept(tmp_path):
 
 
 @pytest.mark.servers
-@needs("redis-server")
+@needs("redis-server", "prometheus-redis-exporter")
 def test_redis(tmp_path):
     with Site(tmp_path, {"redis": ["data1"]}) as site:
         port, leaf = site.ports[443], site.authority.leaf("127.0.0.1")
         tls = f"--port 0 --bind 127.0.0.1 --tls-port {port} --tls-cert-file {leaf.certificate} --tls-key-file {leaf.key} --tls-auth-clients no"
         more = f"--dir {tmp_path} --maxmemory 8mb --replicaof 127.0.0.1 {site.ports[8404]} --user default off --user admin on >password +@all"
         server = site.run("redis", ["redis-server", *tls.split(), *more.split()])
-        redis = source(tmp_path, "redis", port, {"current/secrets/admin_password": "password\n", "live/tls/ca.crt": site.authority.file.read_text()})
+        tls_files = {"ca.crt": site.authority.file, "tls.crt": leaf.certificate, "private/tls.key": leaf.key}
+        written = {f"live/tls/{name}": path.read_text() for name, path in tls_files.items()}
+        redis = source(tmp_path, "redis", port, {**written, "current/secrets/admin_password": "the old one\n"})
+        site.callback(redis.close)
+        assert read(redis) == {"platform_collector_up": 0}
+        files.write(tmp_path / "current/secrets/admin_password", "password\n")
         found = until(lambda: (found := read(redis))["platform_collector_up"] and found)
-        assert found.keys() > set(readings.REDIS.values())
+        assert found.keys() > {f"redis_{name}" for name in RELEASED_OF_REDIS.split()}
+        other, stranger = site.authority.leaf("other"), drivers.web.unverified()
+        stranger.load_cert_chain(other.certificate, other.key)
+        for context in (drivers.web.unverified(), stranger):
+            with pytest.raises(OSError):
+                drivers.web.fetch("127.0.0.1", redis.read.args[0].client.port, "/metrics", context)
         assert (found["redis_memory_max_bytes"], found["redis_master"], found["redis_master_link_up"]) == (8 * 2**20, 0, 0)
         server.kill()
         server.wait()
