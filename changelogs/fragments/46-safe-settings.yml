@@ -5,3 +5,4 @@ minor_changes:
   - validate - it says once which protections of new projects an inventory lacks (``PROTECTION_OFF``).
   - prometheus - ``platform_small_monitoring`` gives one host alerts and self-healing. ``init`` sets it for a host of 2 GiB or more.
   - prometheus - the distribution's exporters read Redis and nginx. The released metrics keep their names and labels.
+  - audit - a host that is a container loses no points for the kernel settings of its machine.

@@ -15,6 +15,7 @@ author:
 description:
   - Returns what it sees. The filter P(novacorrente.platform.audit_report#filter) evaluates that.
   - ssh-audit and OpenSSL ask this host alone. Lynis also refreshes the package lists, and writes C(/var/log/lynis.log).
+  - In a container, Lynis leaves out the kernel settings that only the machine can change.
 extends_documentation_fragment:
   - novacorrente.platform.attributes
 attributes:
@@ -76,10 +77,27 @@ reached:
 import concurrent.futures
 import json
 import os
+import pathlib
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.audit import listening_ports, lynis_report, reach, ssh_findings, tls_findings
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.audit import (
+    container_profile,
+    listening_ports,
+    lynis_report,
+    reach,
+    ssh_findings,
+    tls_findings,
+)
+
+
+def profile_options(module: AnsibleModule) -> list[str]:
+    default, detect = pathlib.Path("/etc/lynis/default.prf"), module.get_bin_path("systemd-detect-virt")
+    if not default.exists() or not detect or module.run_command([detect, "--container"])[0]:
+        return []
+    profile = pathlib.Path(module.tmpdir, "container.prf")
+    profile.write_text(container_profile(default.read_text(encoding="utf-8")), encoding="utf-8")
+    return ["--profile", str(profile)]
 
 
 def main() -> None:
@@ -98,7 +116,8 @@ def main() -> None:
             module.exit_json(changed=False, reached=dict(zip(params["targets"], pool.map(reach, params["targets"]))))
     lynis, ssh_audit = (module.get_bin_path(name, required=True) for name in ("lynis", "ssh-audit"))
     report = os.path.join(module.tmpdir, "report.dat")
-    module.run_command([lynis, "audit", "system", "--cronjob", "--quiet", "--skip-plugins", "--report-file", report], cwd="/")
+    options = ["--cronjob", "--quiet", "--skip-plugins", "--report-file", report, *profile_options(module)]
+    module.run_command([lynis, "audit", "system", *options], cwd="/")
     _code, answer, _errors = module.run_command([ssh_audit, "--json", "--skip-rate-test", "--port", str(params["ssh_port"]), params["address"]])
     try:
         with open(report, encoding="utf-8", errors="replace") as stream:

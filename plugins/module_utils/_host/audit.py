@@ -9,6 +9,7 @@ Private to this collection.
 from __future__ import annotations
 
 import os
+import re
 import socket
 import subprocess
 import typing as t
@@ -30,6 +31,12 @@ OUTSIDE = {
 
 def finding(check: str, text: str, grave: bool) -> Finding:
     return {"check": check, "text": text, "grave": grave}
+
+
+def container_profile(default_profile: str) -> str:
+    """A profile of Lynis without the kernel settings that belong to a container's machine: all but the network's."""
+    keys = re.findall(r"(?m)^config-data=sysctl;(?!net\.)([^;]+);", default_profile)
+    return "".join(f"skip-test=KRNL-6000:{key}\n" for key in keys)
 
 
 def lynis_report(text: str) -> tuple[int, list[Finding]]:

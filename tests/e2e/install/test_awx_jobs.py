@@ -28,6 +28,7 @@ HOSTS = {"awx1": 79, "awx2": 78}
 VAULT_PASSWORD = ".config/novacorrente/platform/vault-password"
 # These refuse here, and say why. operations/test_survey_answers.py and postgresql/test_major_upgrade.py have their tiers.
 WITHOUT_SUBJECT = {"contract": "example API", "neo4j_rebuild": "Nothing was changed", "postgresql_upgrade": "has no PostgreSQL"}
+WITHOUT_SUBJECT["alert_test"] = "No alert channel is set"
 RESTORING = ("restore", "rebuild", "disaster_recovery")
 WITH_OWN_TEST = {*RESTORING, "restore_beside", "restore_drill", "mongodb_finalize"}
 WITH_OWN_TEST |= {"rollback", "scan_images", "stop", "ca_rotation", "db_import", "remove_host"}
@@ -53,8 +54,7 @@ def write_project(project):
     file.write_text(yaml.safe_dump(apps, sort_keys=False, width=1000))
     reason = "A container has the kernel, the resolver and the packages that it was given."
     more = {"host_audit_exceptions": [{"check": "lynis *-*", "reason": reason}], "image_scan_update_database": False}
-    # Lynis gives this container 79, and the default asks for 80.
-    more |= {"host_audit_minimum_index": 75, "image_scan_database": str(machine.home / "advisories")}
+    more |= {"image_scan_database": str(machine.home / "advisories")}
     project.edit("group_vars/all/main.yml", lambda settings: settings.update(more))
     secrets = yaml.safe_load(machine.succeed("ansible-vault", "view", "inventories/prod/group_vars/all/vault.yml"))
     words = ["playbooks/secrets.yml", "-i", "inventories/prod", "-e", "secrets_singly=true"]

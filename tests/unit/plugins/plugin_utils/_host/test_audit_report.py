@@ -8,7 +8,7 @@ import socket
 import ports
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.audit import finding, listening_ports, lynis_report, reach
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.audit import container_profile, finding, listening_ports, lynis_report, reach
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.audit_report import audit_report, audit_targets
 
 RULE = {"protocol": "tcp", "any": False, "to": "", "sources": ["192.0.2.1"], "ports": [27017]}
@@ -66,3 +66,8 @@ def test_ports():
     with socket.create_server(("127.0.0.1", port)):
         assert reach(f"127.0.0.1:{port}") == "open"
     assert reach(f"127.0.0.1:{port}") == "refused"
+
+
+def test_a_container_is_not_audited_for_its_machines_kernel():
+    lines = ["config-data=sysctl;kernel.sysrq;0;1;", "config-data=sysctl;net.ipv4.tcp_syncookies;1;1;", "colors=yes"]
+    assert container_profile("\n".join(lines)) == "skip-test=KRNL-6000:kernel.sysrq\n"
