@@ -10,12 +10,13 @@ RUN npm ci --no-progress
 COPY . .
 RUN npm run build
 
-FROM nginx:1.30
+# As in images/nginx: the edge runs this image, and the official one has no ModSecurity.
+FROM debian:trixie-slim
+RUN apt-get update && apt-get upgrade -y && apt-get install -y --no-install-recommends nginx curl libnginx-mod-http-modsecurity modsecurity-crs \
+    && rm -rf /var/lib/apt/lists/* /usr/share/nginx/html/*
 COPY nginx.conf /etc/nginx/nginx.conf
 COPY --from=build /src/dist /usr/share/nginx/html
 USER 10101:10101
 EXPOSE 8080
 STOPSIGNAL SIGQUIT
-# No entrypoint of the base: its scripts rewrite the configuration, which is read-only here.
-ENTRYPOINT []
 CMD ["nginx", "-g", "daemon off;"]

@@ -20,7 +20,7 @@ bugfixes:
   - api - every page of a large table can be read, and cached tables are served while MinIO hangs.
   - frontend - reports an API that is offline, and a table that is missing or needs a login.
 security_fixes:
-  - edge - the firewall limits the connections of one address (``host_firewall_connections_per_client``). The frontend's image uses nginx 1.30.
+  - edge - the firewall limits the connections of one address (``host_firewall_connections_per_client``).
   - api - reads a request body only after authentication, closes a WebSocket when its login expires, and applies removed rights with the rollout.
   - minio - a worker's key cannot remove or overwrite old object versions. A new ``bronze`` bucket has an object lock; an older one gets a warning.
   - pipeline - a job can no longer name callbacks. ``worker_tables`` is treated as a secret.

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # nginx with ModSecurity and the OWASP Core Rule Set, all from Debian, which keeps them patched together. The official nginx image has no such module.
-# For the example's frontend, add --build-arg FILES=<its image>: the files in /usr/share/nginx/html are taken from there.
+# For a frontend of your own, add --build-arg FILES=<its image>: the files in /usr/share/nginx/html are taken from there.
 ARG FILES=base
 
 FROM debian:trixie-slim AS base

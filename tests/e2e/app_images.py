@@ -28,7 +28,6 @@ IMAGES: dict[str, dict[str, str]] = {
     "go-httpbin:crashing": {"VERSION": "2.18.3", "MAX_DURATION": "never"},
     "celery:5.5.3": {"VERSION": "5.5.3"},
     "notes:1": {},
-    "nginx:frontend": {"FILES": f"{support.LAB}/frontend:latest"},
     "tasks:1": {},
     "wagtail:7": {"VERSION": "7.4.5"},
     "gitea:1.25": {},
@@ -49,6 +48,9 @@ def run(*argv: str, **extra: str) -> str:
 @functools.cache
 def build(image: str) -> str:
     """Build an image, from the engine's cache where nothing has changed; its name in this machine's engine."""
+    if image.startswith("spa:"):
+        # No image of the lab has this base.
+        run(str(support.BIN / "python"), str(support.REPO / "tools/images.py"), "nginx:1.30")
     present = run("docker", "images", "--format", "{{.Repository}}:{{.Tag}}").split()
     tag = f"{support.LAB}/e2e-{image}"
     with tempfile.TemporaryDirectory() as folder:

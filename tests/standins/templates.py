@@ -31,6 +31,7 @@ SECRETS = {
 # Roles whose variables another role has by a dependency.
 SHARED = {"applier": ["neo4j"]}
 
+SWITCHES = ("platform_observability", "platform_security_profile")
 LOADER = DataLoader()
 
 
@@ -38,8 +39,14 @@ Inventory = tuple[dict[str, list[str]], dict[str, dict[str, t.Any]]]
 
 
 @functools.cache
-def inventory(source: pathlib.Path = REPOSITORY / "inventories" / "prod") -> Inventory:
-    """Groups, and the variables of each host."""
+def inventory(source: pathlib.Path | None = None) -> Inventory:
+    """Groups, and the variables of each host. By default those of prod, with the roles' defaults for SWITCHES."""
+    if source is None:
+        groups, hostvars = inventory(REPOSITORY / "inventories" / "prod")
+        plain = {}
+        for host, values in hostvars.items():
+            plain[host] = {name: value for name, value in values.items() if name not in SWITCHES}
+        return groups, plain
     manager = InventoryManager(loader=LOADER, sources=[str(source)])
     variables = VariableManager(loader=LOADER, inventory=manager)
     return manager.get_groups_dict(), {str(host): variables.get_vars(host=host) for host in manager.get_hosts()}

@@ -13,9 +13,9 @@ edge_virtual_router_id: 52
 
 # What one client may ask for: requests a second and at once, connections, size of a request's body.
 # edge_request_rate: 50
-# edge_request_burst: 200
-# edge_connections_per_client: 100
-# edge_max_body_mib: 1
+# edge_request_burst: 500
+# edge_connections_per_client: 300
+# edge_max_body_mib: 1024
 
 # edge_nginx_memory_mib: 256
 # edge_haproxy_memory_mib: 256

@@ -18,7 +18,7 @@ from waf_samples import PORTUGUESE, SAMPLES
 
 pytestmark = pytest.mark.long
 
-IMAGE = "nginx:frontend"
+PLAIN_NGINX = "spa:1"
 # Runs on a host of the lab: holds unfinished requests open, sends some more, and prints how often each status came.
 CLIENT = """
 import collections, http.client, json, socket, ssl, sys, time
@@ -40,11 +40,7 @@ print(json.dumps(found))
 
 @pytest.fixture(scope="module")
 def settings():
-    """The example's frontend on the image with ModSecurity."""
-    app_images.push(IMAGE)
-    digest = json.loads((app_images.layout(IMAGE) / "index.json").read_text())["manifests"][0]["digest"]
     return {
-        "edge_nginx_image": f"{app_images.reference(IMAGE).rpartition(':')[0]}@{digest}",
         "platform_security_profile": "strict",
         "edge_limits": [{"application": "api", "path": "/api/v1/tables", "rate": 5}],
         "edge_ban_after": 50,
@@ -63,8 +59,11 @@ def turned_on(settings):
 
 
 def test_an_image_without_modsecurity_is_refused_before_a_restart():
+    app_images.push(PLAIN_NGINX)
+    digest = json.loads((app_images.layout(PLAIN_NGINX) / "index.json").read_text())["manifests"][0]["digest"]
+    image = f"{app_images.reference(PLAIN_NGINX).rpartition(':')[0]}@{digest}"
     before = rollouts.running()
-    run = rollouts.converge("waf-missing", "edge", edge_waf_mode="block", edge_nginx_image="{{ platform_images.frontend }}")
+    run = rollouts.converge("waf-missing", "edge", edge_waf_mode="block", edge_nginx_image=image)
     assert (run.code != 0, "has no ModSecurity" in run.text, rollouts.restarted_since(before)) == (True, True, [])
 
 

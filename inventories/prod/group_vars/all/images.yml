@@ -13,6 +13,9 @@ platform_images:
   frontend: 192.0.2.41:5000/frontend@sha256:5555555555555555555555555555555555555555555555555555555555555555
   haproxy: 192.0.2.41:5000/haproxy@sha256:6666666666666666666666666666666666666666666666666666666666666666
   keepalived: 192.0.2.41:5000/keepalived@sha256:7777777777777777777777777777777777777777777777777777777777777777
+  logsearch: 192.0.2.41:5000/logsearch@sha256:aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa
+  tracestore: 192.0.2.41:5000/tracestore@sha256:bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb
+  tracereceiver: 192.0.2.41:5000/tracereceiver@sha256:cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc
 
 # Where the registry gets them from, once: a layout on the controller (oci:/path:tag), an archive, or another registry.
 registry_images:
@@ -54,3 +57,15 @@ registry_images:
     tag: "2.3"
     digest: sha256:7777777777777777777777777777777777777777777777777777777777777777
     source: docker://registry.example.org/platform/keepalived@sha256:7777777777777777777777777777777777777777777777777777777777777777
+  - name: logsearch
+    tag: "v1.52.0"
+    digest: sha256:aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa
+    source: docker://docker.io/victoriametrics/victoria-logs@sha256:aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa
+  - name: tracestore
+    tag: "3.6.1"
+    digest: sha256:bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb
+    source: docker://docker.io/openzipkin/zipkin@sha256:bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb
+  - name: tracereceiver
+    tag: "0.148.0"
+    digest: sha256:cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc
+    source: docker://docker.io/otel/opentelemetry-collector@sha256:cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc

@@ -37,9 +37,11 @@ platform_operations_networks:
 
 # -- Monitoring and security -----------------------------------------------------------------------------------------------------------------
 # Dashboards, uptime, central logs, on-call and self-healing (docs/guides/monitoring.md).
-# platform_observability: true
-# Hardening and the web application firewall. The frontend's image needs ModSecurity for it (docs/guides/protect-the-edge.md).
-# platform_security_profile: strict
+platform_observability: true
+# Alerts reach nobody until you set a channel. Test it with playbooks/alert_test.yml.
+# prometheus_channels: [{name: team, chat: "{{ vault_team_chat_url }}"}]
+# Hardening and the web application firewall. It needs ModSecurity, which the image of apps/frontend has (docs/guides/protect-the-edge.md).
+platform_security_profile: standard
 
 # -- Rollouts ----------------------------------------------------------------------------------------------------------------------------
 # The first new member of the API or the workers is watched before the others follow. News of rollouts go where the runs' alerts go.

@@ -37,7 +37,7 @@ def test_three_hosts_run_everything_with_one_risk(complete: Inventory, tmp_path:
     inventory = complete.copy(tmp_path, "staging")
     shutil.copy(REPOSITORY / "inventories/small.yml", inventory.path / "hosts.yml")
     # Of the user's own roles: the inventory has no such tiers.
-    (inventory.path / "group_vars/all/own.yml").write_text("postgresql_global_config_options: []\nlogstore_vendor: other\n")
+    (inventory.path / "group_vars/all/own.yml").write_text("postgresql_global_config_options: []\n")
     code, output = inventory.validate()
     assert code == 0 and found(output) == {"MINIO_TOO_FEW_NODES", "BACKUP_SAME_HOST"}, output
     assert "Validation: 0 errors and 2 warnings." in output
