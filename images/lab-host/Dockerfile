@@ -16,7 +16,7 @@ RUN printf '%s\n' 'Types: deb' 'URIs: http://deb.debian.org/debian' 'Suites: tri
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
         ca-certificates chrony curl dbus docker-cli docker-compose docker-registry docker.io iproute2 iptables \
         iputils-ping less logrotate nftables openssh-server procps python3 python3-apt python3-pymongo python3-redis sudo systemd systemd-sysv \
-        tzdata unattended-upgrades \
+        tzdata unattended-upgrades aide libpam-pwquality \
     && apt-get clean
 
 # Each host makes its own identity at its first boot. Units that need the machine itself are masked.

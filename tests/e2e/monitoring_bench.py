@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What platform_observability costs on the lab: memory, and time in a run with nothing to do. It turns it on and off again. Prints Markdown."""
+"""What platform_observability costs on the lab: memory, and time in a run with nothing to do. It turns it off and on again. Prints Markdown."""
 
 from __future__ import annotations
 
@@ -7,11 +7,16 @@ import statistics
 import typing as t
 
 import observed
+import rollouts
 import support
 
 TRIALS = 3
-UNITS = "platform-exporter.service platform-shipper.service platform-logstore.service 'platform-watch-*.service' 'prometheus*.service'"
-MEMORY = f"for pid in $(systemctl show --property MainPID --value {UNITS}); do [ $pid = 0 ] || grep ^Pss: /proc/$pid/smaps_rollup; done"
+OFF = ("-e", "platform_observability=false")
+PARTS = "platform-shipper.service 'platform-log*' 'platform-trace*' 'platform-portal*' 'platform-watch-*'"
+MAIN = f"systemctl show --property MainPID --value {PARTS} platform-exporter.service 'prometheus*.service'"
+# The collector's exporters, and the stores in their containers.
+OTHERS = "pgrep '^(prometheus-|victoria-logs|otelcol)'; pgrep -f '[z]ipkin.server'"
+MEMORY = f"for pid in $( ({MAIN}; {OTHERS}) | sort -u); do [ $pid = 0 ] || grep ^Pss: /proc/$pid/smaps_rollup; done"
 
 
 def idle_seconds(run: t.Callable[[], support.Run]) -> float:
@@ -21,14 +26,14 @@ def idle_seconds(run: t.Callable[[], support.Run]) -> float:
 
 
 def main() -> None:
-    if not observed.SETTINGS.exists():
-        observed.turn_on()
+    with_it = idle_seconds(lambda: support.succeed("monitoring-bench"))
+    used = {host: sum(int(line.split()[1]) for line in text.splitlines()) // 1024 for host, text in support.on_all_hosts(MEMORY).items()}
     try:
-        with_it = idle_seconds(lambda: observed.converge("bench"))
-        used = {host: sum(int(line.split()[1]) for line in text.splitlines()) // 1024 for host, text in support.on_all_hosts(MEMORY).items()}
+        without = idle_seconds(lambda: support.succeed("monitoring-bench-off", *OFF, timeout=rollouts.ALL_TIERS))
+        left = support.on_all_hosts(f"systemctl list-units --state=active --no-legend {PARTS}")
+        assert not any(text.strip() for text in left.values()), left
     finally:
-        observed.turn_off()
-    without = idle_seconds(lambda: support.succeed("monitoring-bench-off"))
+        support.succeed("monitoring-bench-on", timeout=rollouts.ALL_TIERS)
     print(f"| a run with nothing to do, median of {TRIALS} | without | ratio | MiB on the Prometheus host | most MiB on another |\n|--:|--:|--:|--:|--:|")
     print(f"| {with_it:.1f} s | {without:.1f} s | {with_it / without:.2f} | {used.pop(observed.ops())} | {max(used.values())} |")
 

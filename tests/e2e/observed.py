@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lab with platform_observability, and a receiver for pages on its Prometheus host."""
+"""The lab's monitoring, and an on-call rotation with a receiver for pages on its Prometheus host."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ import datetime
 import json
 import shlex
 import ssl
+import time
 import typing as t
 import urllib.parse
 import urllib.request
@@ -42,7 +43,6 @@ def converge(log: str, *args: str) -> support.Run:
 def turn_on() -> None:
     """Ana's shift began yesterday."""
     given = {
-        "platform_observability": True,
         "prometheus_oncall_people": [{"name": name, "webhook": f"http://127.0.0.1:9199/{name}"} for name in PEOPLE],
         "prometheus_oncall_start": f"{datetime.date.today() - datetime.timedelta(days=1)} 00:00",
         "prometheus_oncall_escalation_minutes": [1],
@@ -57,8 +57,6 @@ def turn_off() -> None:
     support.ssh(ops(), "systemctl stop e2e-receiver; rm -f /run/e2e-pages")
     SETTINGS.unlink()
     support.succeed("monitoring-off", timeout=rollouts.ALL_TIERS)
-    left = support.on_all_hosts("systemctl list-units --state=active --no-legend 'platform-watch-*' platform-shipper.service platform-logstore.service")
-    assert not any(text.strip() for text in left.values()), left
 
 
 def pages() -> list[dict[str, t.Any]]:
@@ -69,13 +67,17 @@ def url(path: str) -> str:
     return f"https://{support.address(ops())}:9090{path}"
 
 
-def get(path: str) -> t.Any:
+def read(address: str) -> str:
     login = base64.b64encode(f"platform:{support.secrets()['prometheus_password']}".encode()).decode()
     opener = urllib.request.build_opener(
         urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=support.ca_file()))
     )
-    with opener.open(urllib.request.Request(url(path), headers={"Authorization": f"Basic {login}"}), timeout=30) as answer:
-        return json.load(answer)
+    with opener.open(urllib.request.Request(address, headers={"Authorization": f"Basic {login}"}), timeout=30) as answer:
+        return str(answer.read().decode())
+
+
+def get(path: str) -> t.Any:
+    return json.loads(read(url(path)))
 
 
 def query(text: str) -> list[float]:
@@ -89,6 +91,13 @@ def watch(words: str) -> list[str]:
 def container(host: str, tier: str) -> dict[str, t.Any]:
     """The first one of the tier that runs."""
     return next(each for each in support.containers(host) if each["Config"]["Labels"].get("novacorrente.tier") == tier and each["State"]["Running"])
+
+
+def stop_process(host: str, pid: int) -> None:
+    """The application is the child of the container's init."""
+    support.wait_for("the healer's next check", lambda: bool(query(f'platform_healing_gave_up{{tier="api",member="{host}"}}')), 60, 5)
+    time.sleep(10)
+    support.ssh(host, f"kill -STOP $(grep -ls '^PPid:.{pid}$' /proc/[0-9]*/status | cut -d / -f 3)")
 
 
 def login() -> dict[str, str]:

@@ -84,7 +84,8 @@ class Shop:
 
     def init(self, environment, addresses):
         """In a terminal. The file only says where the lab has its images."""
-        sources = self.project.answers("nginx:1", services=SERVICES)["sources"]
+        stores = user_project.STORES if len(addresses) > 1 else ()
+        sources = self.project.answers("nginx:1", stores, services=SERVICES)["sources"]
         write_files(self.machine.home, {"answers.yml": {"init_sources": sources}})
         child = self.terminal("init", "--app=shop", "--answers", self.machine.home / "answers.yml", environment=environment)
         dialogue = [("SSH login", ", ".join(f"operator@{address}" for address in addresses))]

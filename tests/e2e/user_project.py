@@ -23,6 +23,8 @@ HOSTS = {"new1": 55, "new2": 56, "new3": 57}
 DOMAIN = "shop.lab.test"
 # What the lab's small containers need.
 LAB_SETTINGS = ("platform_canary_seconds", "rollout_gate_healthy_time", "rollout_gate_interval", "edge_unlimited_networks", "mongodb_open_files", "probe_rates")
+# With several hosts, init turns on central logs and traces.
+STORES = ("logsearch", "tracestore", "tracereceiver")
 SECONDS = 1800
 
 
@@ -45,6 +47,7 @@ class Project:
 
     def init(self, hosts: list[str], image: str, environment: str = "prod", more: t.Iterable[str] = (), **answers: t.Any) -> None:
         """With the lab's settings, and with this machine among the operators, so that a test can ask the databases."""
+        more = [*more, *(STORES if len(hosts) > 1 else ())]
         lab = {"user": "operator", "operations_networks": self.settings["platform_operations_networks"]}
         code, shown = self.machine.init(hosts=hosts, environment=environment, **{**lab, **self.answers(image, more, answers.get("services", ())), **answers})
         assert code == 0, shown

@@ -46,8 +46,9 @@ def test_scrapes_all_that_runs(host: Host, value: Value) -> None:
     # One slot of a member of the API runs, the other one does not.
     health: dict[tuple[str, str], set[str]] = {}
     for target in targets:
-        health.setdefault((target["labels"]["job"], target["labels"]["member"]), set()).add(target["health"])
-    assert {job for job, _member in health} == {"prometheus", "alertmanager", "members", "api", "haproxy", "hosts"}
+        health.setdefault((target["labels"]["job"], target["labels"].get("member", "")), set()).add(target["health"])
+    jobs = {"prometheus", "alertmanager", "members", "api", "haproxy", "hosts", "platform-uptime"}
+    assert {job for job, _member in health} == jobs
     assert [place for place, found in health.items() if "up" not in found] == []
 
 

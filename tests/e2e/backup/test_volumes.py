@@ -129,6 +129,7 @@ def test_an_exchange_is_completed_after_a_power_cut(project):
     on_host("systemctl start platform-backup@volumes.service")
     before = state(project)
     upload(project)
+    on_host("systemctl stop platform-watch-healer")
     # A worker that does not react to SIGTERM holds the exchange in its middle.
     on_host("kill -STOP $(docker inspect --format '{{.State.Pid}}' $(docker ps -qf label=novacorrente.app=thumbnails))")
     command = ["ansible-playbook", "-i", "inventories/prod", *restore_words("album")]

@@ -148,11 +148,11 @@ def stopped(host: str, container: str) -> t.Iterator[None]:
     """All processes of a container stand still, as on a host that swaps or waits for its disk."""
     processes = f"docker top {container} -eo pid | tail -n +2"
     # Not by `docker kill`, which takes the container for one that was stopped by hand.
-    support.ssh(host, f"{processes} | xargs kill -STOP")
+    support.ssh(host, f"systemctl stop platform-watch-healer && {processes} | xargs kill -STOP")
     try:
         yield
     finally:
-        support.ssh(host, f"{processes} | xargs kill -CONT")
+        support.ssh(host, f"{processes} | xargs kill -CONT && systemctl start platform-watch-healer")
 
 
 @contextlib.contextmanager

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""All files of this area share one converge with platform_observability. The end of the session turns it off again."""
+"""All files of this area share one converge with an on-call rotation. The end of the session removes it."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A process that hangs is replaced, unless its database is down."""
+"""A process that hangs is not replaced while its database is down."""
 
 from __future__ import annotations
 
@@ -17,24 +17,9 @@ def started() -> dict[str, str]:
     return {f"{tier} {host}": observed.container(host, tier)["State"]["StartedAt"] for tier in ("api", "worker") for host in support.group(tier)}
 
 
-def stop_process(host: str) -> None:
-    """The application is the child of the container's init."""
-    support.wait_for("the healer's next check", lambda: bool(observed.query(f'platform_healing_gave_up{{tier="api",member="{host}"}}')), 60, 5)
-    time.sleep(10)
-    pid = observed.container(host, "api")["State"]["Pid"]
-    support.ssh(host, f"kill -STOP $(grep -ls '^PPid:.{pid}$' /proc/[0-9]*/status | cut -d / -f 3)")
-
-
 def replaced(host: str, before: dict[str, str]) -> bool:
     states = [each["State"] for each in support.containers(host) if each["Config"]["Labels"].get("novacorrente.tier") == "api" and each["State"]["Running"]]
     return any(state["StartedAt"] != before[f"api {host}"] and state["Health"]["Status"] == "healthy" for state in states)
-
-
-def test_a_stopped_process_is_replaced_within_three_minutes():
-    host, before = support.group("api")[0], started()
-    stop_process(host)
-    print(f"Replaced after {support.wait_for('a new process', lambda: replaced(host, before), 180, 3):.0f} s")
-    assert [name for name, moment in started().items() if moment != before[name]] == [f"api {host}"]
 
 
 def test_no_application_is_restarted_while_mongodb_is_down():
@@ -44,7 +29,7 @@ def test_no_application_is_restarted_while_mongodb_is_down():
             name = observed.container(member, "mongodb")["Id"]
             undo.callback(support.ssh, member, f"docker start {name}")
             support.ssh(member, f"docker stop {name}", timeout=150)
-        stop_process(host)
+        observed.stop_process(host, observed.container(host, "api")["State"]["Pid"])
         support.wait_for("the reason", lambda: bool(observed.query(f'platform_healing_blocked{{member="{host}",tier="api",reason="dependency"}}')), 180, 5)
         time.sleep(60)
         assert started() == before

@@ -35,3 +35,10 @@ def test_a_dead_member_a_lagging_secondary_and_a_failing_application_page_and_es
             support.wait_for("escalated pages", lambda: all(len(paged(since, *each)) == 2 for each in EXPECTED), 540, 10)
         assert {each: paged(since, *each) for each in EXPECTED} == dict.fromkeys(EXPECTED, ["ana", "bea"])
     assert sum(page["to"] == "heartbeat" for page in observed.pages()[since:]) >= 2
+
+
+def test_a_test_alert_reaches_each_person():
+    since = len(observed.pages())
+    support.succeed("alert-test", "-i", str(observed.SETTINGS), playbook="playbooks/alert_test.yml")
+    tests = [page for page in observed.pages()[since:] if page["groupLabels"]["alertname"] == "TestAlert"]
+    assert tuple(page["to"] for page in tests if page["status"] == "firing") == observed.PEOPLE

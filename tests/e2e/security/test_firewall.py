@@ -145,7 +145,7 @@ def test_rules_that_were_flushed_by_hand_come_back():
 
 @pytest.mark.long
 def test_the_engine_does_not_start_where_the_firewall_cannot_be_loaded():
-    """As after a boot with a file that nftables refuses. The host runs no container."""
+    """As after a boot with a file that nftables refuses. The host runs no member."""
     file = "/etc/nftables.d/platform.nft"
     support.ssh("ops1", f"cp -p {file} /run/platform.nft && echo 'not a rule' >> {file} && nft delete table inet platform")
     try:

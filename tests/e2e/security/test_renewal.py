@@ -102,7 +102,6 @@ def named(server):
 
 def monitor(project):
     """Prometheus, the exporter, the log store and the healer have certificates too."""
-    project.edit("hosts.yml", lambda inventory: inventory["all"]["children"].update(prometheus={"hosts": {"node1": {}}}))
     write_files(project.inventory(), {"group_vars/all/monitoring.yml": {"platform_observability": True}})
 
 

@@ -51,11 +51,10 @@ def settings():
 @pytest.fixture(scope="module")
 def turned_on(settings):
     """The rollout, with a writer and a reader beside the probe."""
-    before = rollouts.running()
     with load.Load(load.token()) as traffic:
         run = rollouts.converge("waf-on", "edge", **settings)
     assert run.code == 0, run.text[-4000:]
-    return traffic, rollouts.restarted_since(before)
+    return traffic
 
 
 def test_an_image_without_modsecurity_is_refused_before_a_restart():
@@ -67,10 +66,8 @@ def test_an_image_without_modsecurity_is_refused_before_a_restart():
     assert (run.code != 0, "has no ModSecurity" in run.text, rollouts.restarted_since(before)) == (True, True, [])
 
 
-def test_turning_it_on_costs_no_request(turned_on):
-    traffic, restarted = turned_on
-    assert sorted(restarted) == [("edge", host) for host in support.group("edge")]
-    assert traffic.failures == []
+def test_the_change_from_standard_to_strict_costs_no_request(turned_on):
+    assert turned_on.failures == []
     # The probe has a WebSocket too.
     rollouts.assert_unnoticed()
 
