@@ -25,3 +25,4 @@
         tasks_from: alert_test.yml
         rolespec_validate: false
       when: "'prometheus' in group_names"
+      vars: {__prometheus_test_only: "{{ alert_test_only | default('') }}"}

@@ -26,6 +26,11 @@ from templates import REPOSITORY, evaluate, inventory
 PASSWORD = "password-of-prometheus"
 DOMAIN = "platform.test"
 PORTS = (443, 2514, 8404, 9090, 9093, 9094, 9110, 9115)
+# Metrics that test_collector.py expects from the real redis_exporter.
+RELEASED_OF_REDIS = """
+uptime_in_seconds connected_clients blocked_clients memory_used_bytes memory_max_bytes commands_processed_total keys
+rejected_connections_total keyspace_hits_total keyspace_misses_total evicted_keys_total connected_slaves
+"""
 T = t.TypeVar("T")
 
 

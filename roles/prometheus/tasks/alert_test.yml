@@ -3,7 +3,7 @@
 - name: Send a test alert through each channel
   novacorrente.platform.alert_test:
     url: "{{ __prometheus_alertmanager_url }}"
-    only: "{{ alert_test_only | default('') }}"
+    only: "{{ __prometheus_test_only }}"
   register: __prometheus_tested
 
 - name: Show the outcomes

@@ -88,7 +88,7 @@ def test_each_profile_validates(machine: Machine, count: int, more: dict[str, st
     assert code == 0, shown
     # With two hosts, and in production, the backup host has no database.
     same_host = {"BACKUP_SAME_HOST"} if count in (1, 3, 4) else set()
-    assert found(machine.succeed(*VALIDATE)) == {*warnings, *same_host, "BACKUP_NO_ESCROW"}
+    assert found(machine.succeed(*VALIDATE)) == {*warnings, *same_host, "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
 
 
 @pytest.mark.parametrize("url", ["", "https://s3.example.org/copies"])

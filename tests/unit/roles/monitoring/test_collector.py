@@ -11,17 +11,12 @@ import jwt
 import pytest
 from authority import Authority
 from mongodb_servers import KEY, Cluster
-from monitoring_hosts import Site, answering, needs, until
+from monitoring_hosts import RELEASED_OF_REDIS, Site, answering, needs, until
 from platform_watch import drivers, files, metrics, readings, rollouts
 from platform_watch.collector import Source
 from platform_watch.engine import Engine
 from platform_watch.metrics import Sample
 from ports import free_ports
-
-RELEASED_OF_REDIS = """
-uptime_in_seconds connected_clients blocked_clients memory_used_bytes memory_max_bytes commands_processed_total keys
-rejected_connections_total keyspace_hits_total keyspace_misses_total evicted_keys_total connected_slaves
-"""
 
 
 def source(home, driver, port, written, **more):

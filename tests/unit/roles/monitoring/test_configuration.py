@@ -8,7 +8,7 @@ import re
 
 import pytest
 import yaml
-from monitoring_hosts import Site
+from monitoring_hosts import RELEASED_OF_REDIS, Site
 from templates import REPOSITORY, evaluate, render
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import inventory as apps
@@ -159,6 +159,7 @@ def test_every_metric_of_our_own_in_a_panel_or_a_rule_has_a_source():
         return "".join(path.read_text(encoding="utf-8") for pattern in patterns for path in REPOSITORY.glob(pattern))
 
     sources = text("roles/*/files/platform_*/*.py", "apps/*/*/metrics.py", "apps/api/app/applier.py")
+    sources += "".join(f'"redis_{name}"' for name in RELEASED_OF_REDIS.split())
     boards = [
         dashboards.read(str(path), ()) for pattern in ("roles/*/meta/dashboard.yml", "roles/*/files/dashboards/*.yml") for path in REPOSITORY.glob(pattern)
     ]

@@ -31,12 +31,12 @@ def test_an_expiring_certificate_a_failed_backup_and_a_stopped_application_reach
         return 200, ""
 
     channels = [{"name": "team", "webhook": f"http://127.0.0.1:{port}/"}]
-    groups = dict.fromkeys(["prometheus", "edge", "backup"], ["node1"])
+    groups = dict.fromkeys(["prometheus", "edge", "backup", "redis"], ["node1"])
     with answering(port, receive), Site(tmp_path, groups, **SMALL, prometheus_channels=channels) as site:
         own = "|".join(map(str, [port, *site.ports.values()]))
         replace = {
             r'(for"?: "?)\d+m': r"\g<1>1s",
-            r'(interval: |scrape_timeout: |"group_wait": ")(15|30)s': r"\g<1>3s",
+            r'(interval: |scrape_timeout: |"group_wait": ")(15s|30s|1m)': r"\g<1>3s",
             # The members that this test does not run.
             rf"(?<=127\.0\.0\.1:)(?!{own})\d+": str(closed),
         }
@@ -44,11 +44,11 @@ def test_an_expiring_certificate_a_failed_backup_and_a_stopped_application_reach
         # It is valid for one day.
         leaf = site.authority.leaf("platform.test")
         site.enter_context(answering(site.ports[443], lambda _request: (200, ""), leaf))
-        failed = metrics.Sample("backup_last_result", 0, {"tier": "shop"})
-        metrics.publish(site.path("node1", "var/lib/platform-backup"), "shop", [failed])
+        failed = metrics.Sample("backup_last_result", 0, {"tier": "redis"})
+        metrics.publish(site.path("node1", "var/lib/platform-backup"), "redis", [failed])
         for unit in ("platform-exporter", *SERVERS):
             site.start("node1", unit)
-        until(lambda: received >= {("CertificateEnds", "edge"), ("BackupFailing", "shop"), ("MemberDown", "shop")})
+        until(lambda: received >= {("CertificateEnds", "edge"), ("BackupFailing", "redis"), ("MemberDown", "shop")})
         assert ("MemberDown", "edge") not in received
         assert site.query("node1", "node_filesystem_avail_bytes")
         assert site.query("node1", "alertmanager_notifications_failed_total")
