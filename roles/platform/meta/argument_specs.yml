@@ -369,7 +369,7 @@ argument_specs:
       platform_traces_endpoint:
         type: str
         default: ""
-        description: Base URL of your OTLP/HTTP receiver. Without it the example application logs its spans, and other applications export none.
+        description: Base URL of your OTLP/HTTP receiver. Without it spans go to the platform's trace store, if that runs.
       platform_traces_ratio:
         type: float
         default: 1.0

@@ -5,6 +5,10 @@ prometheus_retention_size: 2GB
 prometheus_memory_max: "{{ __platform_catalog.prometheus.limits.prometheus_memory_max | default('512M') }}"
 prometheus_channels: []
 prometheus_heartbeat_url: ""
+prometheus_portal_port: 9096
+prometheus_grafana_image: ""
+prometheus_grafana_memory_mib: 512
+prometheus_grafana_plugins: []
 prometheus_oncall_people: []
 prometheus_oncall_start: "2026-01-05 09:00"
 prometheus_oncall_shift_days: 7

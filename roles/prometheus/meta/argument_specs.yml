@@ -52,6 +52,23 @@ argument_specs:
         default: ""
         no_log: true
         description: URL of a dead man's switch outside the platform, which gets a POST every minute. Needs C(platform_alert_routing).
+      prometheus_portal_port:
+        type: int
+        default: 9096
+        description: Port of the entry page.
+      prometheus_grafana_image:
+        type: str
+        default: ""
+        description: An image of Grafana. With C(platform_dashboards) it runs behind the entry page.
+      prometheus_grafana_memory_mib:
+        type: int
+        default: 512
+        description: Memory limit of that Grafana.
+      prometheus_grafana_plugins:
+        type: list
+        elements: str
+        default: []
+        description: Plugins that it downloads when it starts, each as C(id@version).
       prometheus_oncall_people:
         type: list
         elements: dict

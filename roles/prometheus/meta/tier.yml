@@ -13,8 +13,11 @@ ports:
 certificate: {usages: [serverAuth]}
 units: [prometheus.service, prometheus-alertmanager.service, prometheus-blackbox-exporter.service]
 agent: {name: exporter, port: 9110, purpose: metrics of the host, units: [platform-exporter.service, platform-watch-*]}
-validation: {rule: prometheus}
+validation: {rule: prometheus, processes: [haproxy]}
 extras:
+  - when: platform_dashboards
+    ports:
+      - {port: 9096, variable: prometheus_portal_port, purpose: the entry page, from: [self, ops, operations], tls: true}
   # Each Prometheus sends to all Alertmanagers, and those agree on who notifies.
   - when: platform_alert_routing
     ports:

@@ -44,7 +44,7 @@
     absent: "{{ ['/etc/systemd/system/prometheus-node-exporter.service.d/60-platform.conf'] + __prometheus_off_files }}"
     reactions:
       # A part that has been turned off.
-      - paths: ["/platform-(watch-|shipper|logstore)"]
+      - paths: ["/platform-(watch-|shipper|logstore|logsearch|trace)"]
         command: [/bin/sh, -c, "{{ __prometheus_off_command }}"]
       - paths: [^/etc/systemd/system/]
         command: [systemctl, daemon-reload]

@@ -21,6 +21,14 @@
     files_from: __prometheus_dashboard_files
   when: platform_dashboards | bool
 
+- name: Provide the proxy of the entry page
+  ansible.builtin.include_role: {name: novacorrente.platform.prometheus_portal, rolespec_validate: false}
+  when: platform_dashboards | bool
+
+- name: Provide Grafana from its image
+  ansible.builtin.include_role: {name: novacorrente.platform.prometheus_grafana, rolespec_validate: false}
+  when: platform_dashboards | bool and prometheus_grafana_image | length > 0
+
 - name: Provision the Grafana that is installed here
   novacorrente.platform.files:
     name: grafana
@@ -36,3 +44,8 @@
   ansible.builtin.include_role: {name: novacorrente.platform.logstore}
   when: inventory_hostname in __platform_catalog.logstore.hosts | default([])
   vars: {tier: logstore}
+
+- name: Provide the trace store
+  ansible.builtin.include_role: {name: novacorrente.platform.tracestore, rolespec_validate: false}
+  when: inventory_hostname in __platform_catalog.tracestore.hosts | default([])
+  vars: {tier: tracestore}

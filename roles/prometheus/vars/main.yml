@@ -75,6 +75,7 @@ __prometheus_on:
   dashboards: "{{ platform_dashboards | bool }}"
   self_healing: "{{ 'healing' in __platform_catalog }}"
   central_logs: "{{ 'logstore' in __platform_catalog }}"
+  traces: "{{ 'tracestore' in __platform_catalog }}"
 # What is removed from a host on which a part is off: its units, the manifests of its trees, and its metrics. Logs and reports stay.
 __prometheus_parts:
   - runs: "{{ __prometheus_on.service_metrics }}"
@@ -85,6 +86,15 @@ __prometheus_parts:
     units: [platform-watch-uptime.timer]
     trees: [uptime]
     metrics: [uptime]
+  - runs: "{{ __prometheus_on.dashboards and inventory_hostname in groups['prometheus'] }}"
+    units: [platform-watch-portal.service]
+    trees: [portal, portal-private]
+    metrics: []
+  - runs: >-
+      {{ __prometheus_on.dashboards and inventory_hostname in groups['prometheus'] and prometheus_grafana_image != '' }}
+    units: [platform-watch-grafana.service]
+    trees: [grafana-image, grafana-private]
+    metrics: []
   - runs: "{{ __prometheus_on.self_healing }}"
     units: [platform-watch-healer.service]
     trees: [healer]
@@ -97,6 +107,14 @@ __prometheus_parts:
     units: [platform-logstore.service, platform-watch-log-retention.timer]
     trees: [logstore]
     metrics: [logstore]
+  - runs: "{{ inventory_hostname in __platform_catalog.logsearch.hosts | default([]) }}"
+    units: [platform-logsearch.service, platform-watch-log-index.service]
+    trees: [logsearch]
+    metrics: [logsearch]
+  - runs: "{{ inventory_hostname in __platform_catalog.tracestore.hosts | default([]) }}"
+    units: [platform-tracestore.service, platform-tracereceiver.service]
+    trees: [tracestore]
+    metrics: []
 __prometheus_off: "{{ __prometheus_parts | rejectattr('runs') | list }}"
 __prometheus_off_units: "{{ __prometheus_off | map(attribute='units') | flatten }}"
 __prometheus_off_files: >-

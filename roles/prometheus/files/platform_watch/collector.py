@@ -29,6 +29,7 @@ def containers(engine: Engine) -> Samples:
             stats = engine.get(f"/containers/{each['Id']}/stats", **{"stream": 0, "one-shot": 1}) if each["State"]["Status"] == "running" else {}
             labels = {"tier": label(each, TIER), "service": label(each, SERVICE), "container": each["Name"].lstrip("/")}
             yield from (sample.labelled(**labels) for sample in readings.container(each, stats))
+            yield Sample("platform_container_info", 1, {**labels, "image": each["Config"]["Image"]})
 
 
 class Source:
