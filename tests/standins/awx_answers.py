@@ -17,6 +17,7 @@ ANSWERS: Values = {
     **dict.fromkeys(("gate_healthy_deadline", "postgresql_upgrade_timeout", "run_timeout"), 60),
     **dict.fromkeys(("test_release_app", "preview_app"), "web"),
     **dict.fromkeys(("test_release_image", "test_release_from", "preview_image"), "127.0.0.1:1/web:1.10"),
+    "alert_test_only": "team",
     "db_import_file": "/var/tmp/web.dump",
     "db_import_from": "2026",
     "gate_phase": "preflight",

@@ -118,17 +118,27 @@ __platform_prometheus: "{{ groups['prometheus'] | default([]) | novacorrente.pla
 platform_prometheus_username: platform
 platform_prometheus_password: "{{ prometheus_password | default('') }}"
 platform_observability: false
-platform_alert_routing: "{{ platform_observability }}"
+platform_small_monitoring: false
+platform_alert_routing: "{{ platform_observability | bool or platform_small_monitoring | bool }}"
 platform_uptime: "{{ platform_observability }}"
-platform_self_healing: "{{ platform_observability }}"
+platform_self_healing: "{{ platform_observability | bool or platform_small_monitoring | bool }}"
 platform_service_metrics: "{{ platform_observability }}"
 platform_dashboards: "{{ platform_observability }}"
 platform_central_logs: "{{ platform_observability }}"
 platform_traces: "{{ platform_observability }}"
 platform_traces_endpoint: ""
 platform_traces_ratio: 1.0
-# The standard variables of OpenTelemetry for the members of `tier`. Without an endpoint, the example application writes its spans to its log.
-__platform_otel: "{{ __platform_otel_all | dict2items | selectattr('value') | items2dict if platform_traces | bool else {} }}"
+# The standard variables of OpenTelemetry for the members of `tier`. Without a server, the example application writes its spans to its log.
+__platform_otel: >-
+  {{ __platform_otel_all | combine(__platform_otel_store if tier in __platform_example else {})
+     | dict2items | selectattr('value') | items2dict if platform_traces | bool else {} }}
+__platform_otel_store: >-
+  {{ __platform_otel_to_store if 'tracestore' in __platform_catalog and not platform_traces_endpoint else {} }}
+__platform_otel_to_store:
+  OTEL_TRACES_EXPORTER: otlp
+  OTEL_EXPORTER_OTLP_ENDPOINT: >-
+    https://{{ __platform_catalog.tracestore.hosts | novacorrente.platform.addresses(hostvars) | first }}:4318
+  OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE: "{{ '/live/tls' if tier in __platform_example else '/.platform' }}/ca.crt"
 __platform_otel_all:
   OTEL_SERVICE_NAME: "{{ tier }}"
   OTEL_RESOURCE_ATTRIBUTES: "service.namespace={{ platform_name | urlencode }},host.name={{ inventory_hostname | urlencode }}"
@@ -142,7 +152,7 @@ __platform_otel_all:
   # Exporters append /v1/traces.
   OTEL_EXPORTER_OTLP_ENDPOINT: "{{ platform_traces_endpoint | default('', true) | regex_replace('/v1/traces/?$', '') }}"
 platform_restart: ""
-platform_scrape_seconds: 5
+platform_scrape_seconds: "{{ 15 if platform_small_monitoring | bool else 5 }}"
 platform_health_check_factor: 1
 platform_canary_seconds: 60
 platform_canary_requests: "{{ 0 if __platform_sets_waits else 100 }}"

@@ -13,11 +13,15 @@ ports:
 certificate: {usages: [serverAuth]}
 units: [prometheus.service, prometheus-alertmanager.service, prometheus-blackbox-exporter.service]
 agent: {name: exporter, port: 9110, purpose: metrics of the host, units: [platform-exporter.service, platform-watch-*]}
-validation: {rule: prometheus}
+validation: {rule: prometheus, processes: [haproxy]}
 extras:
+  - when: platform_dashboards
+    ports:
+      - {port: 9096, variable: prometheus_portal_port, purpose: the entry page, from: [self, ops, operations], tls: true}
   # Each Prometheus sends to all Alertmanagers, and those agree on who notifies.
   - when: platform_alert_routing
     ports:
       - {port: 9093, purpose: Alertmanager, from: [self], tls: true}
       - {port: 9094, purpose: the cluster of Alertmanagers, from: [self]}
     usages: [clientAuth]
+  - {when: platform_small_monitoring, in_reserve: true}

@@ -38,6 +38,7 @@ __prometheus_oncall:
   overrides: "{{ prometheus_oncall_overrides }}"
   escalation_minutes: "{{ prometheus_oncall_escalation_minutes }}"
   alerts: "{{ prometheus_oncall_alerts }}"
+__prometheus_alertmanager_url: "https://{{ __platform_ip }}:9093"
 __prometheus_alertmanagers: >-
   {{ groups['prometheus'] | sort | novacorrente.platform.addresses(hostvars) if platform_alert_routing | bool else [platform_address] }}
 __prometheus_uptime: >-
@@ -55,6 +56,13 @@ __prometheus_dashboard_files: >-
 __prometheus_collectors: >-
   {%- set mine = __platform_catalog.values() | selectattr('collector') | selectattr('hosts', 'contains', inventory_hostname) | list -%}
   {{ dict(mine | map(attribute='name') | zip(mine | map(attribute='collector'))) }}
+# The collector runs the distribution's exporter for these of its drivers.
+__prometheus_exporters: >-
+  {{ __prometheus_collectors.values() | map(attribute='driver') | intersect(['nginx', 'redis'])
+     if platform_service_metrics | bool else [] }}
+__prometheus_missing_exporters: >-
+  {{ (['node'] + __prometheus_exporters) | map('regex_replace', '^(.+)$', 'prometheus-\1-exporter')
+     | difference(__prometheus_local.packages | default([])) | sort }}
 
 # The package in files/, as the module files takes it.
 __prometheus_sources: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/platform_watch/*.py') | sort }}"
@@ -67,6 +75,7 @@ __prometheus_on:
   dashboards: "{{ platform_dashboards | bool }}"
   self_healing: "{{ 'healing' in __platform_catalog }}"
   central_logs: "{{ 'logstore' in __platform_catalog }}"
+  traces: "{{ 'tracestore' in __platform_catalog }}"
 # What is removed from a host on which a part is off: its units, the manifests of its trees, and its metrics. Logs and reports stay.
 __prometheus_parts:
   - runs: "{{ __prometheus_on.service_metrics }}"
@@ -77,6 +86,15 @@ __prometheus_parts:
     units: [platform-watch-uptime.timer]
     trees: [uptime]
     metrics: [uptime]
+  - runs: "{{ __prometheus_on.dashboards and inventory_hostname in groups['prometheus'] }}"
+    units: [platform-watch-portal.service]
+    trees: [portal, portal-private]
+    metrics: []
+  - runs: >-
+      {{ __prometheus_on.dashboards and inventory_hostname in groups['prometheus'] and prometheus_grafana_image != '' }}
+    units: [platform-watch-grafana.service]
+    trees: [grafana-image, grafana-private]
+    metrics: []
   - runs: "{{ __prometheus_on.self_healing }}"
     units: [platform-watch-healer.service]
     trees: [healer]
@@ -89,6 +107,14 @@ __prometheus_parts:
     units: [platform-logstore.service, platform-watch-log-retention.timer]
     trees: [logstore]
     metrics: [logstore]
+  - runs: "{{ inventory_hostname in __platform_catalog.logsearch.hosts | default([]) }}"
+    units: [platform-logsearch.service, platform-watch-log-index.service]
+    trees: [logsearch]
+    metrics: [logsearch]
+  - runs: "{{ inventory_hostname in __platform_catalog.tracestore.hosts | default([]) }}"
+    units: [platform-tracestore.service, platform-tracereceiver.service]
+    trees: [tracestore]
+    metrics: []
 __prometheus_off: "{{ __prometheus_parts | rejectattr('runs') | list }}"
 __prometheus_off_units: "{{ __prometheus_off | map(attribute='units') | flatten }}"
 __prometheus_off_files: >-
@@ -97,6 +123,10 @@ __prometheus_off_files: >-
 __prometheus_off_command: >-
   for unit in {{ __prometheus_off_units | join(' ') }}; do ! systemctl is-active --quiet $unit || systemctl stop $unit || exit; done;
   rm -f {{ __prometheus_off | map(attribute='metrics') | flatten | map('regex_replace', '^(.+)$', '/var/lib/platform-\1/metrics/*.prom') | join(' ') }}
+# Go collects garbage early, and keeps the caches of one processor only.
+__prometheus_small_runtime: GOGC=25 GOMAXPROCS=1
+# What Prometheus and Alertmanager say of themselves, and no rule reads.
+__prometheus_small_dropped: [go_.*, net_conntrack_.*, prometheus_.*, .*_bucket]
 # What neither service may do.
 __prometheus_confined: |-
   NoNewPrivileges=yes

@@ -18,7 +18,7 @@ from waf_samples import PORTUGUESE, SAMPLES
 
 pytestmark = pytest.mark.long
 
-IMAGE = "nginx:frontend"
+PLAIN_NGINX = "spa:1"
 # Runs on a host of the lab: holds unfinished requests open, sends some more, and prints how often each status came.
 CLIENT = """
 import collections, http.client, json, socket, ssl, sys, time
@@ -40,11 +40,7 @@ print(json.dumps(found))
 
 @pytest.fixture(scope="module")
 def settings():
-    """The example's frontend on the image with ModSecurity."""
-    app_images.push(IMAGE)
-    digest = json.loads((app_images.layout(IMAGE) / "index.json").read_text())["manifests"][0]["digest"]
     return {
-        "edge_nginx_image": f"{app_images.reference(IMAGE).rpartition(':')[0]}@{digest}",
         "platform_security_profile": "strict",
         "edge_limits": [{"application": "api", "path": "/api/v1/tables", "rate": 5}],
         "edge_ban_after": 50,
@@ -55,23 +51,23 @@ def settings():
 @pytest.fixture(scope="module")
 def turned_on(settings):
     """The rollout, with a writer and a reader beside the probe."""
-    before = rollouts.running()
     with load.Load(load.token()) as traffic:
         run = rollouts.converge("waf-on", "edge", **settings)
     assert run.code == 0, run.text[-4000:]
-    return traffic, rollouts.restarted_since(before)
+    return traffic
 
 
 def test_an_image_without_modsecurity_is_refused_before_a_restart():
+    app_images.push(PLAIN_NGINX)
+    digest = json.loads((app_images.layout(PLAIN_NGINX) / "index.json").read_text())["manifests"][0]["digest"]
+    image = f"{app_images.reference(PLAIN_NGINX).rpartition(':')[0]}@{digest}"
     before = rollouts.running()
-    run = rollouts.converge("waf-missing", "edge", edge_waf_mode="block", edge_nginx_image="{{ platform_images.frontend }}")
+    run = rollouts.converge("waf-missing", "edge", edge_waf_mode="block", edge_nginx_image=image)
     assert (run.code != 0, "has no ModSecurity" in run.text, rollouts.restarted_since(before)) == (True, True, [])
 
 
-def test_turning_it_on_costs_no_request(turned_on):
-    traffic, restarted = turned_on
-    assert sorted(restarted) == [("edge", host) for host in support.group("edge")]
-    assert traffic.failures == []
+def test_the_change_from_standard_to_strict_costs_no_request(turned_on):
+    assert turned_on.failures == []
     # The probe has a WebSocket too.
     rollouts.assert_unnoticed()
 
