@@ -101,6 +101,9 @@ PRODUCTS = [
     Image("api", ROOT / "apps/api", f"{PREFIX}/api:latest", True, weight=5, siblings=("common",)),
     Image("pipeline", ROOT / "apps/pipeline", f"{PREFIX}/pipeline:latest", True, weight=5, siblings=("common",)),
     Image("frontend", ROOT / "apps/frontend", f"{PREFIX}/frontend:latest", True, weight=6),
+    Image("logsearch", ROOT / "images/logsearch", f"{PREFIX}/logsearch:latest", True, weight=7),
+    Image("tracereceiver", ROOT / "images/tracereceiver", f"{PREFIX}/tracereceiver:latest", True, weight=5),
+    Image("tracestore", ROOT / "images/tracestore", f"{PREFIX}/tracestore:latest", True, weight=3),
 ]
 # Built only by name: the lab's inventory does not have them.
 OPTIONAL = [Image(name, ROOT / "images" / name, f"{PREFIX}/{name}:latest", True) for name in ("nginx", "postgresql", "restic")]

@@ -56,13 +56,13 @@ class ActionModule(ActionBase):
             raise AnsibleActionFail(f"registry_push_to is {args['push_to']!r}. Accepted is a registry and a path, such as ghcr.io/team.")
         inventory = Inventory(task_vars or {}, self._templar)
         # An application may name an image that is not locked yet. Validation reports its other problems.
-        catalog, _problems = survey(inventory)
-        choices = [choice for entry in catalog.values() for choice in entry["images"]]
+        catalog, _problems = survey(inventory, all_images=True)
         destination = images.Destination(args["registry"], args["push_to"], args["architecture"])
         access = access_of({name: plain(inventory.value(name, "")) for name in REGISTRY_VARIABLES})
         in_use = plain(inventory.value("platform_images", {}))
         builds, only = builds_of(inventory), args["application"] and image_name(args["application"])
         update = [image_name(name) if image_name(name) in builds else name for name in words(args["update"])]
+        choices = images.choices_of(catalog, in_use, [*update, *args["sources"]])
         try:
             sources = images.wanted(choices, {**args["sources"], **images.sources_of(builds)}, destination)
             locked = images_fetch.lock(args["inventory"], os.getcwd(), sources, destination, access, update, in_use, self._task.check_mode, builds, only)

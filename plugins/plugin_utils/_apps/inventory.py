@@ -141,7 +141,8 @@ class Applications:
             config = image.resolve(app["image"], access, run_directory(), self.dry_run_source(app["image"], access))
         except image.ImageError as error:
             raise AnsibleError(f"platform_apps.{name}.image ({app['image']!r}) cannot be had: {error}. Accepted is an image in a registry.") from None
-        app = {**app, "env": traces.environment(value("__platform_otel", {}), app["env"], app["secrets"])}
+        store = {} if app["kubernetes"] else value("__platform_otel_store", {})
+        app = {**app, "env": traces.environment(value("__platform_otel", {}), store, app["env"], app["secrets"])}
         needs_proxy = app["kind"] == "web" or services.proxied(app, self.providers)
         member = compose.Member(
             app,

@@ -9,6 +9,7 @@ Private to this collection.
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import os
 import re
 import typing as t
@@ -144,10 +145,27 @@ def with_sizes(catalog: Catalog, inventory: Inventory) -> Catalog:
     return sizes.fitted(catalog, lambda host: inventory.stated(host, names), shared_defaults()[sizes.RESERVE])
 
 
-def survey(inventory: Inventory) -> tuple[Catalog, list[AppProblem]]:
+def placed(source: Source, inventory: Inventory, all_images: bool) -> Source:
+    """Without the hosts that its keys enabled.with_images and enabled.unless rule out."""
+    enabled, hosts = source.descriptor.get("enabled") or {}, []
+    if not enabled.get("with_images") and not enabled.get("unless"):
+        return source
+    needed = source.descriptor.get("images", []) if enabled.get("with_images") and not all_images else []
+    for host in inventory.groups.get(source.descriptor.get("group") or source.name, ()):
+        variables = (inventory.variables.get("hostvars") or {}).get(host, {})
+        # A template may raise anything. Validation reports it.
+        with contextlib.suppress(Exception):
+            named = list(variables.get("platform_images") or {})
+            if all(name in named for name in needed) and not variables.get(enabled.get("unless", "")):
+                hosts.append(host)
+    return dataclasses.replace(source, hosts=tuple(hosts))
+
+
+def survey(inventory: Inventory, all_images: bool = False) -> tuple[Catalog, list[AppProblem]]:
     """The catalog, and what is wrong with the applications as tiers. Raises Problem.
 
     It is kept with Ansible's inventory, which the workers inherit, so callers must not change it.
+    With ``all_images`` it also has the tiers that only lack their images.
     """
     sources, groups, flag = sources_of(inventory), inventory.groups, inventory.flag
     given = {name: inventory.application(name, SHAPING) for name in inventory.applications()}
@@ -156,8 +174,9 @@ def survey(inventory: Inventory) -> tuple[Catalog, list[AppProblem]]:
     images = list(named) if isinstance(named, t.Mapping) else []
     domain = inventory.value("platform_domain", "") if given else ""
     kept = getattr(manager_of(inventory.variables), "__dict__", {}).setdefault("_platform_catalogs", {})
-    key = repr([[(source.name, source.role) for source in sources], groups, given, clusters, images, domain])
+    key = repr([[(source.name, source.role) for source in sources], groups, given, clusters, images, domain, all_images])
     if key not in kept:
+        sources = [placed(source, inventory, all_images) for source in sources]
         if given:
             catalog, misfits = with_applications(sources, given, APP_ROLE, groups, images, domain, flag, clusters)
         else:

@@ -70,6 +70,8 @@ ENABLED: Spec = {
     "variable": required("str", "Boolean variable of the inventory, read for each host of the group."),
     "default_with": names("Where the variable is not set, the tier runs if the inventory has all these tiers and no application replaces one."),
     "default": flag("False where the tier runs only if the variable, or its default in the role platform, is true.", True),
+    "with_images": flag("The tier runs only where platform_images has its images, so an inventory may lack them."),
+    "unless": text("The tier does not run where this variable has a value."),
 }
 
 PORT: Spec = {

@@ -16,6 +16,7 @@ import yaml
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError, image_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 
 LOCK_FILE = "group_vars/all/images.lock.yml"
 # Below the inventory's directory: the images that were built, as OCI layouts.
@@ -26,6 +27,9 @@ DEFAULT_SOURCES = {
     "redis": "docker.io/library/redis:8.2",
     "mongodb": "docker.io/library/mongo:8.0-noble",
     "neo4j": "docker.io/library/neo4j:5.26-community",
+    "logsearch": "docker.io/victoriametrics/victoria-logs:v1.52.0",
+    "tracestore": "docker.io/openzipkin/zipkin:3.6.1",
+    "tracereceiver": "docker.io/otel/opentelemetry-collector:0.148.0",
     "keepalived": "build:",
     "nginx": "build:",
     "minio": "build:",
@@ -74,6 +78,16 @@ def source_problems(sources: object, variable: str) -> list[str]:
 
 def sources_of(builds: t.Mapping[str, Build]) -> dict[str, str]:
     return {name: f"build:{build.context}" for name, build in builds.items()}
+
+
+def choices_of(catalog: Catalog, in_use: t.Collection[str], named: t.Collection[str]) -> list[str]:
+    """The images of the tiers. Those that turn a tier on join an existing lock file only if one is ``named``."""
+    choices = []
+    for entry in catalog.values():
+        optional = entry["enabled"] and entry["enabled"]["with_images"]
+        if not optional or not in_use or {*in_use, *named}.intersection(entry["images"]):
+            choices += entry["images"]
+    return choices
 
 
 def wanted(choices: t.Iterable[str], own: t.Mapping[str, str], destination: Destination) -> dict[str, str]:

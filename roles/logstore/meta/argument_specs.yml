@@ -16,7 +16,7 @@ argument_specs:
       logstore_max_mib:
         type: int
         default: 2048
-        description: Disk space for logs. The oldest are removed first.
+        description: Disk space for the files of the logs, and the same again for VictoriaLogs. The oldest are removed first.
       logstore_audit_retention_days:
         type: int
         default: 400

@@ -20,3 +20,9 @@
         holds: [/bin/sh, -c, "systemctl is-enabled --quiet $0 && systemctl is-active --quiet $0", platform-watch-log-retention.timer]
   # Where the CA's key is lost, there is no certificate before the CA has been replaced.
   when: platform_leaf_certificate | length > 0 or ansible_check_mode
+
+- name: Provide the log search
+  ansible.builtin.include_role: {name: novacorrente.platform.logsearch, rolespec_validate: false}
+  when:
+    - inventory_hostname in __platform_catalog.logsearch.hosts | default([])
+    - platform_leaf_certificate | length > 0 or ansible_check_mode

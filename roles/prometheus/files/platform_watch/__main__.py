@@ -13,6 +13,7 @@ SERVICES = {
     "healer": "restart containers that stay unhealthy (service)",
     "collector": "read the metrics of this host's members (service)",
     "container-logs": "pass the containers' logs to the shipper (service)",
+    "log-index": "pass the stored logs to VictoriaLogs (service)",
     "log-retention": "compress and remove stored logs (timer)",
     "uptime": "update the uptime reports (timer)",
 }
@@ -24,9 +25,11 @@ def parser() -> argparse.ArgumentParser:
     for name, purpose in SERVICES.items():
         commands.add_parser(name, help=purpose).add_argument("--settings", default=f"{SETTINGS}/{name}.json")
     commands.add_parser("rollouts", help="record the rollout on standard input").add_argument("--directory", default="/var/lib/platform-reports")
+    commands.add_parser("log-writer", help="store the lines on standard input (rsyslog)").add_argument("directory")
     for name, purpose in {"logs": "search the central logs", "audit": "search the audit trail", "trace": "show the spans of a request"}.items():
         command = commands.add_parser(name, help=purpose)
-        command.set_defaults(module="log_search")
+        command.set_defaults(module="log_traces" if name == "trace" else "log_search")
+        command.add_argument("--settings", default=SETTINGS, help="the directory of the settings")
         command.add_argument("--directory", default="/var/log/platform")
         command.add_argument("--since", default="24h", help="such as 30m, 24h or 7d (default: 24h)")
         if name == "trace":

@@ -15,7 +15,7 @@ from . import files, metrics
 from .files import Json
 from .metrics import Sample
 
-# The store closes a file after five idle minutes.
+# After its hour, a file that was idle for this long gets no more lines.
 CLOSED_SECONDS = 600
 
 

@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Searches the stored logs. Entries are printed as JSON lines in the order of their time, and the spans of a trace as a tree."""
+"""Searches the logs and the audit trail, and prints the entries as JSON lines in the order of their time.
+
+VictoriaLogs answers where it has all lines. The files are read for the audit trail, and where it has not.
+"""
 
 from __future__ import annotations
 
 import argparse
 import contextlib
-import datetime
 import gzip
 import heapq
+import itertools
 import json
 import os
 import pathlib
@@ -15,9 +18,29 @@ import re
 import time
 import typing as t
 
+from . import files, log_rows, metrics, web
 from .files import Json
+from .log_server import COMPLETE, Server
 
 UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
+# The server is not asked if it is further behind the files.
+LAG_SECONDS = 15
+
+
+class Search(t.NamedTuple):
+    since: float
+    text: str = ""
+    request: str = ""
+    host: str = ""
+    tier: str = ""
+    limit: int = 1000
+
+    def matches(self, entry: Json) -> bool:
+        """A request's id also finds plain lines that contain it."""
+        if self.tier not in ("", entry.get("tier")) or log_rows.moment_of(entry, ("received",)) < self.since:
+            return False
+        values = "\0".join(texts_of(entry))
+        return self.text in values and self.request in values
 
 
 def seconds_of(text: str) -> int:
@@ -25,14 +48,6 @@ def seconds_of(text: str) -> int:
     if not found:
         raise ValueError(f"--since is {text!r}. Accepted is a number with s, m, h or d, such as 30m.")
     return int(found[1]) * UNITS[found[2]]
-
-
-def moment_of(entry: Json) -> float:
-    """By the source's clock, or else by the store's."""
-    for key in ("time", "received"):
-        with contextlib.suppress(ValueError, OverflowError, OSError):
-            return datetime.datetime.fromisoformat(str(entry.get(key))).timestamp()
-    return 0
 
 
 def texts_of(value: t.Any) -> t.Iterator[str]:
@@ -49,59 +64,60 @@ def lines_of(path: pathlib.Path) -> t.Iterator[bytes]:
         yield from stream
 
 
-def entries(folder: pathlib.Path, since: float, text: str = "", host: str = "") -> t.Iterator[Json]:
-    """The entries with `text` in one of their values."""
+def from_files(folder: pathlib.Path, search: Search) -> t.Iterator[Json]:
     # Lines are parsed only if they have the longest part of the text that JSON does not escape.
-    needle = max(re.findall(r"[A-Za-z0-9_. -]+", text), key=len, default="").encode()
+    needle = max(re.findall(r"[A-Za-z0-9_. -]+", search.request or search.text), key=len, default="").encode()
     for name in sorted(os.listdir(folder)):
-        for path in sorted((folder / name).glob("[0-9]*.jsonl*")) if host in ("", name) else ():
-            if path.name[:13] < time.strftime("%Y-%m-%dT%H", time.gmtime(max(since, 0))):
+        for path in sorted((folder / name).glob("[0-9]*.jsonl*")) if search.host in ("", name) else ():
+            if path.name[:13] < log_rows.timestamp(search.since)[:13]:
                 continue
-            for line in (line for line in lines_of(path) if needle in line):
-                try:
-                    entry = json.loads(line.decode("utf-8", "replace"))
-                except ValueError:
-                    # A power cut has left half a line.
-                    continue
-                if isinstance(entry, dict) and entry.get("source") != "mark" and any(text in value for value in texts_of(entry)):
+            for line in lines_of(path):
+                if needle in line and (entry := log_rows.parsed(line)) and search.matches(entry):
                     yield entry
 
 
-def search(folder: pathlib.Path, since: float, text: str = "", request: str = "", host: str = "", tier: str = "", limit: int = 1000) -> list[Json]:
-    """A request's id also finds plain lines that contain it."""
-    found = (
-        entry
-        for entry in entries(folder, since, request or text, host)
-        if tier in ("", entry.get("tier")) and moment_of({"received": entry.get("received")}) >= since and any(text in value for value in texts_of(entry))
-    )
-    newest = heapq.nlargest(limit, enumerate(found), key=lambda pair: (moment_of(pair[1]), pair[0]))
+def from_server(server: Server, search: Search, whole_id: bool = True) -> list[Json]:
+    exact = {"host": search.host, "tier": search.tier}
+    filters = [f"{{{key}={log_rows.quoted(value)}}}" for key, value in exact.items() if value]
+    filters += [log_rows.containing(search.request, whole_id)] if search.request else []
+    filters += [log_rows.received_since(search.since)]
+    filters += [log_rows.containing(search.text, False)] if search.text else []
+    limit = max(search.limit, 1)
+    while True:
+        rows = server.query(f"{' '.join(filters)} | sort by (_time desc) limit {limit}")
+        rows.sort(key=lambda row: int(row.get("origin.offset", 0)))
+        # The server also finds a text in the keys of a JSON line.
+        found = [entry for entry in map(log_rows.entry_of, rows) if search.matches(entry)]
+        if len(found) >= search.limit or len(rows) < limit:
+            break
+        limit *= 8
+    if search.request and whole_id and not found:
+        return from_server(server, search, whole_id=False)
+    return found
+
+
+def complete_server(arguments: argparse.Namespace) -> Server | None:
+    settings = files.read_json(f"{arguments.settings}/log-index.json", {})
+    if arguments.command == "audit" or settings.get("store") != arguments.directory:
+        return None
+    (complete,) = metrics.parse(pathlib.Path(settings["directory"], "metrics/index.prom").read_text("utf-8"), COMPLETE)
+    return Server(settings["port"]) if time.time() - complete.value < LAG_SECONDS else None
+
+
+def find(arguments: argparse.Namespace, search: Search) -> list[Json]:
+    """The newest entries, oldest first."""
+    store = pathlib.Path(arguments.directory)
+    found = from_files(store / ("audit" if arguments.command == "audit" else "logs"), search)
+    with contextlib.suppress(*web.FAILURES):
+        if server := complete_server(arguments):
+            audited = () if search.tier else from_files(store / "audit", search)
+            found = itertools.chain(from_server(server, search), audited)
+    newest = heapq.nlargest(search.limit, enumerate(found), key=lambda pair: (log_rows.moment_of(pair[1]), pair[0]))
     return [entry for _number, entry in reversed(newest)]
 
 
-def spans_of(folder: pathlib.Path, since: float, request: str) -> list[Json]:
-    traces = {
-        entry["trace_id"] for entry in entries(folder, since, request) if request in (entry.get("request_id"), entry.get("trace_id")) and "trace_id" in entry
-    }
-    found = [entry for trace in sorted(traces) for entry in entries(folder, since, trace) if entry.get("trace_id") == trace]
-    spans = [{**entry["fields"]["span"], "host": entry["host"]} for entry in found if isinstance(entry.get("fields", {}).get("span"), dict)]
-    return sorted({span["id"]: span for span in spans if {"id", "name", "start", "seconds"} <= span.keys()}.values(), key=lambda span: span["start"])
-
-
-def tree(spans: t.Sequence[Json], parent: str | None = None, depth: int = 0) -> t.Iterator[str]:
-    known = {span["id"] for span in spans}
-    for span in spans:
-        if (span.get("parent") if span.get("parent") in known else None) == parent:
-            text = f"{'  ' * depth}{span['name']}  [{span.get('service')} on {span['host']}]{'  FAILED' if span.get('failed') else ''}"
-            yield f"{1000 * (span['start'] - spans[0]['start']):9.1f} {1000 * span['seconds']:9.1f}  " + "".join(c if c.isprintable() else "?" for c in text)
-            yield from tree(spans, span["id"], depth + 1)
-
-
 def main(arguments: argparse.Namespace) -> None:
-    since, folder = time.time() - seconds_of(arguments.since), pathlib.Path(arguments.directory, "audit" if arguments.command == "audit" else "logs")
-    if arguments.command != "trace":
-        for entry in search(folder, since, arguments.text, arguments.request, arguments.host, arguments.tier, arguments.limit):
-            print(json.dumps(entry))
-    elif spans := spans_of(folder, since, arguments.request):
-        print(" start ms length ms  span", *tree(spans), sep="\n")
-    else:
-        raise ValueError(f"no span of {arguments.request!r} was logged within {arguments.since}.")
+    since = time.time() - seconds_of(arguments.since)
+    search = Search(since, arguments.text, arguments.request, arguments.host, arguments.tier, arguments.limit)
+    for entry in find(arguments, search):
+        print(json.dumps(entry))

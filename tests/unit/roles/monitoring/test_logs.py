@@ -12,10 +12,10 @@ import struct
 import time
 
 import pytest
-from monitoring_hosts import Site, needs, until
-from platform_watch import container_logs, files, log_retention, log_search
+from log_stores import Stores
+from monitoring_hosts import needs, until
+from platform_watch import container_logs, files, log_retention, log_rows, log_writer
 from platform_watch.__main__ import main
-from platform_watch.engine import Engine
 
 CONTAINER = {"Names": ["/shop-a-app-1"], "Labels": {"novacorrente.tier": "shop"}}
 NOW = time.time()
@@ -40,7 +40,9 @@ def store(home, path, age, entries=(), size=0):
     ids=range(7),
 )
 def test_a_line_becomes_an_entry(line, parts):
-    assert container_logs.entry_of(CONTAINER, "stdout", "now", line).items() >= {"tier": "shop", "container": "shop-a-app-1", **parts}.items()
+    entry = container_logs.entry_of(CONTAINER, "stdout", "now", line)
+    assert entry.items() >= {"tier": "shop", "container": "shop-a-app-1", **parts}.items()
+    assert log_rows.entry_of({key: value for key, value in log_rows.row_of(entry).items() if value}) == entry
 
 
 def test_the_engines_stream_is_read_by_frames():
@@ -50,6 +52,12 @@ def test_the_engines_stream_is_read_by_frames():
         ("stdout", 7, "one \ufffd"),
         ("stderr", 10**9, ""),
     ]
+
+
+def test_half_a_line_does_not_spoil_the_next_one(tmp_path):
+    for line in (b"one\n", b"tw", b"three\n"):
+        log_writer.append(f"{tmp_path}/app1/hour", line)
+    assert (tmp_path / "app1/hour").read_text() == "one\ntw\nthree\n"
 
 
 def test_logs_go_by_age_and_size_and_the_audit_trail_by_age_only(tmp_path):
@@ -104,40 +112,17 @@ def test_a_request_is_found_in_all_hosts_and_as_a_trace(tmp_path, capsys):
     assert main(["logs", "--since", "yesterday"]) == 1 and "Accepted is a number" in capsys.readouterr().err
 
 
-class Logs:
-    """A store and a shipper with the role's files. The shipper does not read this machine's journal."""
-
-    def __init__(self, site):
-        self.site, self.folder = site, site.path("ops1", "var/log/platform")
-        self.socket = f"{site.home}/in"
-        site.install("ops1", "logstore", "store")
-        for path in ("var/lib/platform-shipper", "var/log/platform/logs"):
-            site.path("ops1", path).mkdir(parents=True)
-
-    def shipper(self, tier="shipper"):
-        self.site.install("ops1", "logstore", "shipper", tier=tier, replace={'module.load="imjournal".*': "", 'Socket="[^"]*"': f'Socket="{self.socket}"'})
-        return self.site.start("ops1", "platform-shipper")
-
-    def send(self, *entries):
-        follower = container_logs.Follower({"socket": self.socket, "directory": self.site.home}, Engine("/nonexistent"))
-        for entry in entries:
-            follower.send(entry)
-
-    def found(self, text, kind="logs"):
-        return log_search.search(self.folder / kind, 0, text, limit=10**6)
-
-
 @pytest.fixture
 def logs(tmp_path):
-    with Site(tmp_path, {"prometheus": ["ops1"]}, platform_central_logs=True) as site:
-        yield Logs(site)
+    with Stores(tmp_path) as stores:
+        yield stores
 
 
 @pytest.mark.servers
 @needs("rsyslogd")
 @pytest.mark.parametrize("killed", [False, True], ids=["the store is killed", "and then the shipper"])
 def test_lines_wait_while_the_store_is_down(logs, killed):
-    store, shipper = logs.site.start("ops1", "platform-logstore"), logs.shipper()
+    store, shipper = logs.store(), logs.shipper()
     odd = container_logs.entry_of(CONTAINER, "stdout", "now", 'first \x00\n"%msg%" \\ 日本 🙂 ' + "\x01" * 16000)
     logs.send({**odd, "host": "../other", "received": "never"})
     (entry,) = until(lambda: logs.found("first"))
@@ -146,12 +131,12 @@ def test_lines_wait_while_the_store_is_down(logs, killed):
     store.kill()
     store.wait()
     logs.send(*({"message": f"waiting {number}"} for number in range(2000)), *[{"message": "the end"}] * 100)
-    until(lambda: any(b"the end" in path.read_bytes() for path in logs.site.path("ops1", "var/lib/platform-shipper").iterdir() if path.suffix[1:].isdigit()))
+    until(lambda: any(b"the end" in path.read_bytes() for path in logs.path("ops1", "var/lib/platform-shipper").iterdir() if path.suffix[1:].isdigit()))
     if killed:
         shipper.kill()
         shipper.wait()
         logs.shipper()
-    logs.site.start("ops1", "platform-logstore")
+    logs.store()
     until(lambda: logs.found("waiting 1999"))
     # What was sent into the broken connection waits in the shipper's memory.
     assert {entry["message"] for entry in logs.found("waiting")} >= {f"waiting {number}" for number in range(16 if killed else 0, 2000)}
@@ -160,11 +145,11 @@ def test_lines_wait_while_the_store_is_down(logs, killed):
 @pytest.mark.servers
 @needs("rsyslogd")
 def test_logins_go_to_the_audit_trail_and_only_shippers_are_heard(logs):
-    logs.site.start("ops1", "platform-logstore")
-    until(lambda: socket.create_connection(("127.0.0.1", logs.site.ports[2514])).close() is None)
+    logs.store()
+    until(lambda: socket.create_connection(("127.0.0.1", logs.ports[2514])).close() is None)
     stranger = logs.shipper(tier="redis")
     logs.send({"message": "stranger"})
-    until(lambda: "auth" in (logs.site.home / "ops1-platform-logstore.log").read_text())
+    until(lambda: "auth" in (logs.home / "ops1-platform-logstore.log").read_text())
     assert logs.found("") == []
     stranger.kill()
     stranger.wait()

@@ -73,6 +73,7 @@ CASES = {
     "InodesFull": one("node_filesystem_files_free", 9, 11, beside={"node_filesystem_files": 100, "node_filesystem_readonly": 0}),
     "JobFailed": one('platform_job_last_success{app="nightly"}', 0, 1),
     "JobMissed": one('platform_job_next_run_timestamp_seconds{app="nightly"}', 0, DAY),
+    "LogSearchBehind": one("platform_logs_indexed_timestamp_seconds", 0, NOW),
     "LogsMissing": one('platform_logs_received_timestamp_seconds{source="h1",member="h2"}', 0, NOW, beside=HOST),
     "LogsMissing again": one('up{job="hosts",member="h1"}', 1, 0, beside={'platform_logs_received_timestamp_seconds{source="h1",member="h2"}': 0}),
     "MemberDown": one(probe("redis"), 0, "1x17 0x5"),
@@ -102,7 +103,7 @@ def rules(tmp_path_factory):
     given = {
         "platform_observability": True,
         "platform_apps": APPS,
-        "platform_images": {"api": "a", "pipeline": "p"},
+        "platform_images": {"api": "a", "pipeline": "p", "logsearch": "l"},
         "prometheus_heartbeat_url": "http://127.0.0.1",
     }
     site = Site(tmp_path_factory.mktemp("rules"), GROUPS, **given)

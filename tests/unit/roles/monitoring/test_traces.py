@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where the stores run, what applications are told, and the way of a span from a real SDK into a real Zipkin."""
+
+from __future__ import annotations
+
+import json
+import socket
+import ssl
+import subprocess
+import sys
+import time
+
+import pytest
+import yaml
+from log_stores import IMAGES, Stores
+from monitoring_hosts import Site, needs, until
+from platform_watch import files, log_rows, web
+from templates import REPOSITORY
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import inventory as apps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import choices_of
+
+GROUPS = {"prometheus": ["ops1"], "web": ["app1"]}
+ON = {"platform_observability": True, "platform_images": IMAGES}
+ENDPOINT, CERTIFICATE = "OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE"
+REQUEST = """
+import contextlib
+from common import logs, tracing
+tracing.configure()
+with tracing.tracer.start_as_current_span("GET /orders"), tracing.identified(**{"request.id": "Request-1"}):
+    print(logs.trace_id.get())
+    with contextlib.suppress(OSError), tracing.step("find", "mongodb"):
+        raise OSError
+"""
+
+
+@pytest.mark.parametrize(
+    ("given", "tiers"),
+    [
+        ({}, {"logsearch", "tracestore"}),
+        ({"platform_images": {}}, set()),
+        ({"platform_observability": False}, set()),
+        ({"platform_images": {"tracestore": IMAGES["tracestore"]}}, set()),
+        ({"platform_traces_endpoint": "https://a.test"}, {"logsearch"}),
+    ],
+)
+def test_a_server_runs_with_its_switch_and_its_images(tmp_path, given, tiers):
+    catalog = Site(tmp_path, GROUPS, **{**ON, **given}).value("platform", "{{ __platform_catalog | list }}", "ops1")
+    assert IMAGES.keys() & catalog == tiers
+
+
+@pytest.mark.parametrize(
+    ("in_use", "named", "locked"),
+    [("", "", "abc"), ("a", "", "a"), ("a", ["all"], "a"), ("a", "b", "abc"), ("abc", "", "abc")],
+)
+def test_an_existing_lock_file_gets_a_new_server_only_on_request(in_use, named, locked):
+    catalog = {"old": {"enabled": None, "images": "a"}, "new": {"enabled": {"with_images": True}, "images": "bc"}}
+    assert choices_of(catalog, in_use, named) == list(locked)
+
+
+@pytest.mark.parametrize(
+    ("env", "expected"),
+    [({}, ("https://127.0.0.1:4318", "/.platform/ca.crt")), ({ENDPOINT: "https://a.test"}, ("https://a.test", None))],
+)
+def test_an_application_sends_to_the_store_unless_it_names_an_endpoint(tmp_path, monkeypatch, env, expected):
+    monkeypatch.setattr(apps.image, "resolve", lambda image, *_access: apps.image.ImageConfig(image, command=["run"]))
+    site = Site(tmp_path, GROUPS, **ON, platform_apps={"shop": {"image": "shop:1", "hosts": "web", "env": env}})
+    text = "{{ lookup('novacorrente.platform.app', 'shop', part='release').files['release/compose.yml'] }}"
+    given = yaml.safe_load(site.value("app", text, "app1"))["services"]["app"]["environment"]
+    assert (given["OTEL_TRACES_EXPORTER"], given[ENDPOINT], given.get(CERTIFICATE)) == ("otlp", *expected)
+
+
+@pytest.mark.servers
+@needs("java", "otelcol")
+def test_a_request_id_leads_to_its_trace_with_database_spans(tmp_path):
+    with Stores(tmp_path) as stores:
+        stores.zipkin()
+        given = dict(stores.value("api", "{{ __platform_otel }}", "ops1"))
+        assert (given[ENDPOINT], given[CERTIFICATE]) == ("https://127.0.0.1:4318", "/live/tls/ca.crt")
+        given.update({ENDPOINT: stores.url("ops1", 4318), CERTIFICATE: str(stores.authority.file)})
+        command = [sys.executable, "-c", REQUEST]
+        trace = subprocess.check_output(command, cwd=REPOSITORY / "apps", env=given, text=True).strip()
+        tree = until(lambda: stores.watch("trace", "Request-1"))
+        assert [line[21:] for line in tree[1:]] == [
+            "GET /orders  [api on ops1]",
+            "  mongodb find  [api on ops1]  FAILED",
+        ]
+
+        now = log_rows.timestamp(time.time())
+        logged = {"received": now, "host": "ops1", "request_id": "only-logged", "trace_id": trace}
+        files.write(stores.folder / f"logs/ops1/{now[:13]}.jsonl", json.dumps(logged) + "\n")
+        assert stores.watch("trace", "only-logged") == stores.watch("trace", trace) == tree
+        assert stores.watch("trace", "f" * 32) == []
+        assert "<title>Zipkin" in web.fetch("127.0.0.1", stores.ports[9411], f"/zipkin/traces/{trace}", timeout=30)
+
+        # Who may send cannot read.
+        tls = ssl.create_default_context(cafile=stores.authority.file)
+        web.fetch("127.0.0.1", stores.ports[4318], f"/api/v2/trace/{trace}", tls, accepted=(404,))
+        with pytest.raises(ConnectionRefusedError):
+            socket.create_connection(("127.0.0.2", stores.ports[9411]))
