@@ -24,7 +24,7 @@ from ansible.plugins.loader import init_plugin_loader
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT / "tests/standins"), str(ROOT / "roles/prometheus/files")]
-init_plugin_loader([str(ROOT / ".ansible/collections")])
+init_plugin_loader([str(ROOT / ".ansible/collections")])  # type: ignore[no-untyped-call]
 
 from log_stores import Stores  # noqa: E402
 from platform_watch import files, log_index, log_rows, log_search  # noqa: E402

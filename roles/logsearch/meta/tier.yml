@@ -17,7 +17,9 @@ units: [platform-logsearch.service, platform-watch-log-index.service]
 validation: {processes: [victoria-logs-p]}
 alerts:
   - alert: LogSearchBehind
-    expr: time() - platform_logs_indexed_timestamp_seconds > 300
+    expr: time() - platform_logs_indexed_timestamp_seconds > 120
     for: 15m
     labels: {severity: warning, tier: logsearch}
-    annotations: {summary: "The search page on {{ $labels.member }} lacks lines that the log store has."}
+    annotations:
+      summary: "The search page on {{ $labels.member }} lacks lines that the log store has."
+      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/LogSearchBehind.md

@@ -52,7 +52,8 @@ def test_an_upgrade_keeps_metrics_logs_the_audit_trail_and_uptime():
         machine, mark = project.machine, uuid.uuid4().hex
         current, machine.collections = machine.collections, released.check_out("4380a3c6") / ".ansible/collections"
         vip = project.addresses[0].rpartition(".")[0] + ".84"
-        project.init(project.addresses, "go-httpbin:2.17.1", more=(), vip=vip)
+        image = "go-httpbin:2.17.1"
+        project.init(project.addresses, image, sources=project.answers(image)["sources"], vip=vip)
         project.play()
         site = Site(project, HOSTS, vip)
         site.on_host(f"logger line {mark}; logger --priority authpriv.notice login {mark}", host=0)

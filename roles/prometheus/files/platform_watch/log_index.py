@@ -51,7 +51,8 @@ class Index:
             return rows
         times = [row["_time"] for row in rows]
         place = f'origin.file:="{origin}" origin.offset:range[{rows[0]["origin.offset"]}, {rows[-1]["origin.offset"]}]'
-        found = self.server.query(f"_time:[{min(times)}, {max(times)}] {place} | fields origin.offset")
+        # A row whose stream was lost in a crash is hidden from searches, and with _stream from this one too.
+        found = self.server.query(f"_time:[{min(times)}, {max(times)}] {place} | fields _stream, origin.offset")
         known = {row["origin.offset"] for row in found}
         return [row for row in rows if row["origin.offset"] not in known]
 

@@ -90,6 +90,8 @@ def test_the_files_of_4380a3c6_are_imported_and_a_search_gives_the_same_entries(
     stores.indexer()
     until(lambda: len(stores.indexed()) == 5003 + len(TEXTS))
     assert (stores.indexed("sudo"), stores.indexed("fields.status:>=500 fields.ok:false") != []) == ([], True)
+    # Whole rows show only when their new stream has reached the index.
+    stores.server.ask("/internal/force_flush")
     shutil.rmtree(stores.folder / "logs/app1")
     until(lambda: stores.watch("logs", "clock"))
     assert results() == from_files
