@@ -146,7 +146,8 @@ class Applications:
         except image.ImageError as error:
             subject = "The image" if other_image else f"platform_apps.{name}.image"
             raise AnsibleError(f"{subject} ({app['image']!r}) cannot be had: {error}. Accepted is an image in a registry.") from None
-        app = {**app, "env": traces.environment(value("__platform_otel", {}), app["env"], app["secrets"])}
+        store = {} if app["kubernetes"] else value("__platform_otel_store", {})
+        app = {**app, "env": traces.environment(value("__platform_otel", {}), store, app["env"], app["secrets"])}
         needs_proxy = app["kind"] == "web" or services.proxied(app, self.providers)
         member = compose.Member(
             app,
