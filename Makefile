@@ -120,6 +120,8 @@ machines:
 	@$(MAKE) --no-print-directory TOGETHER= EXAMPLE=apps lab images apps
 
 # Two processors share the first parts, the longest first. Tests on the lab have the machine to themselves.
+# Building the servers for logs and traces takes minutes, so they are left to make demo and make test-monitoring.
+test: export LAB_STORES = no
 test: setup-test ## A representative set: lint, unit, apps, Molecule, end to end
 	@$(MAKE) --no-print-directory -j2 TOGETHER=yes machines lint unit
 	@$(MAKE) --no-print-directory molecule e2e

@@ -13,7 +13,7 @@
 An image is built when its files or the image below it changed, otherwise nothing happens. With LAB_IMAGES=registry the
 official base images are pulled; otherwise they are made from Debian's packages, under names of their own, so that an
 engine's own images of these names stay what they are. MongoDB is not in Debian: it comes from conda-forge where this
-machine has micromamba, and is pulled where it has not.
+machine has micromamba, and is pulled where it has not. LAB_STORES=no leaves out the servers for logs and traces.
 """
 
 from __future__ import annotations
@@ -101,16 +101,20 @@ PRODUCTS = [
     Image("api", ROOT / "apps/api", f"{PREFIX}/api:latest", True, weight=5, siblings=("common",)),
     Image("pipeline", ROOT / "apps/pipeline", f"{PREFIX}/pipeline:latest", True, weight=5, siblings=("common",)),
     Image("frontend", ROOT / "apps/frontend", f"{PREFIX}/frontend:latest", True, weight=6),
+]
+STORES = [
     Image("logsearch", ROOT / "images/logsearch", f"{PREFIX}/logsearch:latest", True, weight=7),
     Image("tracereceiver", ROOT / "images/tracereceiver", f"{PREFIX}/tracereceiver:latest", True, weight=5),
     Image("tracestore", ROOT / "images/tracestore", f"{PREFIX}/tracestore:latest", True, weight=3),
 ]
+if os.environ.get("LAB_STORES") != "no":
+    PRODUCTS += STORES
 # Built only by name: the lab's inventory does not have them.
 OPTIONAL = [Image(name, ROOT / "images" / name, f"{PREFIX}/{name}:latest", True) for name in ("nginx", "postgresql", "restic")]
 HOST = Image("host", ROOT / "images/lab-host", f"{PREFIX}/host:latest", weight=10)
 if os.environ.get("LAB_DISTRIBUTION") == "ubuntu":
     HOST = dataclasses.replace(HOST, context=ROOT / "images/lab-host-ubuntu", siblings=("lab-host",))
-IMAGES = {image.name: image for image in [*BASES, HOST, *PRODUCTS, *OPTIONAL]}
+IMAGES = {image.name: image for image in [*BASES, HOST, *PRODUCTS, *STORES, *OPTIONAL]}
 
 _print_lock = threading.Lock()
 

@@ -48,7 +48,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.minio import check_access_keys
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.names import check_names
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets, required_variables
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.notices import check_protections, remember
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.notices import check_missing_images, check_protections, remember
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.people import check_people
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import with_preflight
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.prometheus import check_monitored_names
@@ -193,6 +193,8 @@ class ActionModule(ActionBase):
         check_risks(findings, hosts, tiers_of({**self._known, **catalog}))
         if catalog and not asked:
             stated = {name for values in raw.values() for name in values}
+            waiting = [entry for name, entry in survey(inventory, all_images=True)[0].items() if name not in catalog]
+            check_missing_images(findings, waiting, task_vars.get("inventory_dir") or "")
             check_protections(findings, stated, task_vars.get("inventory_dir") or "")
 
         if online and not asked:

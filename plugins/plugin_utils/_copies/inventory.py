@@ -22,7 +22,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies impo
 
 LAUNCHER = pathlib.Path(APP_ROLE, "templates/release/config/launch.sh")
 # Nothing could take the spans of a copy.
-NO_TRACES = {"OTEL_SDK_DISABLED": "true"}
+NO_TRACES = {"__platform_otel": {"OTEL_SDK_DISABLED": "true"}, "__platform_otel_store": {}}
 
 
 def texts_in(name: str, value: t.Any) -> t.Iterator[tuple[str, str]]:
@@ -38,7 +38,7 @@ class Original:
 
     def __init__(self, name: str, host: str, hostvars: t.Any, loader: t.Any, templar: t.Any) -> None:
         defaults = role_variables(loader, os.path.join(ROLES, "platform"))
-        variables = {**defaults, **hostvars.raw_get(host), "hostvars": hostvars, "__platform_otel": NO_TRACES}
+        variables = {**defaults, **hostvars.raw_get(host), "hostvars": hostvars, **NO_TRACES}
         self.name, self.hostvars = name, hostvars
         self.applications = Applications(variables, templar.copy_with_new_env(available_variables=variables))
 

@@ -62,6 +62,17 @@ def check_protections(findings: Findings, stated: t.Container[str], inventory: s
         findings.add(CODE, notice.message, variable=notice.variable, value="not set", fix=fix)
 
 
+def check_missing_images(findings: Findings, waiting: t.Iterable[t.Mapping[str, t.Any]], inventory: str) -> None:
+    """`waiting` has the tiers that would run if platform_images had their images."""
+    for entry in waiting:
+        names = entry["images"]
+        variable = f"platform_images.{names[0]}"
+        if not (inventory and os.path.exists(marker(inventory, variable))):
+            message = f"Without {' and '.join(names)} in platform_images, {entry['title']} and its page are off."
+            fix = f"Add what is missing, or with a lock file run playbooks/images.yml -e images_update={names[0]}."
+            findings.add(CODE, message, variable=variable, value="not set", fix=f"{fix} This is shown once.")
+
+
 def remember(shown: t.Iterable[Finding], inventory: str) -> None:
     """An inventory that cannot be written to gets the notice again."""
     for finding in shown:
