@@ -5,6 +5,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 vip=$(sed -n 's/^platform_vip: *//p' inventories/lab/group_vars/all/lab.yml)
 domain=$(sed -n 's/^platform_domain: *//p' inventories/lab/group_vars/all/lab.yml)
+ops=$(sed -n 's/^ *ops1: {ansible_host: \(.*\)}/\1/p' inventories/lab/generated.yml)
 ca=inventories/lab/pki/ca.crt
 ask=(curl --silent --show-error --cacert "$ca" --resolve "$domain:443:$vip" --noproxy '*')
 
@@ -21,6 +22,8 @@ cat <<TEXT
   The platform answers on https://$vip/ (host name $domain, virtual address of edge1 and edge2).
 
     curl --cacert $ca --resolve $domain:443:$vip https://$domain/api/v1/tables/weather?limit=1
+
+  The entry page, with alerts, logs and traces, is https://$ops:9096/. Log in as platform with the secret prometheus_password.
 
   Hosts:     .venv/bin/ansible -i inventories/lab all -m ansible.builtin.ping
   A shell:   ssh -i .lab/ssh/id_ed25519 -o UserKnownHostsFile=.lab/known_hosts operator@198.18.0.11

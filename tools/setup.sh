@@ -56,7 +56,7 @@ packages() {
   fi
   # The apps' tests start servers of their own.
   if [ "$purpose" = test ]; then
-    want+=(nftables rsync wrk redis-server redis-sentinel prometheus prometheus-alertmanager)
+    want+=(nftables rsync wrk redis-server redis-sentinel prometheus prometheus-alertmanager haproxy)
     command -v mvn >/dev/null || want+=(maven)
     command -v java >/dev/null || want+=(default-jre-headless)
   fi

@@ -29,7 +29,7 @@ SECRETS = {
 }
 
 # Roles whose variables another role has by a dependency.
-SHARED = {"applier": ["neo4j"]}
+SHARED = {"applier": ["neo4j"], "prometheus_portal": ["prometheus"], "prometheus_grafana": ["prometheus"]}
 
 LOADER = DataLoader()
 

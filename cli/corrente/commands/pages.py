@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import socket
 import subprocess
+import typing as t
 import webbrowser
 
 import click
@@ -16,11 +17,26 @@ from corrente.layout import layout_of
 from corrente.project import Project, pass_project
 from corrente.remote import Remote
 
-# The port and the path on a monitoring host.
-PAGES = {"overview": (9090, "/consoles/index.html"), "metrics": (9090, "/"), "alerts": (9093, "/")}
-# The platform stores these without a page.
-SEARCHES = {"logs": "logs", "traces": "trace REQUEST_ID"}
+# Behind the proxy of the entry page.
+PATHS = {
+    "overview": "/consoles/index.html",
+    "metrics": "/graph",
+    "alerts": "/alertmanager/",
+    "logs": "/logs/",
+    "traces": "/zipkin/",
+    "grafana": "/grafana/dashboards",
+}
+# These also answer without the proxy.
+PORTS = {"metrics": 9090, "alerts": 9093}
+# The tier and the switch that a page needs.
+STORES = {"logs": ("logsearch", "platform_central_logs"), "traces": ("tracestore", "platform_traces")}
 GROUP = "prometheus"
+
+
+class Place(t.NamedTuple):
+    host: str
+    port: int
+    path: str
 
 
 def host_of(inventory: Inventory, page: str) -> str:
@@ -29,12 +45,26 @@ def host_of(inventory: Inventory, page: str) -> str:
     if not hosts:
         advice = f"Add a host to the group {GROUP}, and run {deploy}. {project.command('logs APP')} works without it."
         raise Failure("This platform has no monitoring.", advice)
-    if page in SEARCHES:
-        advice = f"Use {project.command('logs APP')}, or `sudo platform-watch {SEARCHES[page]}` on {hosts[0]}."
-        raise Failure(f"The platform has no page for {page}.", advice)
-    if page == "overview" and not inventory.view().flag(hosts[0], "platform_dashboards"):
-        raise Failure("The overview page is turned off.", f"Set platform_dashboards: true, and run {deploy}.")
-    return hosts[0]
+    if page not in STORES:
+        return hosts[0]
+    tier, switch = STORES[page]
+    if tier in inventory.catalog:
+        return str(inventory.catalog[tier]["hosts"][0])
+    if page == "traces" and inventory.value("platform_traces_endpoint", host=hosts[0]):
+        raise Failure("Traces go to your own system.", "Open the one that platform_traces_endpoint names.")
+    advice = f"It needs {switch}: true and the images that docs/guides/logs.md names. Then run {deploy}."
+    raise Failure(f"This platform has no page for {page}.", advice)
+
+
+def place_of(inventory: Inventory, page: str) -> Place:
+    host, deploy = host_of(inventory, page), inventory.project.command("deploy")
+    if page == "grafana" and not inventory.value("prometheus_grafana_image", host=host):
+        raise Failure("This platform does not run Grafana.", f"Set prometheus_grafana_image, and run {deploy}.")
+    if inventory.view().flag(host, "platform_dashboards"):
+        return Place(host, int(inventory.value("prometheus_portal_port", host=host, role=GROUP)), PATHS[page])
+    if page not in PORTS:
+        raise Failure("The entry page is turned off.", f"Set platform_dashboards: true, and run {deploy}.")
+    return Place(host, PORTS[page], "/")
 
 
 def free_port() -> int:
@@ -43,7 +73,7 @@ def free_port() -> int:
 
 
 @click.command()
-@click.argument("page", type=click.Choice([*PAGES, *SEARCHES]), default="overview")
+@click.argument("page", type=click.Choice(list(PATHS)), default="overview")
 @click.option("--port", type=click.IntRange(1, 65535), help="The port on this machine. Default: a free one.")
 @click.option("--no-browser", is_flag=True, help="Only print the address.")
 @pass_project
@@ -52,11 +82,12 @@ def open_command(project: Project, page: str, port: int | None, no_browser: bool
 
     \b
       corrente open
+      corrente open logs
       corrente open alerts --port 9093 --no-browser
     """
     inventory = project.read(secrets=False)
-    host, port = host_of(inventory, page), port or free_port()
-    remote, (target, path) = Remote(project, layout_of(project).hosts[host]), PAGES[page]
+    host, target, path = place_of(inventory, page)
+    remote, port = Remote(project, layout_of(project).hosts[host]), port or free_port()
     forward = f"127.0.0.1:{port}:{inventory.value('platform_address', host=host)}:{target}"
     # A shared connection would keep the tunnel. `cat` ends with this process, even if that is killed.
     ssh = remote.ssh("-T", "-o", "ControlPath=none", "-o", "ExitOnForwardFailure=yes", "-L", forward)

@@ -31,6 +31,7 @@ SERVICES: dict[str, tuple[tuple[str, ...], t.Callable[[str], Account]]] = {
     # Every user of Community may write.
     "neo4j community": ((ADMIN,), lambda role: {"roles": []}),
     "prometheus": ((VIEWER, DEPLOYER, ADMIN), lambda role: {}),
+    "portal": ((VIEWER, DEPLOYER, ADMIN), lambda role: {"role": role}),
     "awx": ((VIEWER, DEPLOYER, ADMIN), lambda role: {"role": role}),
     # Whoever logs in there can silence alerts.
     "alertmanager": ((DEPLOYER, ADMIN), lambda role: {}),

@@ -39,7 +39,7 @@ def test_the_overview_page_in_a_browser():
         for section, text in {"status": "As of", "health": "mongodb", "uptime": "99.9 %", "backups": "mongodb", "rollouts": "succeeded"}.items():
             expect(page.locator(f"#{section}")).to_contain_text(text)
         with page.expect_response("**/user/rollouts/*") as report:
-            page.locator("#rollouts a").first.click()
+            page.locator("#rollouts a[href^='/user/']").first.click()
         assert report.value.ok
 
 

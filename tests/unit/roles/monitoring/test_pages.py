@@ -4,13 +4,13 @@
 from __future__ import annotations
 
 import json
-import shutil
 import time
 
+import entry_page
 import pytest
 from monitoring_hosts import PASSWORD, Site, answering, needs, until
 from platform_watch import files, rollouts, uptime
-from playwright.sync_api import expect, sync_playwright
+from playwright.sync_api import expect
 
 pytestmark = [pytest.mark.servers, needs("prometheus", "prometheus-alertmanager", "chromium")]
 
@@ -47,8 +47,7 @@ def site(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def browser():
-    with sync_playwright() as driver, driver.chromium.launch(executable_path=shutil.which("chromium")) as browser:
-        expect.set_options(timeout=60_000)
+    with entry_page.chromium() as browser:
         yield browser
 
 
