@@ -27,7 +27,7 @@ attributes:
     description: Nothing is written and no reaction runs; validation commands are skipped too.
   diff_mode:
     support: full
-    description: Files with a mode that gives no read permission to group or others are shown as secret.
+    description: Files with a mode that gives no read permission to others are shown as secret.
   idempotent:
     support: full
     description: Nothing is written and no reaction runs where the files are as wanted.

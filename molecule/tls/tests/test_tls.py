@@ -59,7 +59,9 @@ def test_certificates_name_the_host_and_are_for_their_use_only(leaves: dict[str,
         assert ipaddress.ip_address(value("platform_address")) in names.get_values_for_type(x509.IPAddress), tier
         assert extensions.get_extension_for_class(x509.BasicConstraints).value.ca is False
         assert extensions.get_extension_for_class(x509.KeyUsage).value.key_cert_sign is False
-        assert x509.oid.ExtendedKeyUsageOID.SERVER_AUTH in extensions.get_extension_for_class(x509.ExtendedKeyUsage).value
+        # The shipper of logs is only a client.
+        is_server = x509.oid.ExtendedKeyUsageOID.SERVER_AUTH in extensions.get_extension_for_class(x509.ExtendedKeyUsage).value
+        assert is_server == (tier != "shipper"), tier
 
 
 def test_keys_on_the_controller_are_encrypted(leaves: dict[str, bytes], pki: pathlib.Path) -> None:

@@ -145,7 +145,8 @@ def differences(path: str, item: TreeFile, owner: Owner | None) -> list[str]:
 def file_diff(path: str, before: bytes | None, item: TreeFile) -> dict[str, str]:
     """An entry for the module's ``diff``; the content of secret files is never part of it."""
     entry = {"before_header": path, "after_header": path}
-    if item.secret:
+    # A service may get its key through its group.
+    if item.secret or not int(item.mode, 8) & 0o004:
         same = before == item.content
         return {**entry, "before": "(secret)\n", "after": "(secret)\n" if same else "(secret, changed)\n"}
     return {**entry, "before": _printable(before or b""), "after": _printable(item.content)}

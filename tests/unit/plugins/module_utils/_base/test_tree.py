@@ -98,6 +98,7 @@ def test_a_diff_shows_text_but_never_a_secret():
     assert "secret\n" not in (hidden["before"] + hidden["after"]).replace("(secret)\n", "")
     assert "changed" in hidden["after"]
     assert hidden["before"] != hidden["after"]
+    assert tree.file_diff("/etc/x", b"old-key\n", TreeFile("x", b"new-key\n", "0640")) == hidden
 
 
 def test_a_large_or_binary_file_is_shown_by_its_digest():
