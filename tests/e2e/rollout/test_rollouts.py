@@ -28,6 +28,7 @@ def assert_forward_and_back(tiers: set[str], forward: support.Run, before: dict[
     rollouts.assert_unnoticed()
 
 
+@pytest.mark.long
 def test_a_config_change_rolls_the_leader_last_and_a_rollback_brings_it_back():
     leader = replica_set.primary("data1")
     before = rollouts.running()
