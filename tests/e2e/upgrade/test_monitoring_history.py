@@ -38,10 +38,10 @@ def uptime(site):
 
 
 def history(site, mark, moment):
-    url = f"https://{site.project.addresses[-1]}:9090/api/v1/query?query=sum(node_time_seconds)by(member)&time={moment}"
+    url = f"https://{site.project.addresses[-1]}:9090/api/v1/query?query=max(scrape_duration_seconds)by(member)&time={moment}"
     series = json.loads(site.on_host(f"{PROMETHEUS} {shlex.quote(url)}"))["data"]["result"]
     return {
-        "metrics": {each["metric"]["member"]: each["value"] for each in series},
+        "metrics": {each["metric"].get("member"): each["value"] for each in series},
         "logs": entries(site, f"logs {mark}"),
         "audit": entries(site, f"audit {mark}"),
     }
