@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import pathlib
 import typing as t
@@ -34,6 +35,7 @@ class ActionModule(RolloutAction):
             return {"failed": True, "msg": "The backup host cannot be reached." if result.get("lost") else result["msg"]}
         return dict(result["answer"])
 
+    @functools.cached_property
     def originals(self) -> dict[str, Original]:
         found = {}
         for name in Inventory(self.inputs.raw, self.inputs.templar).applications():
@@ -62,7 +64,7 @@ class ActionModule(RolloutAction):
         return str(deployment["spec"]["template"]["spec"]["containers"][0]["image"]) if deployment else ""
 
     def test(self, due: release_tests.Due, dry: bool = False, image: str = "", old_image: str = "") -> Result:
-        original = self.originals()[due["app"]]
+        original = self.originals[due["app"]]
         old_image = old_image or self.image_in_cluster(original)
         recipes = {"recipe": original.recipe(image), "old": original.recipe(old_image) if old_image else None}
         answer = self.ask("test", **recipes, **due, limits=original.read()["test_release"], dry=dry)
@@ -71,7 +73,7 @@ class ActionModule(RolloutAction):
         return answer
 
     def tested_app(self) -> str:
-        return str(self.option("test_release_app", v.one_of(*self.originals())))
+        return str(self.option("test_release_app", v.one_of(*self.originals)))
 
     def preview_request(self) -> Result:
         """Without its recipe, whose image may not be in the registry yet."""
@@ -79,7 +81,7 @@ class ActionModule(RolloutAction):
         request = {"do": action, "name": "" if action == "list" else self.option("preview_name", previews.NAME)}
         if action == "up":
             settings = previews.settings_of(self.variables)
-            apps = {name: original.read() for name, original in self.originals().items()}
+            apps = {name: original.read() for name, original in self.originals.items()}
             request.update(app=previews.chosen(apps, self.option("preview_app", str)), limit=settings.limit)
             request.update(hours=self.option("preview_hours", previews.HOURS, settings.hours))
             request.update(image=self.option("preview_image", IMAGE), host=f"{request['name']}.{settings.domain}")
@@ -124,7 +126,7 @@ class ActionModule(RolloutAction):
     def do_preview(self) -> Result:
         request = self.preview_request()
         if request["do"] == "up":
-            request["recipe"] = self.originals()[request["app"]].recipe(request["image"], request["host"])
+            request["recipe"] = self.originals[request["app"]].recipe(request["image"], request["host"])
         answer = self.ask(**request)
         if not answer.get("failed"):
             self._display.display("\n".join([*previews.table(answer["previews"]), *answer.get("notes", ())]))
@@ -134,7 +136,7 @@ class ActionModule(RolloutAction):
     def do_drill(self) -> Result:
         """No change is reported: the recipes follow each release, and only a drill reads them."""
         wanted: Result = {}
-        for name, original in self.originals().items():
+        for name, original in self.originals.items():
             try:
                 app = original.read()
                 if app["copies"]["drill"] is not False and app["kind"] == "web":

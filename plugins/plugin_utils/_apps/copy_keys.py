@@ -11,7 +11,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
-VARIABLE = v.matching(r"[A-Za-z_][\w.-]*", "a name of letters, digits and ._-")
+ENV = v.dict_of(v.matching(r"[A-Za-z_][\w.-]*", "a name of letters, digits and ._-"), v.variable)
 HOST = v.matching(rf"(?![\d.]+$){v.HOST_NAME}", "a host name and a port, such as mail.example.org:587")
 TEST = v.record(
     required=(v.boolean, True),
@@ -36,7 +36,7 @@ def mask(value: t.Any) -> list[str]:
 
 
 COPIES = v.record(
-    env=(v.dict_of(VARIABLE, v.variable), {}),
+    env=(ENV, {}),
     secrets=(v.dict_of(v.file_name, v.text), {}),
     keep=(v.list_of(v.text), []),
     outgoing=(v.list_of(destination), []),

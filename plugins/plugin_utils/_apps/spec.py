@@ -57,7 +57,7 @@ KEYS: dict[str, Key] = {
     "kubernetes": Key(target.target, shapes=True),
     "command": Key(words.command),
     "entrypoint": Key(words.command),
-    "env": Key(v.dict_of(v.matching(r"[A-Za-z_][\w.-]*", "a name of letters, digits and ._-"), v.variable), {}),
+    "env": Key(copy_keys.ENV, {}),
     "secrets": Key(v.dict_of(VARIABLE, v.argument), {}, secret=True),
     "secret_files": Key(v.dict_of(v.file_name, v.text), {}, secret=True),
     "files": Key(v.dict_of(v.container_path, v.mounted_file), {}, secret=True),

@@ -39,9 +39,9 @@ def logins(value: t.Any) -> None:
     if not isinstance(value, t.Mapping) or not value:
         raise Problem("", None, "has no login", accepted)
     for user, password in value.items():
+        name = USER_NAME(user)
         if not isinstance(password, str) or len(password) < 12:
-            raise Problem(f".{USER_NAME(user)}", None, "is too short", accepted)
-        USER_NAME(user)
+            raise Problem(f".{name}", None, "is too short", accepted)
 
 
 def settings_of(values: Values) -> Settings:

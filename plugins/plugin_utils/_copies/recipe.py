@@ -14,7 +14,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec i
 
 # A shorter value of the vault may be in a text by chance.
 SHORTEST_SECRET = 8
-SECRET_VARIABLES = "./secrets/shared/env:/.platform/env:ro"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -101,7 +100,7 @@ def stores_of(copy: compose.Member) -> list[dict[str, t.Any]]:
 def service_of(copy: compose.Member) -> compose.Service:
     service = compose.app_service(copy, compose.command_of(copy, copy.app["command"]))
     # The running release may have secrets even if this one has none.
-    mounts = [SECRET_VARIABLES, *compose.mounts_of(copy, has_secrets=False)]
+    mounts = compose.mounts_of(copy, has_secrets=True)
     return {**service, "volumes": mounts, "healthcheck": {"disable": True}}
 
 
