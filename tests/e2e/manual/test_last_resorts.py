@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import time
 import typing as t
 
 import pages
@@ -57,6 +58,8 @@ def test_the_runbook_for_a_lost_quorum():
     with orders() as collection:
         collection.insert_many([{"order": number} for number in range(100)])
         count = collection.count_documents({})
+    # A backup takes what is some seconds old.
+    time.sleep(15)
     support.succeed("manual-backup", playbook="playbooks/backup.yml")
     for host in GROUPS["mongodb"][1:]:
         support.ssh(host, "docker ps -aq --filter label=novacorrente.tier=mongodb | xargs docker rm -f && rm -rf /srv/platform/mongodb")

@@ -11,6 +11,7 @@ import pages
 import pytest
 import support
 import visitors
+import yaml
 
 pytestmark = pytest.mark.long
 
@@ -21,7 +22,9 @@ def test_an_image_is_deployed_upgraded_and_rolled_back():
     assert f"`{demo}`" in text and f"`{site}`" in text
     rollback = "ansible-playbook playbooks/rollback.yml -i inventories/prod -e tier=backend"
     (example,) = re.findall(r"(?s)```yaml\n(.*?)```", text)
-    file = support.INVENTORY / "group_vars/all/apps.yml"
+    # Ansible reads this file after apps.yml, which has the example's entries unless the lab runs the roles.
+    entries, file = (support.INVENTORY / "group_vars/all" / name for name in ("apps.yml", "quick_start.yml"))
+    others = yaml.safe_load(entries.read_text())["platform_apps"] if entries.exists() else {}
 
     def succeed(command: str) -> str:
         done = pages.run(command)
@@ -34,19 +37,19 @@ def test_an_image_is_deployed_upgraded_and_rolled_back():
         return re.findall(r"2\.\d+\.\d+", body)[0]
 
     succeed(demo)
-    assert not file.exists()
     try:
         for wanted in ("2.17.1", "2.18.3"):
             (image,) = re.findall(r"(?m)^image: \S+", succeed(f"make push IMAGE={app_images.build(f'go-httpbin:{wanted}')}"))
             # This image has to be told the example's port and path.
             settings = "    env: {PORT: '8000', PREFIX: /backend}\n"
-            file.write_text(re.sub(r"image: \S+", image, example) + settings)
+            added = yaml.safe_load(re.sub(r"image: \S+", image, example) + settings)["platform_apps"]
+            file.write_text(yaml.safe_dump({"platform_apps": {**others, **added}}, sort_keys=False))
             succeed(site)
             assert version() == wanted
         shown = succeed(rollback)
         assert re.search(r"go-httpbin:2\.18\.3 \S+ -> \S*go-httpbin:2\.17\.1", shown) and "The inventory is unchanged" in shown, shown
         assert version() == "2.17.1"
     finally:
-        file.unlink()
+        file.unlink(missing_ok=True)
         succeed(site)
         deployment.purge(["backend"])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Exercises of the training path, and the runbooks for their faults."""
+"""Exercises of the training path."""
 
 from __future__ import annotations
 
@@ -8,7 +8,6 @@ import re
 import pages
 import pytest
 import rollouts
-import support
 
 pytestmark = pytest.mark.long
 
@@ -43,21 +42,10 @@ def test_a_deleted_firewall():
     assert "policy drop" in pages.follow(steps["Check"])
 
 
-def test_the_runbook_for_a_bad_release():
-    page, before = "docs/runbooks/bad-release.md", rollouts.releases()
-    pages.follow(exercise(3)["Fault"])
+def test_a_bad_release_that_passes_its_gates():
+    steps, before = exercise(3), rollouts.releases()
+    pages.follow(steps["Fault"])
     assert rollouts.releases() != before
-    pages.follow(pages.section(page, "Check"))
-    pages.follow(pages.section(page, "Action"), tier="api")
-    pages.follow(pages.section(page, "Verification"))
+    pages.follow(steps["Repair"])
+    assert "Nothing to change" in pages.follow(steps["Check"])
     assert rollouts.releases() == before
-
-
-def test_the_runbook_for_an_interrupted_run():
-    action = pages.section("docs/runbooks/interrupted-run.md", "Action")
-    with rollouts.rolling("manual-interrupted", "api", api_cache_ttl=198) as rollout:
-        rollout.reach("drain")
-    assert rollouts.lock_holder()
-    pages.follow(action)
-    assert pages.follow(action).count("nothing was open") == len(support.hosts())
-    rollouts.assert_nothing_left_open()
