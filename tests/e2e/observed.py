@@ -43,6 +43,8 @@ def converge(log: str, *args: str) -> support.Run:
 def turn_on() -> None:
     """Ana's shift began yesterday."""
     given = {
+        "platform_central_logs": True,
+        "platform_traces": True,
         "prometheus_oncall_people": [{"name": name, "webhook": f"http://127.0.0.1:9199/{name}"} for name in PEOPLE],
         "prometheus_oncall_start": f"{datetime.date.today() - datetime.timedelta(days=1)} 00:00",
         "prometheus_oncall_escalation_minutes": [1],
