@@ -9,12 +9,17 @@ import gzip
 import json
 import pathlib
 import re
+import shutil
+import tempfile
+import types
 import typing as t
 
 import duckdb
 import pytest
 import yaml
-from pipeline import config, engine, reader
+from pipeline import config, engine, limits, reader
+from pipeline.errors import SourceError, TransformError
+from pipeline.settings import Settings
 from source_files import read, refusal, workbook
 
 Content = str | bytes
@@ -523,6 +528,42 @@ def test_following_the_advice_for_parquet(tmp_path: pathlib.Path) -> None:
     with engine.connect(str(tmp_path), "512MB", 1) as connection:
         reader.read_source(connection, table, str(path))
         assert connection.execute("FROM source").fetchall() == [(7,)]
+
+
+def test_following_the_advice_for_a_large_file(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def load(rows: int, scratch_mib: int) -> int:
+        path, content = tmp_path / "rows.csv", "text\n" + f"{'x' * 1023}\n" * rows
+        path.write_text(content)
+        monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(total=scratch_mib << 20))
+        limits.check_file(str(path), Settings.load({}, store=False).max_source_bytes, path.name)
+        return len(read(path, content).rows)
+
+    with pytest.raises(SourceError, match="split the file, or give the worker more scratch space"):
+        load(1500, scratch_mib=3)
+    assert load(750, scratch_mib=3) == 750
+    assert load(1500, scratch_mib=6) == 1500
+
+
+@pytest.mark.parametrize("kind", ["DECIMAL(38,0)", "VARCHAR"])
+def test_following_the_advice_for_a_number_that_parquet_would_round(tmp_path: pathlib.Path, kind: str) -> None:
+    number = "9" * 20
+
+    def stored(declared: str, selected: str = "v") -> list[str]:
+        scratch = tempfile.mkdtemp(dir=tmp_path)
+        path, silver = pathlib.Path(scratch, "rows.csv"), f"{scratch}/silver.parquet"
+        path.write_text(column(number))
+        source = {"uri": path.as_uri(), "format": "csv", "options": typed(declared)}
+        (table,) = config.parse({"tables": [{"name": "t", "source": source}]}).tables
+        with engine.connect(scratch, "512MB", 1) as connection:
+            reader.read_source(connection, table, str(path))
+            engine.make(connection, "silver", f"SELECT {selected} AS v FROM source", "the test")
+            engine.write_parquet(connection, "silver", silver, ())
+        return [str(value) for (value,) in duckdb.read_parquet(silver).fetchall()]
+
+    with pytest.raises(TransformError, match=re.escape("use DECIMAL(38,0) or VARCHAR in types or SQL")):
+        stored("HUGEINT")
+    assert stored(kind) == [number]
+    assert stored("HUGEINT", f"v::{kind}") == [number]
 
 
 def advice_in_the_source() -> set[str]:
