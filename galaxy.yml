@@ -1,13 +1,13 @@
 ---
 namespace: novacorrente
 name: platform
-version: 0.1.0
+version: 0.3.0
 readme: README.md
 authors:
   - Nova Corrente platform team (https://github.com/novacorrente)
 description: >-
-  Install, run and change a data platform (MinIO, MongoDB, Neo4j, Redis, API, workers, Nginx edge,
-  TLS, backups) on plain Linux hosts without its users noticing.
+  Run container images on Debian hosts, with PostgreSQL, MongoDB, Redis, Neo4j and S3, TLS, monitoring and
+  backups, and update them without failed requests.
 license:
   - GPL-3.0-or-later
 tags:
@@ -17,6 +17,7 @@ tags:
   - docker
   - minio
   - mongodb
+  - postgresql
   - redis
   - nginx
   - backup

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 name: progress
 type: notification
 short_description: Say where a rollout is, and how long it will take
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

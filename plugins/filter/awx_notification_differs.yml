@@ -5,7 +5,7 @@
 DOCUMENTATION:
   name: awx_notification_differs
   short_description: Tell whether a notification has to be written to AWX
-  version_added: 0.2.0
+  version_added: 0.3.0
   author:
     - Nova Corrente platform team (@novacorrente)
   description:

@@ -5,7 +5,7 @@
 DOCUMENTATION:
   name: awx_objects
   short_description: Work out the objects that the role awx creates
-  version_added: 0.2.0
+  version_added: 0.3.0
   author:
     - Nova Corrente platform team (@novacorrente)
   description:

@@ -5,7 +5,7 @@
 DOCUMENTATION:
   name: members
   short_description: Members of a cluster as the gates want them
-  version_added: 0.2.0
+  version_added: 0.3.0
   author:
     - Nova Corrente platform team (@novacorrente)
   description:

@@ -5,7 +5,7 @@
 DOCUMENTATION:
   name: rollback_set
   short_description: Find the release set to roll back to
-  version_added: 0.2.0
+  version_added: 0.3.0
   author:
     - Nova Corrente platform team (@novacorrente)
   description:

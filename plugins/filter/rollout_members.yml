@@ -5,7 +5,7 @@
 DOCUMENTATION:
   name: rollout_members
   short_description: Collect what the members of tiers are
-  version_added: 0.2.0
+  version_added: 0.3.0
   author:
     - Nova Corrente platform team (@novacorrente)
   description:

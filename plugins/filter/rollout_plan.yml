@@ -5,7 +5,7 @@
 DOCUMENTATION:
   name: rollout_plan
   short_description: Say who is changed when in a rollout, why, and what speaks against it
-  version_added: 0.2.0
+  version_added: 0.3.0
   author:
     - Nova Corrente platform team (@novacorrente)
   description:

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: ca_rotation
 short_description: Take the replacement of the private CA a phase on
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

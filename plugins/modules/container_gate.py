@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: container_gate
 short_description: Whether a tier's containers on this host are what they should be, and stay so
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

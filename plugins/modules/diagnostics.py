@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: diagnostics
 short_description: Collect what tells why a member failed
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

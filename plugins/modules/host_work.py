@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: host_work
 short_description: Tell what work a host waits for, and do it
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

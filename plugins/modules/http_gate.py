@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: http_gate
 short_description: Gate of an HTTP service, asking whether a member may go or is back
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

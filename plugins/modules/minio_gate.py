@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: minio_gate
 short_description: Whether a node of a MinIO cluster may go, or is back
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: mongodb_gate
 short_description: Whether a member of a MongoDB replica set may go, is back, or the set is healthy
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

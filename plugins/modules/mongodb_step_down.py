@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: mongodb_step_down
 short_description: Have another member of a MongoDB replica set be the primary
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

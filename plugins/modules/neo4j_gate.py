@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: neo4j_gate
 short_description: Gate of Neo4j, a Community server, Community members kept equal by an outbox, or an Enterprise cluster
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

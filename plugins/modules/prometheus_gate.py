@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: prometheus_gate
 short_description: Gate of metrics in Prometheus, by member and against the other members
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

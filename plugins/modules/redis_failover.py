@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: redis_failover
 short_description: Have other members be the masters of Redis replications
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

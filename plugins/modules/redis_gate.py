@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: redis_gate
 short_description: Whether a member of Redis replications may go, or is back
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: status
 short_description: Tell what the members on a host are like
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: tls_issuer
 short_description: Make sure that no server shows a certificate of a CA
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

@@ -2,7 +2,7 @@
 argument_specs:
   main:
     short_description: Create the platform's objects in AWX
-    version_added: 0.2.0
+    version_added: 0.3.0
     description:
       - Creates an execution environment, a project, inventories, credentials, job templates with surveys, schedules, notifications and a workflow.
       - Runs on the controller, needs the collection awx.awx, and deletes nothing.

@@ -8,7 +8,7 @@ argument_specs:
       - Supports check mode and diff mode, also on a bare host.
     author:
       - Nova Corrente platform team
-    version_added: 0.2.0
+    version_added: 0.3.0
     options:
       backup_directory:
         type: path
@@ -166,16 +166,16 @@ argument_specs:
       backup_mongodb_password:
         type: str
         no_log: true
-        description: Password of the user C(backup) of MongoDB. Required where there is a group C(mongodb).
+        description: Password of the user C(backup) of MongoDB. Required if there is a group C(mongodb).
       backup_minio_secret_key:
         type: str
         no_log: true
-        description: Secret key of the user C(backup) of MinIO, at most 40 characters. Required where there is a group C(minio).
+        description: Secret key of the user C(backup) of MinIO, at most 40 characters. Required if there is a group C(minio).
       backup_postgresql_password:
         type: str
         no_log: true
-        description: Password of the user C(backup) of PostgreSQL. Required where there is a group C(postgresql).
+        description: Password of the user C(backup) of PostgreSQL. Required if there is a group C(postgresql).
       backup_redis_password:
         type: str
         no_log: true
-        description: Password of the user C(backup) of Redis. Required where there is a group C(redis).
+        description: Password of the user C(backup) of Redis. Required if there is a group C(redis).

@@ -59,7 +59,7 @@ argument_specs:
         description: Workers of nginx.
       edge_haproxy_threads:
         type: int
-        description: Threads of HAProxy. By default 1, or O(edge_threads) where that is above 2.
+        description: Threads of HAProxy. By default 1, or O(edge_threads) if that is above 2.
       edge_max_connections:
         type: int
         default: 2048

@@ -206,7 +206,7 @@ argument_specs:
       - Supports check mode.
     author:
       - Nova Corrente platform team
-    version_added: 0.2.0
+    version_added: 0.3.0
     options:
       host_maintain_packages:
         type: str

@@ -91,7 +91,7 @@ argument_specs:
       postgresql_leader_ttl:
         type: int
         default: 20
-        description: Seconds after which a primary that is silent is replaced. Raise it where hosts or the network stall for longer than 5 seconds.
+        description: Seconds after which a primary that is silent is replaced. Raise it if hosts or the network stall for longer than 5 seconds.
       postgresql_pause_timeout:
         type: int
         default: 5

@@ -7,7 +7,7 @@ argument_specs:
         C(probe_report), a dictionary whose C(ok) says whether the budget was kept, C(exceeded) what was not, and C(noticed) what else users may have noticed.
     author:
       - Nova Corrente platform team
-    version_added: 0.2.0
+    version_added: 0.3.0
     options:
       probe_host:
         type: str

@@ -8,7 +8,7 @@ argument_specs:
       - Supports check mode and diff mode, also on a bare host.
     author:
       - Nova Corrente platform team
-    version_added: 0.2.0
+    version_added: 0.3.0
     options:
       prometheus_password:
         type: str
@@ -41,7 +41,7 @@ argument_specs:
           pagerduty: {type: str, no_log: true, description: Routing key of an integration of PagerDuty's Events API v2.}
           pagerduty_url: {type: str, description: "Another endpoint of that API, such as that of the EU region."}
           webhook: {type: str, no_log: true, description: URL that gets Alertmanager's JSON.}
-          rollouts: {type: bool, description: Whether it also gets the begin and the result of each rollout. PagerDuty does not.}
+          rollouts: {type: bool, description: Whether it also gets the start and the result of each rollout. PagerDuty does not.}
           severities:
             type: list
             elements: str

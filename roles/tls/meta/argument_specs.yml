@@ -157,7 +157,7 @@ argument_specs:
         which sees to it that a phase is complete.
     author:
       - Nova Corrente platform team
-    version_added: 0.2.0
+    version_added: 0.3.0
     options:
       tls_completed_phase:
         type: str
