@@ -1,2 +1,0 @@
-minor_changes:
-  - applications - an entry of ``probe`` can expect content, with ``contains`` or ``json``.
