@@ -112,8 +112,8 @@ releases:
           ``false`` for a server that has one thread and keeps connections open.
         - applications - the files in an image's ``VOLUME`` are kept between releases.
           A program that locks them needs the strategy ``stop_first``.
-        - applications - the names ``healer``, ``healing``, ``logsearch``, ``logstore``,
-          ``shipper`` and ``tracestore`` are reserved.
+        - applications - the names ``healer``, ``healing``, ``logstore`` and ``shipper``
+          are reserved.
         - applications - unquoted values such as ``yes`` and ``1.10`` arrive as written.
           A command with ``$NAME`` outside quotes is refused.
         - backup - volumes are backed up unless they have ``backup`` set to ``false``,

@@ -35,7 +35,7 @@ $(tail -n 15 "$log")"
 }
 
 packages() {
-  command -v dpkg-query >/dev/null || fail "This machine has no dpkg. Supported are Debian 12 and 13, Ubuntu 22.04 and 24.04."
+  command -v dpkg-query >/dev/null || fail "This machine has no dpkg. The lab needs Debian 12 or 13."
   local want=(ca-certificates curl iproute2 openssh-client mmdebstrap debian-archive-keyring skopeo xz-utils age) missing=() name
   # Programs may come from elsewhere than the OS's packages.
   command -v make >/dev/null || want+=(make)

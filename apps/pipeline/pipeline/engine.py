@@ -13,7 +13,10 @@ import duckdb
 
 from .errors import TransformError
 
-NO_SPACE = "needs more scratch space than there is in PIPELINE_SCRATCH; split the file, or raise worker_scratch_mib and worker_memory_mib"
+NO_SPACE = (
+    "needs more scratch space than there is in PIPELINE_SCRATCH; split the file, "
+    "or raise the worker's memory_mib in platform_apps, or worker_scratch_mib and worker_memory_mib"
+)
 # Types that Parquet gives back as another type, and SQL that only a table serves
 _NOT_IN_PARQUET = re.compile(r'HUGEINT|BIGNUM|ENUM|UNION|VARIANT|GEOMETRY|INTERVAL|TIMESTAMP_M?S|TIME_NS|TIME WITH|\bBIT\b|"NULL"|\[[0-9]+\]')
 _NEEDS_TABLE = re.compile(r"\b(rowid|collate)\b", re.IGNORECASE)

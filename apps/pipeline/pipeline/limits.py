@@ -19,7 +19,7 @@ def require(size: int, limit: int, what: str, *, packed: bool = False) -> None:
     if size > limit:
         raise SourceError(
             f"{what} is larger than PIPELINE_MAX_SOURCE_BYTES ({limit}){' after unpacking' if packed else ''}; "
-            "split the file, or give the worker more scratch space (worker_scratch_mib and worker_memory_mib)"
+            "split the file, or give the worker more scratch space (memory_mib in platform_apps, or worker_scratch_mib and worker_memory_mib)"
         )
 
 

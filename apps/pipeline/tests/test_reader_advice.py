@@ -544,6 +544,20 @@ def test_following_the_advice_for_a_large_file(tmp_path: pathlib.Path, monkeypat
     assert load(1500, scratch_mib=6) == 1500
 
 
+def test_following_the_advice_for_a_scratch_space_that_fills(tmp_path: pathlib.Path) -> None:
+    def stored(rows: int, scratch: str) -> int:
+        limited = {"memory_limit": "24MB", "threads": 1, "temp_directory": tempfile.mkdtemp(dir=tmp_path)}
+        with duckdb.connect(config=dict(limited)) as connection:
+            connection.execute(f"SET max_temp_directory_size = '{scratch}'")
+            query = f"CREATE TABLE silver AS SELECT hash(range) FROM range({rows})"
+            return int(engine.run(connection, query, "the table").fetchall()[0][0])
+
+    with pytest.raises(TransformError, match="needs more scratch space .* split the file, or raise"):
+        stored(5_000_000, "1MB")
+    assert stored(1_000_000, "1MB") == 1_000_000
+    assert stored(5_000_000, "100MB") == 5_000_000
+
+
 @pytest.mark.parametrize("kind", ["DECIMAL(38,0)", "VARCHAR"])
 def test_following_the_advice_for_a_number_that_parquet_would_round(tmp_path: pathlib.Path, kind: str) -> None:
     number = "9" * 20

@@ -33,9 +33,11 @@ def same_image(one: App, other: App) -> bool:
 
 
 def volume_problems(apps: Apps, hosts: Hosts) -> t.Iterator[AppProblem]:
+    # An application of that name replaces the service.
+    has_backups = volume_backup.NAME in hosts and volume_backup.NAME not in apps
     for app in apps.values():
         for name, volume in app["volumes"].items():
-            yield from backup_problems(app, name, volume_backup.NAME in hosts)
+            yield from backup_problems(app, name, has_backups)
             if volume["from"] not in ("", app["name"]):
                 yield from borrowed(app, name, apps, hosts)
             elif len(hosts.get(app["name"], ())) > 1 and not volume["per_host"]:
@@ -79,7 +81,7 @@ def backup_problems(app: App, name: str, has_backups: bool) -> t.Iterator[AppPro
         yield AppProblem(app["name"], f"{key}.before_backup", None, "never runs with backup: false", accepted)
     elif volume["backup"] and not has_backups and not app["kubernetes"]:
         fix = f"Add the group backup, or write {name}: {{path: {volume['path']}, backup: false}}."
-        accepted = "a host in the group backup, or backup: false"
+        accepted = f"a host in the group backup and no application named {volume_backup.NAME}, or backup: false"
         yield AppProblem(app["name"], key, None, "is not backed up", accepted, "APP_VOLUME_NO_BACKUP", fix=fix)
 
 

@@ -51,8 +51,10 @@ def with_applications(
     # Who names a group of their own applications api or worker, and has no image of the example, does not ask for the example.
     unwanted = {name for name, source in examples.items() if any(app["hosts"] == name for app in apps) and source.descriptor["images"][0] not in images}
     kept = [source for source in sources if source.name not in unwanted]
-    taken = {source.name for source in sources} - set(examples)
     others = build(kept, groups, flags)
+    # These tiers came after a release in which an application could have their names.
+    optional = {source.name for source in sources if (source.descriptor.get("enabled") or {}).get("with_images")}
+    taken = {source.name for source in sources} - set(examples) - (optional - set(others))
     by_name = {app["name"]: app for app in apps if app["name"] not in taken}
     orders = calls.orders_of(by_name)
     placed = [{**app, "order": orders[name], "called": any(name in other["uses"] for other in apps)} for name, app in by_name.items()]

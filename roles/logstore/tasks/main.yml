@@ -24,5 +24,5 @@
 - name: Provide the log search
   ansible.builtin.include_role: {name: novacorrente.platform.logsearch, rolespec_validate: false}
   when:
-    - inventory_hostname in __platform_catalog.logsearch.hosts | default([])
+    - inventory_hostname in __platform_logsearch_hosts
     - platform_leaf_certificate | length > 0 or ansible_check_mode

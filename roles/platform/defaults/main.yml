@@ -128,16 +128,19 @@ platform_central_logs: "{{ platform_observability }}"
 platform_traces: "{{ platform_observability }}"
 platform_traces_endpoint: ""
 platform_traces_ratio: 1.0
+# An application may have the name of one of these servers, if the server does not run.
+__platform_logsearch_hosts: "{{ [] if 'logsearch' in (platform_apps or {}) else __platform_catalog.logsearch.hosts | default([]) }}"
+__platform_tracestore_hosts: "{{ [] if 'tracestore' in (platform_apps or {}) else __platform_catalog.tracestore.hosts | default([]) }}"
 # The standard variables of OpenTelemetry for the members of `tier`. Without a server, the example application writes its spans to its log.
 __platform_otel: >-
   {{ __platform_otel_all | combine(__platform_otel_store if tier in __platform_example else {})
      | dict2items | selectattr('value') | items2dict if platform_traces | bool else {} }}
 __platform_otel_store: >-
-  {{ __platform_otel_to_store if 'tracestore' in __platform_catalog and not platform_traces_endpoint else {} }}
+  {{ __platform_otel_to_store if __platform_tracestore_hosts | length > 0 and not platform_traces_endpoint else {} }}
 __platform_otel_to_store:
   OTEL_TRACES_EXPORTER: otlp
   OTEL_EXPORTER_OTLP_ENDPOINT: >-
-    https://{{ __platform_catalog.tracestore.hosts | novacorrente.platform.addresses(hostvars) | first }}:4318
+    https://{{ __platform_tracestore_hosts | novacorrente.platform.addresses(hostvars) | first }}:4318
   OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE: "{{ '/live/tls' if tier in __platform_example else '/.platform' }}/ca.crt"
 __platform_otel_all:
   OTEL_SERVICE_NAME: "{{ tier }}"

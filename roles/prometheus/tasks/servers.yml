@@ -47,5 +47,5 @@
 
 - name: Provide the trace store
   ansible.builtin.include_role: {name: novacorrente.platform.tracestore, rolespec_validate: false}
-  when: inventory_hostname in __platform_catalog.tracestore.hosts | default([])
+  when: inventory_hostname in __platform_tracestore_hosts
   vars: {tier: tracestore}

@@ -75,7 +75,7 @@ __prometheus_on:
   dashboards: "{{ platform_dashboards | bool }}"
   self_healing: "{{ 'healing' in __platform_catalog }}"
   central_logs: "{{ 'logstore' in __platform_catalog }}"
-  traces: "{{ 'tracestore' in __platform_catalog }}"
+  traces: "{{ __platform_tracestore_hosts | length > 0 }}"
 # What is removed from a host on which a part is off: its units, the manifests of its trees, and its metrics. Logs and reports stay.
 __prometheus_parts:
   - runs: "{{ __prometheus_on.service_metrics }}"
@@ -107,11 +107,11 @@ __prometheus_parts:
     units: [platform-logstore.service, platform-watch-log-retention.timer]
     trees: [logstore]
     metrics: [logstore]
-  - runs: "{{ inventory_hostname in __platform_catalog.logsearch.hosts | default([]) }}"
+  - runs: "{{ inventory_hostname in __platform_logsearch_hosts }}"
     units: [platform-logsearch.service, platform-watch-log-index.service]
     trees: [logsearch]
     metrics: [logsearch]
-  - runs: "{{ inventory_hostname in __platform_catalog.tracestore.hosts | default([]) }}"
+  - runs: "{{ inventory_hostname in __platform_tracestore_hosts }}"
     units: [platform-tracestore.service, platform-tracereceiver.service]
     trees: [tracestore]
     metrics: []
