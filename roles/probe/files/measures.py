@@ -110,9 +110,16 @@ def duration(seconds: float | None) -> str:
 
 
 def measured(samples: t.Sequence[Sample]) -> list[Sample]:
-    """From the first success on: what never worked was not broken by a rollout."""
-    first = next((number for number, sample in enumerate(samples) if not sample.error), len(samples))
-    return list(samples[first:])
+    """From the first success on: what never worked was not broken by a rollout.
+
+    An early request may wait, say for a new account, while later ones fail. Nothing has worked until it is answered.
+    """
+    working = min((sample.answered for sample in samples if not sample.error), default=math.inf)
+    start = 0
+    for number, sample in enumerate(samples):
+        if sample.error and sample.answered < working:
+            start = number + 1
+    return list(itertools.dropwhile(lambda sample: sample.error, samples[start:]))
 
 
 def gaps(samples: t.Sequence[Sample], rate: float, paused: Spans) -> list[Gap]:

@@ -140,6 +140,15 @@ def test_what_never_worked_is_named_and_no_fault_of_the_rollout() -> None:
     assert report["blind"] == ["Redis, set and get"]  # also where nobody wrote down when a member was in work
 
 
+@pytest.mark.parametrize(("failed_at", "counted"), [(2.5, 0), (8.0, 1)])
+def test_a_failure_counts_only_after_a_request_has_been_answered(failed_at, counted):
+    """The probe's account is made during the run, and the request of second 1 waits for it."""
+    rows = [(0.0, 1.0, "AutoReconnect"), (1.0, 6.0), (3.0, 4.0), (9.0, 0.1), (failed_at, 1.5, "OperationFailure")]
+    found = sorted(measures.Sample(*row) for row in rows)
+    seen = measures.judge("mongodb", found, 1, {"gap": 5}, 2.0, [], measures.Terms(turns=[]))
+    assert (seen["failed"], len(seen["exceeded"])) == (counted, counted)
+
+
 def test_what_was_not_asked_for_is_not_missing() -> None:
     work = [{"time": 3.0, "event": "x", "tier": "edge", "member": "edge1"}]
     report = measures.summary({"redis": samples("." * 30)}, [], work, {"redis": {"gap": 5}, "s3": {"gap": 60}}, {"redis": 5.0, "s3": 0.0})
