@@ -61,8 +61,14 @@ def back_up() -> str:
     # MongoDB is restored to a second that a backup covers, the others to their last backup before it.
     moment = int(time.time()) + 1
     time.sleep(4)
-    code, said = program("run", "mongodb")
-    assert code == 0, said
+
+    def reached() -> bool:
+        """A backup ends at an entry of the oplog, and an idle server writes one only every ten seconds."""
+        code, said = program("run", "mongodb")
+        assert code == 0, said
+        return bool(json.loads(program("status")[1])["mongodb"]["recovery_point"] >= moment)
+
+    support.wait_for("a backup of MongoDB that reaches the moment", reached, 120, 4)
     return datetime.datetime.fromtimestamp(moment, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
