@@ -66,7 +66,8 @@ def back_up() -> str:
         """A backup ends at an entry of the oplog, and an idle server writes one only every ten seconds."""
         code, said = program("run", "mongodb")
         assert code == 0, said
-        return bool(json.loads(program("status")[1])["mongodb"]["recovery_point"] >= moment)
+        state = json.loads(support.ssh(keeper(), "cat /srv/platform/backup/sets/mongodb.json"))
+        return bool(state["recovery_point"] >= moment)
 
     support.wait_for("a backup of MongoDB that reaches the moment", reached, 120, 4)
     return datetime.datetime.fromtimestamp(moment, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
