@@ -53,6 +53,11 @@ def queue(command: str) -> list[str]:
     return support.ssh(members[0], f"docker exec redis-queue-1 sh -c {shlex.quote(f'. /etc/platform/lib.sh; {ask}')}").split()
 
 
+def recovery_point(tier: str) -> float:
+    state = json.loads(support.ssh(keeper(), f"cat /srv/platform/backup/sets/{tier}.json"))
+    return float(state.get("recovery_point", 0))
+
+
 def back_up() -> str:
     """Back up all stores; a second, as restore.yml takes it, that has all that was written before the call."""
     time.sleep(4)  # a backup takes what was there two seconds before it
@@ -66,8 +71,7 @@ def back_up() -> str:
         """A backup ends at an entry of the oplog, and an idle server writes one only every ten seconds."""
         code, said = program("run", "mongodb")
         assert code == 0, said
-        state = json.loads(support.ssh(keeper(), "cat /srv/platform/backup/sets/mongodb.json"))
-        return bool(state["recovery_point"] >= moment)
+        return recovery_point("mongodb") >= moment
 
     support.wait_for("a backup of MongoDB that reaches the moment", reached, 120, 4)
     return datetime.datetime.fromtimestamp(moment, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")

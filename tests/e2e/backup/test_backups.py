@@ -23,7 +23,7 @@ import minio.versioningconfig
 import pytest
 import replica_set
 import support
-from stores import Store, backed_up, keeper, own_store, program, queue
+from stores import Store, backed_up, keeper, own_store, program, queue, recovery_point
 
 SETTINGS = "/etc/platform-backup/settings.json"
 ELSEWHERE = "/run/platform-backup-test"  # on the backup host
@@ -420,9 +420,7 @@ def writing(prefix: str) -> t.Iterator[dict[str, dict[str, float]]]:
 
 def recovery_points() -> dict[str, float]:
     """How far the backups say that they reach, in seconds since the epoch."""
-    return {
-        tier: json.loads(support.ssh(keeper(), f"cat /srv/platform/backup/sets/{tier}.json")).get("recovery_point", 0) for tier in ("mongodb", "minio", "redis")
-    }
+    return {tier: recovery_point(tier) for tier in ("mongodb", "minio", "redis")}
 
 
 def take_from_escrow(file: pathlib.Path) -> dict[str, str]:
