@@ -95,7 +95,12 @@ def test_every_playbook_begins_by_normalizing_all_its_options():
 def launch(home, template, answers):
     groups = {name: {"hosts": {"node1": {}}} for name in ("mongodb", "backup")}
     variables = {**HERE, "platform_root": str(home), "platform_name": "platform-prod", "mongodb_admin_password": "x"}
-    program = f'#!/bin/sh\necho "$*" >> {home}/calls\n[ "$1" != reach ] || echo OUT_OF_REACH >&2\n'
+    # A restore has to read its logins, or Ansible may write them to a closed pipe.
+    program = f"""#!/bin/sh
+echo "$*" >> {home}/calls
+[ "$1" != restore ] || cat > /dev/null
+[ "$1" != reach ] || echo OUT_OF_REACH >&2
+"""
     files = {
         "hosts.json": {"all": {"vars": variables, "children": groups}},
         "extravars": extra_variables({}, answered(template, required(template) | answers)),

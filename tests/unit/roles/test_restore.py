@@ -28,7 +28,7 @@ def test_the_platform_stays_locked_where_a_restore_may_go_on(tmp_path: pathlib.P
     away = {"ansible_connection": "ssh"}
     groups = {"ops": {"hosts": {"ops1": {}}}, "minio": {"hosts": {"data1": {}}}, "redis": {"hosts": {"data1": {}}}, "backup": {"hosts": {"backup1": away}}}
     inventory = {"all": {"vars": variables, "children": groups}}
-    write_files(tmp_path, {"hosts.json": inventory, "bin/ssh": SSH, "bin/platform-backup": f"#!/bin/sh\ntouch {tmp_path}/lost\n"})
+    write_files(tmp_path, {"hosts.json": inventory, "bin/ssh": SSH, "bin/platform-backup": f"#!/bin/sh\ncat > /dev/null\ntouch {tmp_path}/lost\n"})
     write_files(tmp_path, {"bin/systemctl": f'#!/bin/sh\necho "$@" >> {tmp_path}/asked\n'})
     code, shown = run_playbook(tmp_path, "playbooks/restore.yml", "-e", "restore_tier=minio restore_to=newest restore_confirm=test")
     run = json.loads((tmp_path / "journal/lock.json").read_text(encoding="utf-8"))["run"]
