@@ -91,8 +91,9 @@ unit-plugins: setup-test
 	@$(call heading,Unit tests of the plugins)
 	@$(env); $(unit_tests) --ignore=tests/unit/roles tests/unit
 
-servers: programs images ## Run gates and settings against real servers and stand-ins on this machine
+servers: programs host-image images ## Run gates and settings against real servers and stand-ins on this machine
 	@$(call heading,Servers)
+	@tools/setup.sh servers
 	@$(env); tools/check-servers
 
 apps: setup-test images ## Run the apps' own tests
