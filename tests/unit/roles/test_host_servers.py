@@ -20,7 +20,7 @@ pytestmark = [pytest.mark.servers, pytest.mark.skipif(not IMAGE, reason="needs D
 
 PREPARE = """
 set -e
-useradd --create-home --gid operator operator
+id operator || useradd --create-home --gid operator operator
 echo 'operator ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/operator
 chmod 0440 /etc/sudoers.d/operator
 cat >/usr/local/sbin/systemctl <<'END'
@@ -34,8 +34,9 @@ daemon-reload | "enable --now platform-integrity.timer" | try-restart*) ;;
 esac
 END
 chmod +x /usr/local/sbin/systemctl
-ln -s /bin/echo /usr/bin/docker
+ln -sf /bin/echo /usr/bin/docker
 mkdir -p /run/sshd
+ssh-keygen -A
 /usr/sbin/sshd
 for name in ana bruno carla spare; do ssh-keygen -q -t ed25519 -N '' -f /root/$name; done
 """
@@ -82,7 +83,7 @@ def host(tmp_path_factory):
         assert code == 0, shown
         yield running
     finally:
-        docker("rm", "--force", made)
+        docker("rm", "--force", "--volumes", made)
 
 
 def test_a_second_run_changes_nothing(host):
