@@ -7,6 +7,7 @@ import re
 import shlex
 
 import click
+import corrente_commands
 import pytest
 import runbook_hosts
 import runbook_text
@@ -17,7 +18,6 @@ from projects import Machine
 from runbook_hosts import source, words_in
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places, playbook_options
-from corrente.main import corrente
 
 PAGES = [REPOSITORY / "docs/runbooks.md", *sorted(REPOSITORY.glob("docs/runbooks/**/*.md"))]
 VALUES = {
@@ -123,10 +123,8 @@ class Page:
         if words[0] == "ansible-playbook":
             self.check_play(*words[1:])
         elif words[0] == "corrente":
-            context = click.Context(corrente)
-            verb, command, rest = corrente.resolve_command(context, words[1:])
-            command.make_context(verb, rest, context)
-            if verb == "playbook":
+            corrente_commands.check(words[1:])
+            if words[1] == "playbook":
                 self.playbook_of(f"playbooks/{words[2]}.yml")
         elif words[0] not in ON_THE_CONTROLLER:
             runbook_hosts.check_command(words, line, self.text)
@@ -204,6 +202,7 @@ def play(name, options=""):
         ("the first host of `worker`", "no group"),
         ("`backup_stopped`", "no such variable"),
         ("`corrente undo web`", "its parser"),
+        ("`corrente db undo web`", "its parser"),
         ("`corrente restore postgresql`", "its parser"),
         ("`corrente playbook lab`", "no playbook"),
         ("`platform-backup prune --force`", "its parser"),

@@ -4,11 +4,9 @@
 import re
 import shlex
 
-import click
+import corrente_commands
 import pytest
 from plays import REPOSITORY
-
-from corrente.main import corrente
 
 PAGE = (REPOSITORY / "docs/guides/commands-compared.md").read_text()
 TABLE = PAGE.partition("## Commands")[2].partition("## Terms")[0]
@@ -22,7 +20,4 @@ def test_corrente_accepts_the_command(cell, tmp_path, monkeypatch):
     lines = re.findall(r"`([^`]+)`", cell)
     assert lines
     for line in lines:
-        command, words = corrente, shlex.split(line)
-        while isinstance(command, click.Group):
-            _name, command, words = command.resolve_command(click.Context(command), words)
-        assert command.make_context(line, words).args == []
+        corrente_commands.check(shlex.split(line))
