@@ -182,10 +182,11 @@ def at_edges(app: Application, arguments: Values, root: str, **flags: t.Any) -> 
 
 
 def in_proxies(app: Application, slots: t.Iterable[str], argument: str) -> list[Call]:
-    """A slot that does not run has nothing to drain, so the command may fail."""
+    """A slot that does not run has nothing to drain. The operator sees all output, so Docker must not be asked to enter it."""
     found = []
     for slot in slots if app.drains_itself else ():
         proxy = f"{project_of(app.entry['name'], slot)}-proxy-1"
-        words = ["docker", "exec", proxy, "/.platform/busybox", "sh", "/etc/platform/drain.sh", argument]
-        found.append(Call(command=f"{shlex.join(words)} >/dev/null", optional=True))
+        running = shlex.join(["docker", "ps", "--quiet", f"--filter=name=^{proxy}$"])
+        drain = shlex.join(["docker", "exec", proxy, "/.platform/busybox", "sh", "/etc/platform/drain.sh", argument])
+        found.append(Call(command=f'test -z "$({running})" || {drain} >/dev/null', optional=True))
     return found

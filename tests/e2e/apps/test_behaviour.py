@@ -400,6 +400,8 @@ def browse_during(site, chromium, log, *words):
 
     def load(page):
         page.goto(f"https://{SPA}/orders/7")
+        # Chromium also fails requests, with ERR_NETWORK_CHANGED, if another test adds hosts to this machine.
+        assert failed == []
         versions.append(page.evaluate("window.version"))
         return page
 
@@ -420,7 +422,7 @@ def browse_during(site, chromium, log, *words):
     finally:
         if process.poll() is None:
             support.kill(process)
-    assert process.returncode == 0, path.read_text()[-3000:]
+    assert process.returncode == 0 and "No such container" not in path.read_text(), path.read_text()[-3000:]
     # No member runs this tab's release any more.
     for part in range(8):
         use(first, part)

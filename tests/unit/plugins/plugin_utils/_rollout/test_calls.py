@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import subprocess
 
 import pytest
 
@@ -64,7 +65,21 @@ def test_each_edge_drains_and_undrains_the_slots(keys, old_slot, servers, instea
 def test_a_member_without_routes_drains_its_own_proxy():
     app = dataclasses.replace(WEB, edges=[], old_slot="b", drains_itself=True)
     (call,) = calls.application(Step("call", "web", hook="drain"), app, VARIABLES)
-    assert call.command.startswith("docker exec web-b-proxy-1 ") and "drain.sh 30" in call.command and call.optional
+    assert "docker exec web-b-proxy-1 " in call.command and "drain.sh 30" in call.command and call.optional
+
+
+def test_a_slot_that_does_not_run_is_passed_over_without_an_error():
+    docker = """docker() {
+      case "$*" in
+        "ps "*=^web-b-proxy-1$) echo 0123abcd ;;
+        "ps "*) ;;
+        "exec web-b-proxy-1 "*) echo "$2 $6" >&2 ;;
+        *) echo "No such container" >&2 ;;
+      esac
+    }"""
+    made = calls.application(Step("call", "web", hook="undrain"), dataclasses.replace(WEB, edges=[], drains_itself=True), VARIABLES)
+    shown = [subprocess.run(["sh", "-c", f"{docker}\n{call.command}"], capture_output=True, text=True, check=True).stderr for call in made]
+    assert shown == ["", "web-b-proxy-1 undo\n"]
 
 
 def test_a_canary_beside_the_old_release_is_drained_only_after_a_failure():
