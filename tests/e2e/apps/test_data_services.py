@@ -101,7 +101,7 @@ def test_its_data_comes_back_in_a_restore():
     wanted = {store: listed(store) for store in restored}
     moment = stores.back_up()
     for store in restored:
-        assert visitors.ask(f"/notes/{store}", method="DELETE")[0] == 200
+        assert visitors.ask(f"/notes/{store}", method="DELETE") == (200, "[]"), store
         assert listed(store) == set()
     before = rollouts.running()
     stores.restore("own-restore", moment, "mongodb", "minio", "neo4j")

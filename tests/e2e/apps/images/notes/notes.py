@@ -14,6 +14,7 @@ import minio
 import neo4j
 import pymongo
 import redis
+from minio.deleteobjects import DeleteObject
 
 BUCKET = "notes"
 documents = pymongo.MongoClient(os.environ["MONGODB_URL"])[os.environ["MONGODB_DATABASE"]]["notes"]
@@ -37,7 +38,7 @@ CLEAR = {
     "mongodb": lambda: documents.delete_many({}),
     "redis": lambda: keys.delete("notes"),
     "neo4j": lambda: graph.execute_query("MATCH (n:Note) DETACH DELETE n"),
-    "s3": lambda: [objects.remove_object(BUCKET, name) for name in LIST["s3"]()],
+    "s3": lambda: list(objects.remove_objects(BUCKET, map(DeleteObject, LIST["s3"]()))),
 }
 
 
