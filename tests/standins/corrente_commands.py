@@ -11,4 +11,4 @@ def check(words: list[str]) -> None:
     command = corrente
     while isinstance(command, click.Group):
         _name, command, words = command.resolve_command(click.Context(command), words)
-    command.make_context(command.name, words)
+    assert command.make_context(command.name, words).args == []
