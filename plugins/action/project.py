@@ -98,12 +98,15 @@ class ActionModule(ActionBase):
         result.update(inventory=inventory, password_file=password_file(answers) if answers.secret_store == "vault" else "")
         result["notes"] = notes.notes_of(answers, is_new, bool(hosts)) + result["notes"]
         if args["lock_images"] and is_new and not self._task.check_mode:
+            needed = [choice for entry in catalog.values() for choice in entry["images"]]
             try:
-                self._lock(answers, inventory, entries, [choice for entry in catalog.values() for choice in entry["images"]])
+                self._lock(answers, inventory, entries, needed)
             except (ImageError, OSError) as error:
                 again = f"cd {shlex.quote(self._root)} && ansible-playbook playbooks/images.yml -i {inventory}"
                 failure = ["The project is written, but its images are not locked.", str(error), f"Fix that, then run: {again}"]
                 result.update(failed=True, msg=[*result["notes"], *failure])
+            else:
+                result["notes"] += self._lock_optional(answers, inventory, entries, needed)
         result["locked"] = os.path.exists(os.path.join(self._root, inventory, images.LOCK_FILE))
         return result
 
@@ -178,3 +181,15 @@ class ActionModule(ActionBase):
         builds = files.builds_of(answers)
         sources = images.wanted(choices, {**files.sources_of(answers), **images.sources_of(builds)}, destination)
         images_fetch.lock(os.path.join(self._root, inventory), self._root, sources, destination, Access(), builds=builds)
+
+    def _lock_optional(self, answers: Answers, inventory: str, entries: list[dict[str, str | int]], needed: list[str]) -> list[str]:
+        """Returns a note if they cannot be had. A project without Docker Hub works without them."""
+        optional = files.optional_images(answers)
+        if not optional:
+            return []
+        try:
+            self._lock(answers, inventory, entries, [*needed, *optional])
+        except ImageError as error:
+            again = f"ansible-playbook playbooks/images.yml -i {inventory} -e images_update={','.join(optional)}"
+            return [f"The optional images {', '.join(optional)} are not locked. {error}", f"To add them later, run: {again}"]
+        return []

@@ -68,6 +68,17 @@ def switches_of(answers: Answers) -> list[str]:
     return [source.descriptor["enabled"]["variable"] for source in own_sources() if source.name in answers.services and "enabled" in source.descriptor]
 
 
+def optional_images(answers: Answers) -> list[str]:
+    """Those that turn a tier on. On several hosts the project sets platform_observability, whose tiers wait for them."""
+    if answers.profile == "one_host":
+        return []
+    found = []
+    for source in own_sources():
+        if source.descriptor.get("enabled", {}).get("with_images"):
+            found += source.descriptor["images"]
+    return found
+
+
 def wrapper(playbook: str) -> bytes:
     name = playbook.removesuffix(".yml")
     return f"---\n- name: Run the platform's playbook {name}\n  import_playbook: novacorrente.platform.{name}\n".encode()

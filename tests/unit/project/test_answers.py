@@ -262,6 +262,11 @@ def test_a_host_of_one_gib_gets_backups_only_if_something_calls_for_them(mib, mo
     assert ("backup" in files.layout_of(read).groups) == expected
 
 
+@pytest.mark.parametrize(("hosts", "expected"), [("192.0.2.5", []), ("192.0.2.5,192.0.2.6", ["logsearch", "tracereceiver", "tracestore"])])
+def test_several_hosts_get_the_servers_for_logs_and_traces(hosts, expected):
+    assert sorted(files.optional_images(answers.read({**GIVEN, "hosts": hosts}))) == expected
+
+
 @pytest.mark.parametrize(("mib", "expected"), [(970, False), (1950, True)])
 def test_one_host_gets_small_monitoring_from_two_gib(mib, expected):
     wanted = machines.gets_monitoring([types.SimpleNamespace(memory_mib=mib)])

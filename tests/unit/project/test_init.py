@@ -59,7 +59,7 @@ def test_an_installed_collection_writes_a_project_for_one_host(machine: Machine,
     assert code == 0 and "ansible-playbook site.yml -i inventories/prod" in shown, shown
     assert sorted(locked(machine)) == ["haproxy", "keepalived", "nginx"]
     assert f"{machine.collections}/ansible_collections/novacorrente/platform/images/keepalived" in (machine.home / "docker.log").read_text()
-    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "BACKUP_NO_ESCROW"}
+    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
     machine.succeed("ansible-playbook", "site.yml", "-i", "inventories/prod", "--syntax-check")
     # The CA and its certificates are on the controller now, and are no hosts.
     local = (
@@ -89,6 +89,17 @@ def test_each_profile_validates(machine: Machine, count: int, more: dict[str, st
     # With two hosts, and in production, the backup host has no database.
     same_host = {"BACKUP_SAME_HOST"} if count in (1, 3, 4) else set()
     assert found(machine.succeed(*VALIDATE)) == {*warnings, *same_host, "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
+
+
+def test_several_hosts_get_a_project_without_the_optional_images(machine: Machine, tags: dict[str, str]) -> None:
+    text = tags.pop("openzipkin/zipkin:3.6.1")
+    code, shown = machine.init(**{**ONE, "hosts": "192.0.2.1,192.0.2.2"})
+    assert code == 0 and "The image tracestore" in shown, shown
+    assert sorted(locked(machine)) == ["haproxy", "keepalived", "nginx"]
+    tags["openzipkin/zipkin:3.6.1"] = text
+    (advised,) = re.findall(r"To add them later, run: ([\w ./=,-]+)", shown)
+    machine.succeed(*advised.split())
+    assert {"logsearch", "tracestore", "tracereceiver"} < set(locked(machine))
 
 
 @pytest.mark.parametrize("url", ["", "https://s3.example.org/copies"])
@@ -122,7 +133,7 @@ def test_a_repository_keeps_its_files_and_learns_what_they_lack(machine: Machine
     advised = re.findall(r"  (\w+ = [^\"']+)", shown)
     assert "remote_user = deploy" in advised, shown
     write_files(machine.project, {"ansible.cfg": own["ansible.cfg"] + "\n".join(advised)})
-    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "BACKUP_NO_ESCROW"}
+    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
 
 
 def test_validation_of_an_unlocked_project_names_the_playbook_that_helps(machine: Machine) -> None:
@@ -175,7 +186,7 @@ def test_secrets_from_sops_and_from_a_lookup(machine: Machine) -> None:
     machine.environment["SOPS_AGE_KEY"] = key
     code, shown = machine.init(**ONE, secret_store="sops", age_recipient=re.findall("age1\\w+", key)[0])
     assert code == 0 and not list(machine.home.rglob("vault.yml")), shown
-    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS"}
+    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "ALERTS_NO_CHANNEL"}
     code, shown = machine.run(*VALIDATE, ANSIBLE_VARS_ENABLED="host_group_vars")
     assert code != 0 and "is still encrypted with SOPS" in shown, shown
     write_files(machine.project, {"inventories/prod/host_vars/node1.yml": {"edge_vrrp_password": "{{ lookup('env', 'VRRP') }}"}})
