@@ -13,7 +13,7 @@ APPS = {
         "port": 80,
         "max_body_mib": 1,
         "sticky": True,
-        "tcp_ports": {42222: 22},
+        "tcp_ports": {22222: 22},
         "routes": [{"path": "/a.b", "strip": True}, "/shop", {"path": "/old", "redirect": "/shop/new"}, {"host": "*.org.test"}],
     },
     "rpc": {"port": 80, "protocol": "grpc", "routes": ["/a.B/"]},
