@@ -113,7 +113,7 @@ def check_survey(survey: Object) -> None:
     for each in survey["spec"]:
         only(each, QUESTION | {"question_description", "default", "min", "max", "choices"})
         demand(set(each) >= QUESTION and isinstance(each["required"], bool) and each["type"] in DEFAULTS, f"Incomplete question: {each}")
-        demand("default" not in each or isinstance(each["default"], DEFAULTS[each["type"]]), f"The default has the wrong type: {each}")
+        demand(each.get("default", "") == "" or isinstance(each["default"], DEFAULTS[each["type"]]), f"The default has the wrong type: {each}")
         demand(each["type"] != "multiplechoice" or each["default"] in each["choices"], f"The default is no choice: {each}")
 
 
