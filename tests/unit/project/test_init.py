@@ -186,7 +186,7 @@ def test_secrets_from_sops_and_from_a_lookup(machine: Machine) -> None:
     machine.environment["SOPS_AGE_KEY"] = key
     code, shown = machine.init(**ONE, secret_store="sops", age_recipient=re.findall("age1\\w+", key)[0])
     assert code == 0 and not list(machine.home.rglob("vault.yml")), shown
-    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "ALERTS_NO_CHANNEL"}
+    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
     code, shown = machine.run(*VALIDATE, ANSIBLE_VARS_ENABLED="host_group_vars")
     assert code != 0 and "is still encrypted with SOPS" in shown, shown
     write_files(machine.project, {"inventories/prod/host_vars/node1.yml": {"edge_vrrp_password": "{{ lookup('env', 'VRRP') }}"}})
