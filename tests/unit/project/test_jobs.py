@@ -18,6 +18,7 @@ IMAGE = "127.0.0.1:1/image@sha256:" + "a" * 64
 ANSWERS = {"plan_tier": {"tier": "redis"}, "restore_beside": {"restore_tier": "redis"}}
 # They ask no host before they refuse, or have none in this project.
 WITHOUT_HOST = {
+    "alert_test": "No alert channel is set",
     "ca_rotation": "makes the first CA",
     "contract": "about the example API",
     "mongodb_finalize": "verified by a restore",
@@ -47,7 +48,6 @@ def awx(tmp_path_factory: pytest.TempPathFactory) -> Awx:
     images = dict.fromkeys(("nginx", "haproxy", "keepalived", "mongodb", "redis", "neo4j"), IMAGE)
     # The CA's hosts would end every job in its first play.
     write_files(shared, {"main.yml": {**yaml.safe_load((shared / "main.yml").read_text()), "platform_state_hosts": [], "platform_images": images}})
-    write_files(shared, {"alerts.yml": {"prometheus_channels": [{"name": "team", "chat": "https://127.0.0.1/chat"}]}})
     machine.succeed("ansible-playbook", "playbooks/secrets.yml", "-i", "inventories/prod", "-e", "secrets_singly=true")
     return Awx(machine, "prod", password, "deploy")
 
