@@ -189,7 +189,7 @@ class ActionModule(ActionBase):
             return []
         try:
             self._lock(answers, inventory, entries, [*needed, *optional])
-        except ImageError as error:
+        except (ImageError, OSError) as error:
             again = f"ansible-playbook playbooks/images.yml -i {inventory} -e images_update={','.join(optional)}"
             return [f"The optional images {', '.join(optional)} are not locked. {error}", f"To add them later, run: {again}"]
         return []
