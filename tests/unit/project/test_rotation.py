@@ -176,6 +176,6 @@ def test_one_command_walks_the_steps_and_resumes(tmp_path: pathlib.Path, store: 
     assert (accept["platform_logins"], refuse[rotation.SECOND], remove["platform_other_logins"]) == ("a", {}, "removed")
     assert after == {**refuse, rotation.SECOND: ""}
     stored = (inventory / file).read_text()
-    # With the hyphen, since base64 can hold the three letters by chance.
-    assert not re.search(f"Zq7-|{new}|_secret_rotation", stored) and not re.search(f"Zq7-|{new}", first + second)
+    # With the hyphen, since the file's base64 can hold the three letters by chance.
+    assert not re.search(f"Zq7-|{new}|_secret_rotation", stored) and not re.search(f"Zq7|{new}", first + second)
     assert stored.startswith("$ANSIBLE_VAULT") == (store == "whole")

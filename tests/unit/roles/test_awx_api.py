@@ -75,7 +75,7 @@ def run(home: pathlib.Path, awx: Awx, settings: dict[str, t.Any], *words: str) -
 
 def changes(result: tuple[int, str]) -> int:
     code, shown = result
-    assert code == 0, re.findall(r'(?m)^ *"msg": .*', shown) or shown[-6000:]
+    assert code == 0, re.findall(r'(?m)^ *"msg": .*', shown) + [shown[-6000:]]
     return int(re.findall(r"changed=(\d+)", shown)[-1])
 
 
