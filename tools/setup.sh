@@ -86,9 +86,10 @@ $(tail -n 15 "$log")"
 
 # --- Python ----------------------------------------------------------------------------------------------------------
 
+# The distribution's build comes first: it is optimized, and one from pyenv by default is not.
 find_python() {
   local name
-  for name in python3 python3.13 python3.12 python3.11 python3.14; do
+  for name in /usr/bin/python3 python3 python3.13 python3.12 python3.11 python3.14; do
     if command -v "$name" >/dev/null && "$name" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
       echo "$name"
       return
