@@ -159,6 +159,8 @@ releases:
           header work.
         - logstore - lines were lost while the store's disk was full, and waiting
           lines were sent slowly.
+        - pipeline - an idle worker could ignore SIGTERM and take further jobs until
+          it was killed.
         - pipeline - notes, footers and repeated headers are no longer loaded as rows,
           and late values are no longer rounded. Without ``locale``, a column of numbers
           with a few words loads as text with a warning.
@@ -274,6 +276,7 @@ releases:
           database. It is now refused.
     fragments:
       - 0.3.0.yml
+      - 47-worker-sigterm.yml
     modules:
       - description: Send a plain text e\-mail through a verified server.
         name: alert_mail

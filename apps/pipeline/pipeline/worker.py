@@ -63,6 +63,19 @@ class PipelineWorker(Worker):
             events.tell_alive(self.connection, "worker")
             health.touch(self.health_file)
 
+    def handle_warm_shutdown_request(self) -> None:
+        """Remember the SIGTERM. RQ stops an idle worker only by an exception, which is lost if it is raised in a finalizer."""
+        self._stop_requested = True
+        super().handle_warm_shutdown_request()  # type: ignore[no-untyped-call]
+
+    def dequeue_job_and_maintain_ttl(self, timeout: int | None, max_idle_time: int | None = None) -> tuple[Job, Queue] | None:
+        """Look for a remembered SIGTERM after each wait for a job. The result None ends the worker."""
+        while not self._stop_requested:
+            result = super().dequeue_job_and_maintain_ttl(timeout, max_idle_time=timeout)
+            if result is not None or timeout is None:
+                return result
+        return None
+
     def set_shutdown_requested_date(self) -> None:
         """Called by SIGTERM while a job runs."""
         with _best_effort():
@@ -122,7 +135,7 @@ def work(settings: Settings, *, burst: bool = False) -> int:
     # Before the first heartbeat, which makes the worker healthy: a release with a wrong key or address must not pass its gate, nor take jobs only to fail them.
     # Never after it: an outage of MinIO is no fault of the release, and no restart of a worker ends it. Redis is proven by each heartbeat.
     wait_for_store(Store(settings.store))
-    # RQ's signal handler ends a wait by an exception. Raised while a connection to the store is thrown away, it would be lost, and with it the SIGTERM.
+    # Run the finalizers of the store's connections now: a SIGTERM that arrives during one takes effect only after the next wait for a job.
     gc.collect()
     worker = PipelineWorker(
         [jobs.queue(connection, settings)],

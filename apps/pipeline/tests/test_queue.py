@@ -99,9 +99,11 @@ def alert_environment(queue_environment: dict[str, str], tmp_path: pathlib.Path)
 
 
 @contextlib.contextmanager
-def worker(environment: dict[str, str], python: dict[str, str], tmp_path: pathlib.Path, *words: str) -> t.Iterator[subprocess.Popen[bytes]]:
+def worker(
+    environment: dict[str, str], python: dict[str, str], tmp_path: pathlib.Path, *words: str, program: tuple[str, str] = ("-m", "pipeline")
+) -> t.Iterator[subprocess.Popen[bytes]]:
     log = (tmp_path / "worker.log").open("ab")
-    process = subprocess.Popen([sys.executable, "-m", "pipeline", "worker", *words], env={**python, **environment}, stdout=log, stderr=log)
+    process = subprocess.Popen([sys.executable, *program, "worker", *words], env={**python, **environment}, stdout=log, stderr=log)
     try:
         yield process
     finally:
@@ -295,6 +297,36 @@ def test_sigterm_lets_the_job_finish(queue_environment: dict[str, str], python_e
         assert process.wait(15) == 0
     assert state(connection, "current")["status"] == "succeeded"
     assert state(connection, "next")["status"] == "queued"
+
+
+# Sends the worker a SIGTERM at the end of one of its methods, and drops the handler's exception as redis-py's finalizers do.
+LOSES_SIGTERM = """
+import contextlib, runpy, signal, sys
+from pipeline import worker
+
+name = sys.argv.pop()
+method = getattr(worker.PipelineWorker, name)
+
+def then_sigterm(*arguments):
+    method(*arguments)
+    setattr(worker.PipelineWorker, name, method)
+    with contextlib.suppress(Exception):
+        signal.raise_signal(signal.SIGTERM)
+
+setattr(worker.PipelineWorker, name, then_sigterm)
+worker.WORKER_TTL = 16  # waits for a job for one second at a time
+runpy.run_module("pipeline", run_name="__main__")
+"""
+
+
+@pytest.mark.parametrize("method", ["execute_job", "procline"], ids=["after a job", "before a wait"])
+def test_a_sigterm_whose_exception_is_lost_still_stops_the_worker(queue_environment, python_environment, orders, tmp_path, method):
+    settings = Settings.load(queue_environment)
+    if method == "execute_job":
+        jobs.enqueue(connect(settings.redis), settings, run_id="last", trigger="test")
+    with worker(queue_environment, python_environment, tmp_path, method, program=("-c", LOSES_SIGTERM)) as process:
+        assert process.wait(START) == 0
+    assert "warm shut down requested" in logged(tmp_path)
 
 
 def children(process: t.Any) -> list[int]:
