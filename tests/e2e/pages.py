@@ -18,12 +18,14 @@ def section(page: str, title: str = "") -> str:
 
 
 def commands(text: str, **values: str) -> list[str]:
-    found = [(block or inline).replace("inventories/prod", str(support.INVENTORY)) for block, inline in COMMAND.findall(text)]
+    found = [block or inline for block, inline in COMMAND.findall(text)]
     assert found, f"no command in: {text}"
     return [re.sub(r"<(\w+)>", lambda match: values[match[1]], command) for command in found]
 
 
 def run(command: str) -> support.Run:
+    """The lab's inventory takes the place of `inventories/prod`, whose hosts no test may contact."""
+    command = command.replace("inventories/prod", str(support.INVENTORY))
     options = {"cwd": support.REPO, "env": support.environment(), "stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
     done = subprocess.run(["bash", "-c", command], **options, text=True, timeout=2400, check=False)
     support.OUTPUT.mkdir(exist_ok=True)
