@@ -190,12 +190,13 @@ class Web:
 
         edge = EdgeContext.asking_for(config["tls_name"], config["ca_file"]) if config.get("tls_name") else context
 
-        def session(connections: int, trust: ssl.SSLContext = edge) -> aiohttp.ClientSession:
-            connector = aiohttp.TCPConnector(limit=connections, ssl=trust, resolver=Resolver(config["address"]))
+        def session(connections: int, trust: ssl.SSLContext = edge, keep_alive: bool = True) -> aiohttp.ClientSession:
+            connector = aiohttp.TCPConnector(limit=connections, ssl=trust, resolver=Resolver(config["address"]), force_close=not keep_alive)
             return aiohttp.ClientSession(connector=connector, timeout=limit, cookie_jar=aiohttp.DummyCookieJar(), trace_configs=[trace])
 
         # The edge allows a client 100 to the API. Those to S3 go another way: where it hangs, the API is not to wait for them.
         self.session, self.store = session(90), session(0, context)
+        self.store_without_pool = session(0, context, keep_alive=False)
         tokens = config.get("maintenance_tokens")
         self.applications = {kind: http(session(CONNECTIONS), config["url"], rows, tokens) for kind, rows in config.get("http", {}).items()}
         self.headers: dict[str, str] = {}
@@ -222,14 +223,25 @@ class Web:
             for n, (put, get) in enumerate(pairs)
         ]
 
-    async def ask(self, method: str, url: str | yarl.URL, data: bytes | None = None, **options: t.Any) -> bytes:
-        """The answer's body; a signed URL is one of S3. Raises Refused."""
-        session = self.store if isinstance(url, yarl.URL) else self.session
-        async with session.request(method, url, data=data, **options) as answer:
+    async def ask(self, method: str, url: str | yarl.URL, data: bytes | None = None, session: aiohttp.ClientSession | None = None, **options: t.Any) -> bytes:
+        """The answer's body. Raises Refused."""
+        async with (session or self.session).request(method, url, data=data, **options) as answer:
             body = await answer.read()
             if answer.status >= 400:
                 raise Refused(f"HTTP {answer.status}")
             return body
+
+    async def ask_store(self, method: str, url: yarl.URL, data: bytes | None = None) -> bytes:
+        """As `ask`, but a request whose connection is lost is retried on a new one, as S3 clients do.
+
+        After a reload, the edge's old HAProxy closes all its connections at once. So aiohttp's only retry may get another of them from the pool.
+        """
+        try:
+            return await self.ask(method, url, data, self.store)
+        except aiohttp.ClientConnectorError:
+            raise
+        except aiohttp.ClientConnectionError:
+            return await self.ask(method, url, data, self.store_without_pool)
 
     def authorized(self) -> dict[str, str]:
         if not self.headers:
@@ -261,8 +273,8 @@ class Web:
     async def s3(self, number: int) -> None:
         put, get = self.objects[number % OBJECTS]
         text = str(number).encode()
-        await self.ask("PUT", put, text)
-        if not await self.ask("GET", get):
+        await self.ask_store("PUT", put, text)
+        if not await self.ask_store("GET", get):
             raise Refused("empty object")
 
     async def websocket(self, _number: int) -> None:

@@ -538,7 +538,7 @@ def visit(asked: t.Callable[[str, str], t.Any], tmp_path: pathlib.Path, monkeypa
         monkeypatch.setattr(visitor, "ask", ask)
         with contextlib.suppress(asyncio.TimeoutError):
             await asyncio.wait_for(visitor.log_in(), 0.5)
-        await asyncio.gather(visitor.session.close(), visitor.store.close())
+        await asyncio.gather(visitor.session.close(), visitor.store.close(), visitor.store_without_pool.close())
         return {name: url.partition("?")[0] for name, url in visitor.reads.items()}
 
     return asyncio.run(run()), failures
