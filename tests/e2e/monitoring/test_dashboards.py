@@ -30,7 +30,7 @@ def test_every_panel_has_data_or_says_why_not():
 
 def test_the_overview_page_in_a_browser():
     # The first converge has no probe, and so no report.
-    restart = ("-e", "tier=scheduler", "-e", "platform_restart=scheduler")
+    restart = ("-i", str(observed.SETTINGS), "-e", "tier=scheduler", "-e", "platform_restart=scheduler")
     support.succeed("monitoring-restart", *restart, playbook="playbooks/tier.yml")
     support.wait_for("the report", lambda: "/user/rollouts/" in observed.read(observed.url("/consoles/index.html")), 60, 3)
     support.ssh(observed.ops(), "systemctl start platform-watch-uptime.service")
