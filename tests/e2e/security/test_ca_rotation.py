@@ -10,6 +10,7 @@ import time
 
 import load
 import pytest
+import rollouts
 import support
 import yaml
 from cryptography import x509
@@ -50,7 +51,7 @@ def test_all_certificates_are_renewed_and_no_request_fails():
     for file in PKI.glob("hosts/*/*.pem"):
         file.unlink()
     with load.Load(load.token(), pause=0.3) as traffic:
-        run = support.playbook("certificates", playbook="playbooks/certificates.yml")
+        run = support.playbook("certificates", playbook="playbooks/certificates.yml", timeout=rollouts.ALL_TIERS)
         assert run.code == 0, run.text[-3000:]
     new = issued()
     print(f"{len(new)} certificates; {traffic.written} insights written, {traffic.reads} reads, the slowest request took {traffic.slowest:.1f} s")
@@ -68,10 +69,10 @@ def test_the_ca_is_replaced_in_three_phases_and_no_request_fails():
     (old,) = trusted()
     with load.Load(load.token(), pause=0.3) as traffic:
         killed = support.start_playbook("ca-rotation-killed", playbook=PLAYBOOK)
-        support.wait_for("phase 2", lambda: len(trusted()) == 2 and trusted()[1] == old, 1800)
+        support.wait_for("phase 2", lambda: len(trusted()) == 2 and trusted()[1] == old, rollouts.ALL_TIERS)
         time.sleep(45)
         support.kill(killed)
-        run = support.playbook("ca-rotation", playbook=PLAYBOOK, timeout=3600)
+        run = support.playbook("ca-rotation", playbook=PLAYBOOK, timeout=2 * rollouts.ALL_TIERS)
         assert run.code == 0, run.text[-3000:]
     assert traffic.failures == [], traffic.failures[:5]
     (new,) = trusted()

@@ -19,6 +19,7 @@ import typing as t
 import urllib.parse
 
 import pytest
+import rollouts
 import support
 
 # Another one in each run, as the last may have left its own.
@@ -100,7 +101,7 @@ def converged_under_watch(request: pytest.FixtureRequest, tmp_path_factory: pyte
             watchers[where] = subprocess.Popen(command, cwd=support.REPO, stdin=subprocess.DEVNULL, stdout=stream, start_new_session=True)
             stack.callback(support.kill, watchers[where])
         # --diff would print what changed, secrets too if it could.
-        run = support.playbook("verbose", "-vvv", "--diff", "-e", json.dumps(changes), timeout=1800, ANSIBLE_DISPLAY_ARGS_TO_STDOUT="1")
+        run = support.playbook("verbose", "-vvv", "--diff", "-e", json.dumps(changes), timeout=rollouts.ALL_TIERS, ANSIBLE_DISPLAY_ARGS_TO_STDOUT="1")
         assert run.code == 0, run.text[-3000:]
         assert [where for where, watcher in watchers.items() if watcher.poll() is not None] == [], "they were not watched to the end"
     after = support.releases()
