@@ -16,10 +16,10 @@ export ANSIBLE_FORCE_COLOR ?= $(if $(CI),0,)
 heading = printf '\n==== %4d s  %s\n' "$$(( $$(date +%s) - $$MAKE_STARTED ))" "$(1)"
 env = . .cache/env
 inventory = inventories/lab
-unit_tests = pytest -q -m "not servers" -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true
+unit_tests = pytest -q -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true
 areas = $(filter-out vm,$(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py)))))
 
-.PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-kubernetes host-image lint unit unit-roles unit-plugins apps servers molecule e2e machines test test-vm test-all bench bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
+.PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-kubernetes host-image lint unit unit-roles unit-plugins unit-long apps servers molecule molecule-quick e2e machines test test-vm test-all bench bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -81,15 +81,19 @@ lint: setup-test ## Check the sources: ansible-lint, ruff, mypy, documentation, 
 	@$(env); ansible-lint --offline --profile production
 	@$(env); tools/check-galaxy --quick
 
-unit: unit-roles unit-plugins ## Run the collection's unit tests
+unit: unit-roles unit-plugins ## Run the collection's quick unit tests
 
 unit-roles: setup-test
 	@$(call heading,Unit tests of the roles)
-	@$(env); $(unit_tests) tests/unit/roles
+	@$(env); $(unit_tests) -m "not servers and not long" tests/unit/roles
 
 unit-plugins: setup-test
 	@$(call heading,Unit tests of the plugins)
-	@$(env); $(unit_tests) --ignore=tests/unit/roles tests/unit
+	@$(env); $(unit_tests) -m "not servers and not long" --ignore=tests/unit/roles tests/unit
+
+unit-long: setup-test ## Run the slow unit tests, most of which run whole playbooks
+	@$(call heading,Slow unit tests)
+	@$(env); $(unit_tests) -m "long and not servers" tests/unit
 
 servers: programs host-image images ## Run gates and settings against real servers and stand-ins on this machine
 	@$(call heading,Servers)
@@ -103,6 +107,10 @@ apps: setup-test images ## Run the apps' own tests
 molecule: setup-test lab images ## Run the Molecule scenario of the whole platform: check, converge, verify
 	@$(call heading,Molecule)
 	@$(env); tools/check-molecule default
+
+molecule-quick: setup-test lab images
+	@$(call heading,Molecule)
+	@$(env); tools/check-molecule --quick
 
 e2e: setup-test pipeline ## Run the end-to-end tests on the converged lab (make demo)
 	@$(call heading,End to end)
@@ -125,12 +133,14 @@ machines:
 test: export LAB_STORES = no
 test: setup-test ## A representative set: lint, unit, apps, Molecule, end to end
 	@$(MAKE) --no-print-directory -j2 TOGETHER=yes machines lint unit
-	@$(MAKE) --no-print-directory molecule e2e
+	@$(MAKE) --no-print-directory molecule-quick e2e
 
 # Hours: each part that has passed is left out when the same sources are tested again.
-test-all: programs ## test, servers, every role's own Molecule scenario, the long end-to-end tests, other versions of Python and ansible-core, sanity, bench
+test-all: programs ## test, the slow unit tests, servers, every role's own Molecule scenario, the long end-to-end tests, other versions of Python and ansible-core, sanity, bench
 	@tools/once test $(MAKE) --no-print-directory test
+	@tools/once unit-long $(MAKE) --no-print-directory unit-long
 	@tools/once bench $(MAKE) --no-print-directory EXAMPLE=apps demo bench
+	@tools/once platform $(MAKE) --no-print-directory EXAMPLE=roles molecule
 	@$(MAKE) --no-print-directory EXAMPLE=roles demo
 	@tools/once roles $(MAKE) --no-print-directory e2e
 	@for file in $$(grep -l 'mark\.long' $(areas:%=tests/e2e/%/test_*.py)); do tools/once "$$(basename $$file .py)" pytest -v -rP --durations=12 -m long $$file; done

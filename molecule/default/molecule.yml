@@ -16,4 +16,5 @@ verifier:
 scenario:
   test_sequence: [create, check, converge, verify]
   create_sequence: [create]
+  converge_sequence: [create, converge]
   destroy_sequence: [destroy]

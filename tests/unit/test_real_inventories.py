@@ -209,6 +209,7 @@ def test_a_refusal_says_how_to_fix_it_and_shows_no_part_of_a_secret(refused):
     assert re.findall("Zq7|uW2K|Xse5|Hn3|Tc8R|Pw4n|Gt6J|Ru8F|Ej5U|Sg3D|Hx7W|change-me", refused) == []
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("playbook", "hosts"), [("validate", "all:\n  hosts:\n    a: {b: c\n"), ("site", ""), ("status", None), ("backup", None), ("registry", None)]
 )

@@ -43,6 +43,7 @@ def memory(mib, **more):
     return {"node1": {"platform_host_memory_mib": mib, **more}}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("row", table("hosts"), ids=lambda row: row[0])
 def test_the_table_of_hosts_is_what_validation_counts(tmp_path, row):
     services = [] if row[0] == "none" else row[0].split(", ")

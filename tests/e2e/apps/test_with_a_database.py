@@ -7,6 +7,7 @@ import json
 
 import app_images
 import deployment
+import pytest
 import visitors
 
 NAME = "visits"
@@ -23,6 +24,7 @@ def state():
     return json.loads(body)
 
 
+@pytest.mark.long
 def test_an_application_is_deployed_and_upgraded_and_keeps_its_data():
     app_images.push(f"{NAME}:1", f"{NAME}:2")
     try:

@@ -119,6 +119,7 @@ def test_a_restore_gets_the_point_in_time_of_its_survey(tmp_path):
     assert (tmp_path / "calls").read_text() == "restore mongodb --into-place --to 2026-12-17T14:30:00Z\n"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("moment", "says"), [("14:30", "it has to be a time"), ("2020-01-01T00:00:00Z", "OUT_OF_REACH")])
 def test_a_rebuild_checks_the_point_in_time_before_it_takes_the_lock(tmp_path, moment, says):
     code, shown = launch(tmp_path, "rebuild", {"restore_to": moment})

@@ -95,6 +95,7 @@ def test_members_that_are_new_are_settled_before_another_one_goes() -> None:
     assert evaluate("neo4j", task["vars"]["__neo4j_new"], **facts) == ["started", "emptied", "begun"]
 
 
+@pytest.mark.long
 def test_a_dump_is_fetched_by_whoever_logs_in(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Here that is who runs the test; the inventory does not name him, and he has another name on the controller."""
     monkeypatch.setenv("USER", "known-to-the-controller-only")

@@ -345,6 +345,7 @@ WARNINGS = {
 }
 
 
+@pytest.mark.long
 @pytest.mark.skipif(shutil.which("promtool") is None, reason="needs promtool (Debian: prometheus)")
 def test_prometheus_warns_of_trouble(tmp_path: pathlib.Path) -> None:
     for name in (RULES, PLATFORM_RULES, "etc/prometheus/platform/rules/tiers.yml"):
@@ -405,6 +406,7 @@ def test_an_operator_who_is_logged_in_can_be_removed_unless_he_is_ansible() -> N
     assert kept == [True, False, True]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("others", [[], ["edge2", "app1"]], ids=["the last one", "one is listed first"])
 def test_a_host_of_the_edge_is_added_or_removed_without_a_restart_of_the_others(others: list[str]) -> None:
     """All that differs is a live file. Without a peer in the release, keepalived would give the address up where a reload brings the first one."""
