@@ -11,17 +11,18 @@ import support
 
 # Runs on the outsider: tries ports of addresses, at most 400 at a time, and prints those that accept a connection.
 SCANNER = """
-import asyncio, json, sys
+import asyncio, errno, json, socket, sys
 wanted = json.load(sys.stdin)
 limit = asyncio.Semaphore(400)
 async def probe(address, port):
     async with limit:
-        try:
-            _reader, writer = await asyncio.wait_for(asyncio.open_connection(address, port), 1.0)
-        except (OSError, asyncio.TimeoutError):
-            return None
-        writer.close()
-        return [address, port]
+        with socket.socket() as connection:
+            connection.setblocking(False)
+            connection.connect_ex((address, port))
+            await asyncio.sleep(1.5)
+            # The kernel completes the handshake even if this process gets no processor. A second connect tells the result.
+            accepted = connection.connect_ex((address, port)) in (0, errno.EISCONN, errno.ECONNRESET, errno.EPIPE)
+        return [address, port] if accepted else None
 async def main():
     found = await asyncio.gather(*(probe(a, p) for a, ports in wanted.items() for p in ports))
     print(json.dumps(sorted(row for row in found if row)))
