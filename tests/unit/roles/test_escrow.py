@@ -84,7 +84,6 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Site:
     return site
 
 
-@pytest.mark.long
 def test_an_inventory_is_put_into_escrow_once(site: Site) -> None:
     first, second = (list((site.home / name / "escrow").glob("escrow-*.age")) for name in KEEPERS)
     assert len(first) == 1 and first[0].read_bytes() == second[0].read_bytes()

@@ -170,7 +170,6 @@ def runs(tmp_path_factory):
     return found
 
 
-@pytest.mark.long
 def test_one_play_walks_the_tiers_and_a_bad_canary_rolls_all_of_them_back(runs):
     run = runs["bad_canary"]
 

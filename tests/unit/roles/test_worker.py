@@ -60,7 +60,6 @@ def asked(tmp_path_factory: pytest.TempPathFactory) -> dict[str, tuple[str, list
     }
 
 
-@pytest.mark.long
 def test_a_worker_whose_host_goes_has_its_own_time_to_stop_and_is_started_again(asked: dict[str, tuple[str, list[str]]]) -> None:
     assert asked["one of two"] == ("", ["ill: stop worker-worker-1"])
     assert asked["back"] == ("", ["ill: start worker-worker-1"])
