@@ -38,16 +38,27 @@ def issued() -> dict[tuple[str, str], int]:
     return {(file.stem, file.parent.name): x509.load_pem_x509_certificate(file.read_bytes()).serial_number for file in PKI.glob("hosts/*/*.pem")}
 
 
-def shown(tier: str, host: str) -> set[int]:
+def tls_ports() -> dict[str, list[int]]:
+    """The ports that show a certificate, by the tier or agent that owns it."""
+    found = {}
+    for file in support.REPO.glob("roles/*/meta/tier.yml"):
+        descriptor = yaml.safe_load(file.read_text())
+        found[file.parents[1].name] = [port["port"] for port in descriptor.get("ports", ()) if port.get("tls")]
+        agent = descriptor.get("agent", {})
+        if "port" in agent:
+            found[agent["name"]] = [agent["port"]]
+    return found
+
+
+def shown(host: str, ports: list[int]) -> set[int]:
     """Serial numbers of the certificates at a member's ports, as far as they are open: the API uses one of its two."""
-    ports = yaml.safe_load((support.REPO / "roles/tls/defaults/main.yml").read_text())["tls_tiers"][tier]["ports"]
     asks = [f"timeout 10 openssl s_client -connect {support.address(host)}:{port} </dev/null | openssl x509 -noout -serial" for port in ports]
     return {int(line.removeprefix("serial="), 16) for line in support.ssh(host, "; ".join(asks), check=False).split()}
 
 
 @pytest.mark.long
 def test_all_certificates_are_renewed_and_no_request_fails():
-    old, before = issued(), support.started_at()
+    old, before, ports = issued(), support.started_at(), tls_ports()
     for file in PKI.glob("hosts/*/*.pem"):
         file.unlink()
     with load.Load(load.token(), pause=0.3) as traffic:
@@ -57,7 +68,7 @@ def test_all_certificates_are_renewed_and_no_request_fails():
     print(f"{len(new)} certificates; {traffic.written} insights written, {traffic.reads} reads, the slowest request took {traffic.slowest:.1f} s")
     assert traffic.failures == [], traffic.failures[:5]
     assert set(new) == set(old) and not set(new.values()) & set(old.values())
-    assert {member: shown(*member) for member in new} == {member: {serial} for member, serial in new.items()}
+    assert {(tier, host): shown(host, ports[tier]) for tier, host in new} == {member: {serial} for member, serial in new.items()}
     # Sentinel and Neo4j Community read their certificates at their start only.
     restarted = {name.partition("/")[2] for name, when in support.started_at().items() if when != before[name]}
     assert restarted == {"redis-sentinel-1", "neo4j-neo4j-1"}
