@@ -60,13 +60,15 @@ class Platform:
         registry = f"{address(self.hosts[self.groups['registry'][0]])}:5000"
         references = {image["name"]: f"{registry}/{image['name']}@{image['digest']}" for image in images}
         settings["backup_schedules"] = {tier: when for tier, when in settings["backup_schedules"].items() if tier in self.groups}
+        # Even an empty value would override the applications that deployment.py passes in an inventory file.
+        if self.apps:
+            settings["platform_apps"] = {name: {"image": references.pop(name), **app} for name, app in self.apps.items()}
         return settings | {
             "platform_name": f"{support.LAB}-{self.name}",
             "platform_vip": address(self.vip),
             "edge_virtual_router_id": self.vip,
             "platform_zones": [],
             "platform_canary_seconds": 5,
-            "platform_apps": {name: {"image": references.pop(name), **app} for name, app in self.apps.items()},
             "platform_images": references,
             "registry_images": images,
         }

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Programs that others wrote run from `platform_apps` alone: pypiserver (Python), go-httpbin (Go, without a shell) and a Celery worker."""
+"""Programs that others wrote run from `platform_apps` alone: pypiserver (Python), go-httpbin (Go, without a shell) and a Celery worker.
+
+They run beside the example's API on three hosts of their own. On the lab's nine hosts, the visitors' traffic would overload two cores.
+"""
 
 from __future__ import annotations
 
@@ -11,9 +14,9 @@ import typing as t
 
 import app_images
 import deployment
-import known_state
 import pytest
 import rollouts
+import small_platform
 import support
 import visitors
 import websockets.sync.client
@@ -21,6 +24,23 @@ import websockets.sync.client
 pytestmark = pytest.mark.long
 
 GROUP = "api"
+GROUPS = {
+    "edge": ["small1", "small2"],
+    GROUP: ["small1", "small2"],
+    "minio": ["small3"],
+    "redis": ["small3"],
+    "mongodb": ["small3"],
+    "prometheus": ["small3"],
+    "registry": ["small3"],
+    "ops": ["small3"],
+}
+PLATFORM = small_platform.Platform("programs", GROUPS, images={}, apps={})
+SETTINGS = {
+    "platform_canary_seconds": 20,
+    "platform_security_profile": "standard",
+    "minio_drives": [f"/srv/platform/minio/data{drive}" for drive in range(1, 5)],
+    "platform_accept_risks": ["MINIO_TOO_FEW_NODES", "MINIO_HOST_LOSS", "REDIS_TOO_FEW_NODES", "MONGODB_TOO_FEW_MEMBERS"],
+}
 INDEX = "packages.lab.test"
 NAMES = ("packages", "httpbin", "tasks", "every-minute")
 WORKER = "celery worker --concurrency=1 --loglevel=INFO"
@@ -81,18 +101,11 @@ def applications() -> deployment.Apps:
 
 @pytest.fixture(scope="module", autouse=True)
 def converged_lab() -> t.Iterator[None]:
-    known_state.require_roles()
-    if not (support.KEEP and deployment.DEPLOYED.exists()):
-        deployment.DEPLOYED.unlink(missing_ok=True)
-        # What a failed deployment has left is deployed again anyway.
-        if not (support.KEEP and deployment.WANTED.exists()):
-            known_state.restore()
-    app_images.push(*(image for image in app_images.IMAGES if image.startswith(("pypiserver", "go-httpbin", "celery"))))
-    yield
-    if not support.KEEP:
-        if deployment.DEPLOYED.exists() or {tier for tier, _host in rollouts.running()} & set(NAMES):
-            deployment.remove()
-        deployment.purge(NAMES)
+    with PLATFORM.running(**SETTINGS):
+        if not {tier for tier, _host in rollouts.running()} & set(NAMES):
+            deployment.DEPLOYED.unlink(missing_ok=True)
+        app_images.push(*(image for image in app_images.IMAGES if image.startswith(("pypiserver", "go-httpbin", "celery"))))
+        yield
 
 
 @pytest.fixture(scope="module")
