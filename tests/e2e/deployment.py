@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Applications on the lab: `platform_apps` in an inventory file that is given beside the lab's own."""
+"""Applications on the platform under test: `platform_apps` in an inventory file that is given beside the platform's own."""
 
 from __future__ import annotations
 
 import json
+import pathlib
 import typing as t
 
 import rollouts
@@ -11,16 +12,19 @@ import support
 import yaml
 
 Apps = dict[str, dict[str, t.Any]]
-# What the last successful run has deployed. There is no such file while nothing is.
-DEPLOYED = support.REPO / ".lab" / "e2e-apps.json"
 WANTED = support.REPO / ".lab" / "e2e-apps-wanted.json"
 WITH_EXAMPLE = support.REPO / ".lab" / "e2e-apps-with-example.json"
 # A release that does not start is not worth the lab's usual wait.
 IMPATIENT = ("-e", rollouts.extra(rollout_start_deadline=40, rollout_gate_deadline=40))
 
 
+def record() -> pathlib.Path:
+    """The file with the applications of this platform's last successful run. It is missing if none is deployed."""
+    return support.REPO / ".lab" / f"{support.INVENTORY.name}-apps.json"
+
+
 def current() -> Apps:
-    return dict(json.loads(DEPLOYED.read_text())["all"]["vars"]["platform_apps"])
+    return dict(json.loads(record().read_text())["all"]["vars"]["platform_apps"])
 
 
 def changed(name: str, **keys: t.Any) -> Apps:
@@ -41,7 +45,7 @@ def attempt(log: str, apps: Apps, *args: str, tier: str = "") -> support.Run:
         args = ("-e", f"@{WITH_EXAMPLE}", *args)
     run = support.playbook(f"apps-{log}", "-i", str(WANTED), *which, *args, playbook="playbooks/tier.yml" if tier else "site.yml", timeout=rollouts.ALL_TIERS)
     if run.code == 0:
-        DEPLOYED.write_text(WANTED.read_text())
+        record().write_text(WANTED.read_text())
     return run
 
 
@@ -64,7 +68,7 @@ def refused(log: str, apps: Apps, tier: str = "") -> support.Run:
 def remove(log: str = "removed") -> None:
     """Take all applications out of the inventory. Their data stays."""
     deploy(log, {})
-    DEPLOYED.unlink()
+    record().unlink()
 
 
 def purge(names: t.Iterable[str]) -> None:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Programs that others wrote run from `platform_apps` alone: pypiserver (Python), go-httpbin (Go, without a shell) and a Celery worker.
 
-They run beside the example's API on three hosts of their own. On the lab's nine hosts, the visitors' traffic would overload two cores.
+They run beside the example's API on three hosts of their own, because the lab's nine hosts leave little of two cores for the visitors' traffic.
 """
 
 from __future__ import annotations
@@ -103,7 +103,7 @@ def applications() -> deployment.Apps:
 def converged_lab() -> t.Iterator[None]:
     with PLATFORM.running(**SETTINGS):
         if not {tier for tier, _host in rollouts.running()} & set(NAMES):
-            deployment.DEPLOYED.unlink(missing_ok=True)
+            deployment.record().unlink(missing_ok=True)
         app_images.push(*(image for image in app_images.IMAGES if image.startswith(("pypiserver", "go-httpbin", "celery"))))
         yield
 
@@ -117,7 +117,7 @@ def attempts() -> list[bool]:
 @pytest.fixture(autouse=True)
 def deployed(attempts: list[bool]) -> None:
     """All applications, by one run whose log shows as much as Ansible can."""
-    if not deployment.DEPLOYED.exists():
+    if not deployment.record().exists():
         assert all(attempts), "the applications could not be deployed: see tests/output/apps-deployed.log"
         attempts.append(False)
         deployment.deploy("deployed", applications(), "-vvv", "--diff")

@@ -43,7 +43,10 @@ def tls_ports() -> dict[str, list[int]]:
     found = {}
     for file in support.REPO.glob("roles/*/meta/tier.yml"):
         descriptor = yaml.safe_load(file.read_text())
-        found[file.parents[1].name] = [port["port"] for port in descriptor.get("ports", ()) if port.get("tls")]
+        ports = list(descriptor.get("ports", ()))
+        for extra in descriptor.get("extras", ()):
+            ports += extra.get("ports", ())
+        found[file.parents[1].name] = [port["port"] for port in ports if port.get("tls")]
         agent = descriptor.get("agent", {})
         if "port" in agent:
             found[agent["name"]] = [agent["port"]]
