@@ -28,7 +28,8 @@ GROUPS = {
     "edge": ["small1", "small2"],
     GROUP: ["small1", "small2"],
     "minio": ["small3"],
-    "redis": ["small3"],
+    # Redis restarts when an application gets or loses an account.
+    "redis": ["small1", "small2", "small3"],
     "mongodb": ["small3"],
     "prometheus": ["small3"],
     "registry": ["small3"],
@@ -39,7 +40,7 @@ SETTINGS = {
     "platform_canary_seconds": 20,
     "platform_security_profile": "standard",
     "minio_drives": [f"/srv/platform/minio/data{drive}" for drive in range(1, 5)],
-    "platform_accept_risks": ["MINIO_TOO_FEW_NODES", "MINIO_HOST_LOSS", "REDIS_TOO_FEW_NODES", "MONGODB_TOO_FEW_MEMBERS"],
+    "platform_accept_risks": ["MINIO_TOO_FEW_NODES", "MINIO_HOST_LOSS", "MONGODB_TOO_FEW_MEMBERS"],
 }
 INDEX = "packages.lab.test"
 NAMES = ("packages", "httpbin", "tasks", "every-minute")
