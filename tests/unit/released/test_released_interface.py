@@ -3,7 +3,7 @@
 
 Each *.txt beside this file lists the names of one release. To write one, run this file with a checkout of that release:
 
-    python tests/unit/released/test_released_interface.py CHECKOUT > tests/unit/released/COMMIT.txt
+    python tests/unit/released/test_released_interface.py CHECKOUT > tests/unit/released/TAG_OR_COMMIT.txt
 """
 
 from __future__ import annotations
