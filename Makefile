@@ -15,6 +15,7 @@ export ANSIBLE_FORCE_COLOR ?= $(if $(CI),0,)
 # A heading with the seconds since make started; then the step, in the environment that set-up wrote.
 heading = printf '\n==== %4d s  %s\n' "$$(( $$(date +%s) - $$MAKE_STARTED ))" "$(1)"
 env = . .cache/env
+harness = PYTHONPATH=tests/e2e:tests/standins
 inventory = inventories/lab
 unit_tests = pytest -q -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true
 areas = $(filter-out vm,$(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py)))))
@@ -66,7 +67,7 @@ demo: converge pipeline show ## From a fresh machine to a running platform on ni
 
 demo-kubernetes: host-image images ## Run an application on a real Kubernetes cluster, on five hosts of their own
 	@$(call heading,Kubernetes)
-	@$(env); python tests/e2e/kubernetes_lab.py
+	@$(env); $(harness) python -m harness.kubernetes_lab $(DO)
 
 # These tests make their own hosts, and need only the images.
 test-kubernetes: host-image images
@@ -152,24 +153,24 @@ test-all: programs ## test, the slow unit tests, servers, every role's own Molec
 
 bench: programs ## Measure a converge that has nothing to do, how soon gates return, ten rollouts under load, and backups
 	@$(call heading,Bench)
-	@$(env); python tools/bench.py
-	@$(env); PYTHONPATH=tests/standins python tests/e2e/release_bench.py
-	@$(env); PYTHONPATH=tests/standins python tests/e2e/cli_bench.py
-	@$(env); python tools/bench_validation.py
-	@$(env); python tools/bench_gates.py
-	@$(env); python tools/bench_roll.py
-	@$(env); python tools/bench_backup.py
-	@$(env); python tools/bench_pipeline.py
+	@$(env); python tests/benchmarks/bench_converge.py
+	@$(env); $(harness) python tests/benchmarks/bench_release.py
+	@$(env); $(harness) python tests/benchmarks/bench_cli.py
+	@$(env); python tests/benchmarks/bench_validation.py
+	@$(env); python tests/benchmarks/bench_gates.py
+	@$(env); python tests/benchmarks/bench_roll.py
+	@$(env); python tests/benchmarks/bench_backup.py
+	@$(env); python tests/benchmarks/bench_pipeline.py
 	@$(env); tools/images.py postgresql && tools/images.py
-	@$(env); POSTGRESQL_TEST_IMAGE=novacorrente-lab/postgresql:latest python tools/bench_postgresql.py
+	@$(env); POSTGRESQL_TEST_IMAGE=novacorrente-lab/postgresql:latest python tests/benchmarks/bench_postgresql.py
 
 bench-kubernetes: host-image images ## Measure a release on Kubernetes beside kubectl
 	@$(call heading,Bench: Kubernetes)
-	@$(env); python tests/e2e/kubernetes_bench.py
+	@$(env); $(harness) python tests/benchmarks/bench_kubernetes.py
 
 bench-monitoring: setup-test ## Measure the memory and the time that platform_observability takes on the lab
 	@$(call heading,Bench: monitoring)
-	@$(env); python tests/e2e/monitoring_bench.py
+	@$(env); $(harness) python tests/benchmarks/bench_monitoring.py
 
 lock: setup ## Write requirements.txt anew from requirements.in (UPGRADE=--upgrade: to the latest versions)
 	@$(call heading,Lock requirements)

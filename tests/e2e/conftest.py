@@ -3,14 +3,9 @@
 
 from __future__ import annotations
 
-import pathlib
-import sys
-
 import pytest
 
-sys.path.insert(0, str(pathlib.Path(__file__).parent))
-
-import known_state  # noqa: E402
+from harness import known_state
 
 
 @pytest.fixture(scope="module", autouse=True)

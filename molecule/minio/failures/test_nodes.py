@@ -15,8 +15,9 @@ import uuid
 
 import minio
 import pytest
-import support
 import urllib3
+
+from harness import support
 
 COMPOSE = "docker compose --project-name minio"
 BUCKET = "bronze"

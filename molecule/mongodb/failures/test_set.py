@@ -10,9 +10,9 @@ import time
 import typing as t
 
 import pytest
-import replica_set
-import support
 import yaml
+
+from harness import replica_set, support
 
 ROOT = "/srv/platform/mongodb"
 THREE = ["data1", "data2", "data3"]

@@ -11,9 +11,9 @@ import time
 import typing as t
 import uuid
 
-import load
 import pytest
-import support
+
+from harness import load, support
 
 COMPOSE = "docker compose --project-name neo4j"
 BASE = "/srv/platform/neo4j"

@@ -8,7 +8,8 @@ import subprocess
 import typing as t
 
 import pytest
-import support
+
+from harness import support
 
 # Runs on a member with its own python3-redis. Prints a line of JSON a question.
 CLIENT = """

@@ -18,17 +18,14 @@ import time
 import urllib.parse
 import uuid
 
-import app_images
-import lab_hosts
 import ports
 import pytest
-import support
-import user_project
-import visitors
 import yaml_texts
-from app_site import Site
 from playwright.sync_api import sync_playwright
-from user_project import DOMAIN
+
+from harness import app_images, lab_hosts, support, user_project, visitors
+from harness.app_site import Site
+from harness.user_project import DOMAIN
 
 pytestmark = pytest.mark.long
 

@@ -12,11 +12,8 @@ import secrets
 import typing as t
 
 import pytest
-import rollouts
-import small_platform
-import stores
-import support
-import visitors
+
+from harness import rollouts, small_platform, stores, support, visitors
 
 pytestmark = pytest.mark.long
 

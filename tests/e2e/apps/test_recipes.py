@@ -7,12 +7,11 @@ import contextlib
 import uuid
 
 import pytest
-import support
-import user_project
-import visitors
 import yaml
-from app_site import Site
-from user_project import DOMAIN
+
+from harness import support, user_project, visitors
+from harness.app_site import Site
+from harness.user_project import DOMAIN
 
 pytestmark = pytest.mark.long
 

@@ -12,14 +12,10 @@ import re
 import secrets
 import typing as t
 
-import app_images
-import deployment
 import pytest
-import rollouts
-import small_platform
-import support
-import visitors
 import websockets.sync.client
+
+from harness import app_images, deployment, rollouts, small_platform, support, visitors
 
 pytestmark = pytest.mark.long
 

@@ -5,10 +5,9 @@ from __future__ import annotations
 
 import json
 
-import app_images
-import deployment
 import pytest
-import visitors
+
+from harness import app_images, deployment, visitors
 
 NAME = "visits"
 

@@ -17,13 +17,12 @@ import threading
 import time
 import typing as t
 
-import load
 import minio
 import minio.versioningconfig
 import pytest
-import replica_set
-import support
-from stores import Store, backed_up, keeper, own_store, program, queue, recovery_point
+
+from harness import load, replica_set, support
+from harness.stores import Store, backed_up, keeper, own_store, program, queue, recovery_point
 
 SETTINGS = "/etc/platform-backup/settings.json"
 ELSEWHERE = "/run/platform-backup-test"  # on the backup host

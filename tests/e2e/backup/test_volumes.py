@@ -7,11 +7,10 @@ import json
 import shutil
 import subprocess
 
-import lab_hosts
 import pytest
-import support
-import user_project
-from lab_hosts import docker
+
+from harness import lab_hosts, support, user_project
+from harness.lab_hosts import docker
 
 pytestmark = pytest.mark.long
 

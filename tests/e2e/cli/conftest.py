@@ -2,8 +2,8 @@
 """These tests share a project with hosts of its own. `E2E_KEEP=1` leaves it."""
 
 import pytest
-import shop_project
-import user_project
+
+from harness import shop_project, user_project
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -9,7 +9,8 @@ import subprocess
 
 import pexpect
 import pytest
-import support
+
+from harness import support
 
 pytestmark = pytest.mark.long
 

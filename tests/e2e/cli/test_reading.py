@@ -9,7 +9,8 @@ import urllib.parse
 import urllib.request
 
 import pytest
-import support
+
+from harness import support
 
 pytestmark = pytest.mark.long
 

@@ -10,7 +10,8 @@ import signal
 import time
 
 import pytest
-import support
+
+from harness import support
 
 pytestmark = pytest.mark.long
 

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """These tests share a project with hosts of its own. `E2E_KEEP=1` leaves it."""
 
-import copied_site
 import pytest
-import user_project
+
+from harness import copied_site, user_project
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -3,10 +3,10 @@
 
 import concurrent.futures
 
-import outside_servers
 import pytest
-import support
-from copied_site import MAIL_PASSWORD, python, sql
+
+from harness import outside_servers, support
+from harness.copied_site import MAIL_PASSWORD, python, sql
 
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("production")]
 

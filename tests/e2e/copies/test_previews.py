@@ -5,8 +5,9 @@ import json
 import re
 
 import pytest
-import support
-from copied_site import python, sql
+
+from harness import support
+from harness.copied_site import python, sql
 
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("production")]
 

@@ -4,7 +4,8 @@
 import time
 
 import pytest
-from copied_site import python
+
+from harness.copied_site import python
 
 pytestmark = pytest.mark.long
 

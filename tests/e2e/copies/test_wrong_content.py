@@ -4,7 +4,8 @@
 from __future__ import annotations
 
 import pytest
-import user_project
+
+from harness import user_project
 
 pytestmark = pytest.mark.long
 

@@ -8,10 +8,10 @@ import pathlib
 import subprocess
 
 import duckdb
-import load
 import pytest
-import support
 from playwright.sync_api import sync_playwright
+
+from harness import load, support
 
 SOURCES = support.REPO / ".lab" / "sources"
 CHROMIUM = [path for path in ("/usr/bin/chromium", "/usr/bin/chromium-browser", "/snap/bin/chromium") if pathlib.Path(path).exists()]

@@ -6,12 +6,9 @@ from __future__ import annotations
 import json
 import socket
 
-import lab_hosts
 import pytest
-import rollouts
-import small_platform
-import support
-import visitors
+
+from harness import lab_hosts, rollouts, small_platform, support, visitors
 
 pytestmark = pytest.mark.long
 

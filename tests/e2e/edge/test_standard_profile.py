@@ -15,16 +15,14 @@ import socket
 import ssl
 import subprocess
 
-import app_images
 import pytest
-import support
-import user_project
-import visitors
 import yaml
 from plays import write_files
 from playwright.sync_api import sync_playwright
-from user_project import DOMAIN
 from waf_samples import CLEAR_ATTACKS, HTML, ORDINARY, Request
+
+from harness import app_images, support, user_project, visitors
+from harness.user_project import DOMAIN
 
 pytestmark = pytest.mark.long
 

@@ -7,10 +7,9 @@ from __future__ import annotations
 import json
 import time
 
-import load
 import pytest
-import replica_set
-import support
+
+from harness import load, replica_set, support
 
 # A member is missed after 10 s, and elected in some more; the API waits for the next primary (apps/api/app/mongo.py).
 WATCHED = 30

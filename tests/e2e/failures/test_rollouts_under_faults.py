@@ -12,11 +12,9 @@ import subprocess
 import time
 import typing as t
 
-import load
 import pytest
-import replica_set
-import rollouts
-import support
+
+from harness import load, replica_set, rollouts, support
 
 pytestmark = pytest.mark.long
 

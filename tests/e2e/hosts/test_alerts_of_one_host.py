@@ -4,13 +4,11 @@
 import json
 import shlex
 
-import monitoring_bench
-import observed
 import pytest
-import support
-import user_project
-from app_site import Site
 from plays import write_files
+
+from harness import observed, support, user_project
+from harness.app_site import Site
 
 pytestmark = pytest.mark.long
 
@@ -44,5 +42,5 @@ def test_an_expiring_certificate_and_a_failed_backup_reach_the_channel():
             return {page["groupLabels"]["alertname"] for page in pages if page["status"] == "firing"}
 
         support.wait_for("the alerts", lambda: {"TestAlert", "CertificateEnds", "BackupFailing"} <= received(), 1200, 10)
-        kib = sum(int(line.split()[1]) for line in site.on_host(monitoring_bench.MEMORY).splitlines())
+        kib = sum(int(line.split()[1]) for line in site.on_host(observed.MEMORY).splitlines())
         print(f"Received {sorted(received())}. Monitoring takes {kib // 1024} MiB.")

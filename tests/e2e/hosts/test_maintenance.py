@@ -7,10 +7,9 @@ import contextlib
 import pathlib
 import typing as t
 
-import lab_hosts
-import load
 import pytest
-import support
+
+from harness import lab_hosts, load, support
 
 REPACK = pathlib.Path(__file__).with_name("repack.py").read_text(encoding="utf-8")
 OFFER = "/srv/e2e-packages"

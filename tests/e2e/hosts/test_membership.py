@@ -6,10 +6,9 @@ from __future__ import annotations
 import json
 import pathlib
 
-import load
 import pytest
-import rollouts
-import support
+
+from harness import load, rollouts, support
 
 pytestmark = pytest.mark.long
 PEERS = "/srv/platform/edge/live/keepalived/peers.conf"

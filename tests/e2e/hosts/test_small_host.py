@@ -5,11 +5,10 @@ from __future__ import annotations
 
 import json
 
-import lab_hosts
 import pytest
-import support
-import user_project
-from gitea_stores import NEW, OLD, Gitea
+
+from harness import lab_hosts, support, user_project
+from harness.gitea_stores import NEW, OLD, Gitea
 
 pytestmark = pytest.mark.long
 

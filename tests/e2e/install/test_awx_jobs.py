@@ -12,15 +12,14 @@ import time
 import uuid
 
 import advisories
-import lab_hosts
 import pymongo
 import pytest
-import support
-import user_project
 import yaml
 from awx_answers import filled, required
 from awx_jobs import TEMPLATES, Awx
 from plays import write_files
+
+from harness import lab_hosts, support, user_project
 
 pytestmark = pytest.mark.long
 

@@ -9,8 +9,9 @@ import typing as t
 
 import pymongo
 import pytest
-import user_project
 import yaml
+
+from harness import user_project
 
 pytestmark = pytest.mark.long
 

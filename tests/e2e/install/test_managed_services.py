@@ -11,16 +11,13 @@ import json
 import re
 import subprocess
 
-import app_images
-import gitea_stores
-import outside_servers
 import pytest
-import support
-import user_project
 from authority import Authority
-from lab_hosts import docker
 from plays import write_files
 from s3_server import ACCESS_KEY, SECRET_KEY
+
+from harness import app_images, gitea_stores, outside_servers, support, user_project
+from harness.lab_hosts import docker
 
 pytestmark = pytest.mark.long
 

@@ -7,12 +7,10 @@ import socket
 import ssl
 import time
 
-import acme_server
-import lab_hosts
 import pytest
-import support
-import user_project
 import yaml
+
+from harness import acme_server, lab_hosts, support, user_project
 
 pytestmark = pytest.mark.long
 

@@ -6,10 +6,9 @@ from __future__ import annotations
 import pathlib
 import socket
 
-import lab_hosts
 import pytest
-import support
-import user_project
+
+from harness import lab_hosts, support, user_project
 
 pytestmark = pytest.mark.long
 

@@ -12,9 +12,8 @@ import subprocess
 import pymongo
 import pytest
 import redis
-import support
-import user_project
-import visitors
+
+from harness import support, user_project, visitors
 
 pytestmark = pytest.mark.long
 

@@ -7,11 +7,11 @@ import base64
 import pathlib
 import shutil
 
-import app_images
 import pytest
-import user_project
 import yaml
 from plays import write_files
+
+from harness import app_images, user_project
 
 pytestmark = pytest.mark.long
 

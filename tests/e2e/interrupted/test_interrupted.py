@@ -8,7 +8,8 @@ import random
 import time
 
 import pytest
-import support
+
+from harness import support
 
 KILLS = 5
 SEED = 20261122

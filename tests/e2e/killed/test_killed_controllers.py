@@ -6,11 +6,9 @@ from __future__ import annotations
 import random
 import time
 
-import load
 import pytest
-import replica_set
-import rollouts
-import support
+
+from harness import load, replica_set, rollouts, support
 
 pytestmark = pytest.mark.long
 

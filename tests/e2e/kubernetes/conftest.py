@@ -5,10 +5,9 @@ from __future__ import annotations
 
 import typing as t
 
-import kubernetes_controllers
-import kubernetes_lab
 import pytest
-import support
+
+from harness import kubernetes_controllers, kubernetes_lab, support
 
 
 @pytest.fixture(scope="session", autouse=True)

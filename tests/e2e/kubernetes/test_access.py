@@ -7,12 +7,11 @@ import base64
 import json
 import time
 
-import app_images
-import kubernetes_controllers as controllers
-import kubernetes_lab as lab
 import pytest
-import support
-import visitors
+
+from harness import app_images, support, visitors
+from harness import kubernetes_controllers as controllers
+from harness import kubernetes_lab as lab
 
 pytestmark = pytest.mark.long
 

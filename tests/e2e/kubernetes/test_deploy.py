@@ -6,11 +6,10 @@ from __future__ import annotations
 import json
 import typing as t
 
-import app_images
-import kubernetes_lab as lab
 import pytest
-import support
-import visitors
+
+from harness import app_images, support, visitors
+from harness import kubernetes_lab as lab
 
 pytestmark = pytest.mark.long
 

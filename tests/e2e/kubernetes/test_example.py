@@ -6,11 +6,11 @@ from __future__ import annotations
 import json
 import re
 
-import kubernetes_lab as lab
-import load
 import pytest
-import support
 import yaml
+
+from harness import kubernetes_lab as lab
+from harness import load, support
 
 pytestmark = pytest.mark.long
 

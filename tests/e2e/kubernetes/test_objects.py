@@ -3,12 +3,12 @@
 
 from __future__ import annotations
 
-import kubernetes_lab as lab
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, spec, target
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import objects, releases
+from harness import kubernetes_lab as lab
 
 pytestmark = pytest.mark.long
 

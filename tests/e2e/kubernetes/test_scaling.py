@@ -3,11 +3,10 @@
 
 from __future__ import annotations
 
-import app_images
-import kubernetes_lab as lab
 import pytest
-import support
-import visitors
+
+from harness import app_images, support, visitors
+from harness import kubernetes_lab as lab
 
 pytestmark = pytest.mark.long
 

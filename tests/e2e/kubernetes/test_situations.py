@@ -8,9 +8,7 @@ import os
 import socket
 import typing as t
 
-import kubernetes_lab as lab
 import pytest
-import support
 import yaml
 from kubernetes_situations import FOLDER, TABLE, found_in
 
@@ -18,6 +16,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes 
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import LABEL_APP, LABEL_MANAGER, MANAGER, Api
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.target import cluster_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import make, shared_objects
+from harness import kubernetes_lab as lab
+from harness import support
 
 pytestmark = pytest.mark.long
 

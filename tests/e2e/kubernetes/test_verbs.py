@@ -7,10 +7,10 @@ import shutil
 import signal
 import subprocess
 
-import app_images
-import kubernetes_lab as lab
 import pytest
-import support
+
+from harness import app_images, support
+from harness import kubernetes_lab as lab
 
 pytestmark = pytest.mark.long
 

@@ -7,13 +7,11 @@ import contextlib
 import time
 import typing as t
 
-import pages
 import pymongo
 import pytest
-import small_platform
-import support
-import visitors
 import yaml
+
+from harness import pages, small_platform, support, visitors
 
 pytestmark = pytest.mark.long
 

@@ -5,13 +5,10 @@ from __future__ import annotations
 
 import re
 
-import app_images
-import deployment
-import pages
 import pytest
-import support
-import visitors
 import yaml
+
+from harness import app_images, deployment, pages, support, visitors
 
 pytestmark = pytest.mark.long
 

@@ -6,12 +6,11 @@ import shlex
 import subprocess
 import time
 
-import pages
 import pytest
 import runbook_text
-import support
-import user_project
-from app_site import Site
+
+from harness import pages, support, user_project
+from harness.app_site import Site
 
 pytestmark = pytest.mark.long
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 
 import re
 
-import pages
 import pytest
-import rollouts
+
+from harness import pages, rollouts
 
 pytestmark = pytest.mark.long
 

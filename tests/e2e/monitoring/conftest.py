@@ -5,10 +5,9 @@ from __future__ import annotations
 
 import typing as t
 
-import known_state
-import observed
 import pytest
-import support
+
+from harness import known_state, observed, support
 
 
 @pytest.fixture(scope="session")

@@ -6,10 +6,10 @@ from __future__ import annotations
 import contextlib
 import shutil
 
-import observed
 import pytest
-import support
 from playwright.sync_api import expect, sync_playwright
+
+from harness import observed, support
 
 pytestmark = pytest.mark.long
 

@@ -6,9 +6,9 @@ from __future__ import annotations
 import contextlib
 import time
 
-import observed
 import pytest
-import support
+
+from harness import observed, support
 
 pytestmark = pytest.mark.long
 

@@ -10,9 +10,9 @@ import subprocess
 import time
 import uuid
 
-import observed
 import pytest
-import support
+
+from harness import observed, support
 
 pytestmark = pytest.mark.long
 

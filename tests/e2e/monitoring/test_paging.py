@@ -5,10 +5,9 @@ from __future__ import annotations
 
 import contextlib
 
-import observed
 import pytest
-import replica_set
-import support
+
+from harness import observed, replica_set, support
 
 pytestmark = pytest.mark.long
 

@@ -7,9 +7,9 @@ import concurrent.futures
 import json
 import time
 
-import observed
 import pytest
-import support
+
+from harness import observed, support
 
 pytestmark = pytest.mark.long
 

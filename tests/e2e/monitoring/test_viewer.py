@@ -8,11 +8,11 @@ import json
 import uuid
 
 import entry_page
-import observed
 import pytest
-import support
 from entry_page import acknowledge, find_request, row
 from playwright.sync_api import expect
+
+from harness import observed, support
 
 pytestmark = pytest.mark.long
 

@@ -12,8 +12,9 @@ import subprocess
 import typing as t
 
 import pytest
-import support
 import yaml
+
+from harness import support
 
 Edit = t.Callable[[dict[str, t.Any]], None]
 

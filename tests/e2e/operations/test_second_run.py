@@ -6,8 +6,8 @@ from __future__ import annotations
 import shlex
 
 import pytest
-import replica_set
-import support
+
+from harness import replica_set, support
 
 BUDGET = 25
 

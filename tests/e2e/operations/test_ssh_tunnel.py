@@ -3,10 +3,9 @@
 
 import socket
 
-import lab_hosts
 import pytest
-import rollouts
-import support
+
+from harness import lab_hosts, rollouts, support
 
 pytestmark = pytest.mark.long
 

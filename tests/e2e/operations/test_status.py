@@ -7,8 +7,9 @@ import json
 import pathlib
 
 import pytest
-import support
-from stores import backed_up
+
+from harness import support
+from harness.stores import backed_up
 
 
 def status(tmp_path: pathlib.Path) -> tuple[support.Run, dict]:

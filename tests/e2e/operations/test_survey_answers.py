@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The job templates that need the example on nine hosts, with their answers as AWX writes them."""
 
-import load
 import pytest
-import stores
-import support
 from awx_jobs import survey_arguments
+
+from harness import load, stores, support
 
 pytestmark = pytest.mark.long
 

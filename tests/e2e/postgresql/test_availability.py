@@ -16,11 +16,9 @@ import time
 import typing as t
 
 import pytest
-import rollouts
-import small_platform
-import support
-import visitors
-from miniflux import FEEDS
+
+from harness import rollouts, small_platform, support, visitors
+from harness.miniflux import FEEDS
 
 pytestmark = pytest.mark.long
 

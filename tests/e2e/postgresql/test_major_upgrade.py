@@ -10,13 +10,11 @@ import re
 import shlex
 import subprocess
 
-import app_images
-import lab_hosts
 import pytest
-import support
-import user_project
 from awx_jobs import survey_arguments
 from postgresql_versions import CONTENT, NEW, OLD, SCHEMA, add_next_version
+
+from harness import app_images, lab_hosts, support, user_project
 
 pytestmark = pytest.mark.long
 

@@ -17,13 +17,10 @@ import time
 import typing as t
 
 import pytest
-import rollouts
-import small_platform
-import stores
-import support
-import visitors
 import yaml
-from miniflux import FEEDS
+
+from harness import rollouts, small_platform, stores, support, visitors
+from harness.miniflux import FEEDS
 
 pytestmark = pytest.mark.long
 

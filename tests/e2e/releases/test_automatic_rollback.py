@@ -7,7 +7,8 @@ import json
 import os
 
 import pytest
-import support
+
+from harness import support
 
 pytestmark = pytest.mark.long
 

@@ -8,7 +8,8 @@ import os
 import pathlib
 
 import pytest
-import support
+
+from harness import support
 
 pytestmark = pytest.mark.long
 

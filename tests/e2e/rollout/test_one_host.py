@@ -10,13 +10,10 @@ import subprocess
 import threading
 import time
 
-import app_images
-import lab_hosts
 import pytest
-import support
-import user_project
-import visitors
 from plays import write_files
+
+from harness import app_images, lab_hosts, support, user_project, visitors
 
 pytestmark = pytest.mark.long
 

@@ -9,12 +9,10 @@ import secrets
 import time
 import typing as t
 
-import load
 import pymongo
 import pytest
-import replica_set
-import rollouts
-import support
+
+from harness import load, replica_set, rollouts, support
 
 
 def assert_forward_and_back(tiers: set[str], forward: support.Run, before: dict[rollouts.Member, rollouts.Running], back: t.Callable[[], support.Run]) -> None:

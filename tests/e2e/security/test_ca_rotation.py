@@ -8,12 +8,11 @@ import socket
 import ssl
 import time
 
-import load
 import pytest
-import rollouts
-import support
 import yaml
 from cryptography import x509
+
+from harness import load, rollouts, support
 
 PKI = support.INVENTORY / "pki"
 PLAYBOOK = "playbooks/ca_rotation.yml"

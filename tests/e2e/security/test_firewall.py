@@ -7,7 +7,8 @@ import json
 import subprocess
 
 import pytest
-import support
+
+from harness import support
 
 # Runs on the outsider: tries ports of addresses, at most 400 at a time, and prints those that accept a connection.
 SCANNER = """

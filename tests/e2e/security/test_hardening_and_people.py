@@ -8,12 +8,9 @@ import re
 import shlex
 import subprocess
 
-import lab_hosts
 import pytest
-import rollouts
-import small_platform
-import support
-import visitors
+
+from harness import lab_hosts, rollouts, small_platform, support, visitors
 
 pytestmark = pytest.mark.long
 

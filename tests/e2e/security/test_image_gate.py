@@ -4,11 +4,11 @@
 from __future__ import annotations
 
 import advisories
-import app_images
 import pytest
-import rollouts
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
+
+from harness import app_images, rollouts
 
 pytestmark = pytest.mark.long
 

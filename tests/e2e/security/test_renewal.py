@@ -12,13 +12,11 @@ import ssl
 import threading
 import time
 
-import acme_server
-import lab_hosts
 import pytest
-import support
-import user_project
 from cryptography import x509
 from plays import write_files
+
+from harness import acme_server, lab_hosts, support, user_project
 
 pytestmark = pytest.mark.long
 

@@ -19,8 +19,8 @@ import typing as t
 import urllib.parse
 
 import pytest
-import rollouts
-import support
+
+from harness import rollouts, support
 
 # Another one in each run, as the last may have left its own.
 NUMBER = int(time.time()) % 90 + 1

@@ -8,13 +8,10 @@ import json
 import re
 import shlex
 
-import app_images
-import load
 import pytest
-import rollouts
-import support
-import visitors
 from waf_samples import PORTUGUESE, SAMPLES
+
+from harness import app_images, load, rollouts, support, visitors
 
 pytestmark = pytest.mark.long
 

@@ -12,9 +12,8 @@ import typing as t
 import urllib.request
 
 import pytest
-import rollouts
-import support
-import visitors
+
+from harness import rollouts, support, visitors
 
 pytestmark = pytest.mark.long
 

@@ -7,10 +7,9 @@ import time
 import uuid
 
 import pytest
-import released
-import support
-import user_project
-from app_site import Site
+
+from harness import released, support, user_project
+from harness.app_site import Site
 
 pytestmark = pytest.mark.long
 

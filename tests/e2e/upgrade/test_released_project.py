@@ -2,9 +2,9 @@
 """A project that a release's `init` wrote and deployed works with this checkout, and none of its files is edited."""
 
 import pytest
-import released
-import user_project
-from app_site import Site
+
+from harness import released, user_project
+from harness.app_site import Site
 
 pytestmark = pytest.mark.long
 

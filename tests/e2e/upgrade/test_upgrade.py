@@ -16,17 +16,10 @@ import shutil
 import subprocess
 import typing as t
 
-import known_state
-import lab_hosts
-import load
 import pytest
-import released
-import replica_set
-import rollouts
-import stores
-import support
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets.files import new_vault
+from harness import known_state, lab_hosts, load, released, replica_set, rollouts, stores, support
 
 pytestmark = pytest.mark.long
 

@@ -16,13 +16,13 @@ import shutil
 import time
 
 import pytest
-import support
-import user_project
 import yaml
-from gitea_stores import NEW, OLD, Gitea
 from plays import write_files
 from projects import Machine
-from virtual_machine import ADDRESS, BOOT_SECONDS, VirtualMachine
+
+from harness import support, user_project
+from harness.gitea_stores import NEW, OLD, Gitea
+from harness.virtual_machine import ADDRESS, BOOT_SECONDS, VirtualMachine
 
 pytestmark = pytest.mark.long
 

@@ -1,0 +1,46 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Measures how soon `corrente` answers, beside plain SSH and Ansible's ping. Its cache and its connections are warm."""
+
+import statistics
+import subprocess
+import time
+
+from harness import shop_project, user_project
+
+RUNS = 7
+
+
+def seconds(shop, words, first_line):
+    began = time.monotonic()
+    with subprocess.Popen(words, cwd=shop.directory, env=shop.variables, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
+        process.stdout.readline()
+        answered = time.monotonic()
+        rest = process.stdout.read()
+    assert process.returncode == 0, rest
+    return (answered if first_line else time.monotonic()) - began
+
+
+def measure(shop):
+    programs = shop.programs["prod"].resolve().parent
+    container = shop.ssh("docker ps -q -f label=novacorrente.tier=shop -f label=com.docker.compose.service=app").strip()
+    ssh = ["ssh", "-i", shop.variables["ANSIBLE_PRIVATE_KEY_FILE"], "-oUserKnownHostsFile=inventories/prod/.known_hosts", "-oLogLevel=ERROR"]
+    shared = ["-oControlMaster=auto", "-oControlPersist=20", f"-oControlPath={shop.machine.home}/bench"]
+    docker = [f"operator@{shop.project.addresses[0]}", "sudo", "docker", "logs", "--tail=100", container]
+    rows = {
+        "--help, beside Python's start": (shop.words("--help"), [programs / "python", "-c", ""], False),
+        "first log line, beside a new SSH connection": (shop.words("logs", "shop"), [*ssh, *docker], True),
+        "first log line, beside an open one": (shop.words("logs", "shop"), [*ssh, *shared, *docker], True),
+        "status, beside a ping": (shop.words("status"), [programs / "ansible", "all", "-i", "inventories/prod", "-m", "ping"], False),
+    }
+    for name, (*commands, first_line) in rows.items():
+        pairs = [[seconds(shop, words, first_line) for words in commands] for _run in range(RUNS + 1)]
+        own, floor = map(statistics.median, zip(*pairs[1:], strict=True))
+        print(f"{name}: {own:.2f} s, {floor:.2f} s, ratio {own / floor:.1f}")
+
+
+if __name__ == "__main__":
+    with user_project.project("cli", 3, "", shop_project.HOSTS, resumable=True) as project:
+        made = shop_project.Shop(project)
+        if not made.apps().exists():
+            made.create()
+        measure(made)

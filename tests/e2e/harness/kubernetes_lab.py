@@ -1,0 +1,261 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A second lab: two hosts with a platform, and three for a Kubernetes cluster. It has its own network and secrets, and does not need the nine hosts.
+
+`make demo-kubernetes` starts it and deploys an application; with `DO=remove` it removes it.
+"""
+
+from __future__ import annotations
+
+import concurrent.futures
+import contextlib
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import typing as t
+
+import yaml
+
+from harness import app_images, support
+from harness import kubernetes_programs as programs
+
+NAME = os.environ.get("LAB_KUBERNETES_NAME", "novacorrente-k8s")
+NETWORK = os.environ.get("LAB_KUBERNETES_SUBNET", "198.18.8.0/24").rpartition(".")[0]
+ROOT = support.REPO / ".lab" / "kubernetes"
+INVENTORY = ROOT / "inventory"
+SETTINGS = INVENTORY / "group_vars" / "all" / "main.yml"
+ADMIN = ROOT / "admin.conf"
+HOSTS, NODES = {"host1": 11, "host2": 12}, {"node1": 21, "node2": 22}
+# The third joins only to replace the others.
+ALL_NODES = {**NODES, "node3": 23}
+POOL = "nodes.lab.test"
+GROUPS = {"edge": ["host1", "host2"], "app": ["host1", "host2"], "registry": ["host2"], "ops": ["host2"]}
+# As few members as can run, which is enough to be reached from a pod.
+STORES = {"mongodb": ["host1"], "redis": ["host2"], "minio": ["host1", "host2"]}
+NAMESPACE = "lab"
+REGISTRY = f"{NETWORK}.{HOSTS['host2']}:5000"
+CLUSTER = {"kubeconfig": str(ADMIN), "context": "lab", "namespace": NAMESPACE, "addresses": [f"{NETWORK}.{number}" for number in NODES.values()]}
+# A node has the processors of this machine, and the default requests would fill them.
+SMALL = {"cluster": "lab", "request_cpus": 0.05, "request_memory_mib": 32, "ready_seconds": 3}
+
+
+def run(*argv: t.Any, stdin: str = "", timeout: int = 1800, **environment: str) -> str:
+    done = subprocess.run(list(map(str, argv)), input=stdin, env={**os.environ, **environment}, capture_output=True, text=True, timeout=timeout)
+    assert done.returncode == 0, f"{' '.join(map(str, argv[:5]))}: {done.stdout[-2000:]}{done.stderr[-2000:]}"
+    return done.stdout
+
+
+def on(host: str, command: str, stdin: str = "") -> str:
+    return run("docker", "exec", "--interactive", f"{NAME}-{host}", "bash", "-euc", command, stdin=stdin)
+
+
+def kubectl(*arguments: str, stdin: str = "") -> str:
+    return run(programs.path("kubectl"), f"--kubeconfig={ADMIN}", f"--namespace={NAMESPACE}", *arguments, stdin=stdin)
+
+
+def get(*arguments: str) -> t.Any:
+    return json.loads(kubectl("get", "--output=json", *arguments))
+
+
+def pods(app: str, key: str = "", section: str = "metadata") -> list[t.Any]:
+    """An application's pods that are not stopping, or one value of each."""
+    found = get("pods", f"--selector=app.kubernetes.io/name={app},app.kubernetes.io/component=member")["items"]
+    return [pod[section][key] if key else pod for pod in found if "deletionTimestamp" not in pod["metadata"]]
+
+
+def replicas(app: str) -> int:
+    return int(get("deployment", app)["status"].get("readyReplicas", 0))
+
+
+def versions() -> dict[tuple[str, str], t.Any]:
+    """What changes when an object is written. The status does not count."""
+    found = get("deployments,services,secrets,configmaps,networkpolicies,pdb,hpa")["items"]
+    return {(item["kind"], item["metadata"]["name"]): item["metadata"].get("generation", item["metadata"]["resourceVersion"]) for item in found}
+
+
+def as_account(name: str) -> dict[str, t.Any]:
+    """The cluster with the rights of a service account."""
+    config, file = yaml.safe_load(ADMIN.read_text()), ROOT / f"{name}.conf"
+    config["users"][0]["user"] = {"token": kubectl("create", "token", name).strip()}
+    file.write_text(yaml.safe_dump(config))
+    return {**CLUSTER, "kubeconfig": str(file)}
+
+
+def apply(version: str, kind: str, name: str, namespace: str = NAMESPACE, **content: t.Any) -> None:
+    item = {"apiVersion": version, "kind": kind, "metadata": {"name": name}, **content}
+    kubectl("apply", "--server-side", f"--namespace={namespace}", "--filename=-", stdin=json.dumps(item))
+
+
+def succeeded(done: support.Run) -> support.Run:
+    assert done.code == 0, done.text[-4000:]
+    return done
+
+
+def lab_playbook(state: str) -> None:
+    variables = {
+        **{"lab_state": state, "lab_name": NAME, "lab_root": str(ROOT), "lab_inventory": str(INVENTORY)},
+        **{"lab_subnet": f"{NETWORK}.0/24", "lab_bridge": f"nc-{NAME[-12:]}", "lab_hosts": {**HOSTS, **ALL_NODES}},
+    }
+    support.succeed(f"kubernetes-hosts-{state}", "-e", json.dumps(variables), playbook="playbooks/lab.yml", inventory=pathlib.Path("localhost,"))
+
+
+def start_hosts() -> None:
+    lab_playbook("present")
+    # The nodes are no hosts of the platform.
+    generated = yaml.safe_load((INVENTORY / "generated.yml").read_text())
+    generated["all"]["hosts"] = {name: generated["all"]["hosts"][name] for name in HOSTS}
+    (INVENTORY / "generated.yml").write_text(yaml.safe_dump(generated))
+
+
+def copy(node: str, *files: pathlib.Path) -> None:
+    for file in files:
+        run("docker", "cp", "--follow-link", file, f"{NAME}-{node}:/opt/kubernetes/")
+
+
+def serve(node: str, command: str, **environment: str) -> None:
+    """Runs a program on a node as the cluster's administrator, unless it runs already."""
+    name = command.split()[0]
+    if on(node, f"systemctl is-active {name} || true").strip() != "active":
+        copy(node, programs.path(name))
+        variables = " ".join(f"{key}={value}" for key, value in environment.items())
+        on(node, f". /opt/kubernetes/unit.sh; unit {name} env KUBECONFIG=/etc/kubernetes/admin.conf {variables} /opt/kubernetes/{command}")
+
+
+def address(node: str) -> str:
+    return f"{NETWORK}.{ALL_NODES[node]}"
+
+
+def publish(*nodes: str) -> None:
+    """Gives POOL the addresses of these nodes, as external-dns would."""
+    on("node1", "cat >/etc/pool.hosts; systemctl restart lab-dns", "".join(f"{address(node)} {POOL}\n" for node in nodes))
+
+
+def install(node: str) -> None:
+    control = node == "node1"
+    packages = "containernetworking-plugins conntrack ipset curl busybox-static" + " etcd-server dnsmasq-base" * control
+    on(node, f"mkdir -p /opt/kubernetes /etc/kubernetes; apt-get -q update; apt-get -qy install --no-install-recommends {packages}")
+    on(node, "systemctl mask --now docker.socket docker.service etcd.service")
+    names = ["kubelet", "kube-proxy", *(["kubeadm", "kubectl", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "metrics-server"] * control)]
+    copy(node, *map(programs.path, names), *(pathlib.Path(__file__).parents[1] / "kubernetes" / "cluster").iterdir())
+
+
+def install_nodes() -> None:
+    programs.path("kubectl")
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        list(pool.map(install, ALL_NODES))
+    listening = f"--bind-interfaces --listen-address={address('node1')} --local=/{POOL}/ --addn-hosts=/etc/pool.hosts"
+    on("node1", f". /opt/kubernetes/unit.sh; unit lab-dns dnsmasq --keep-in-foreground {listening}")
+    publish(*NODES)
+    for host in HOSTS:
+        on(host, f"echo nameserver {address('node1')} >/etc/resolv.conf")
+
+
+def join(node: str) -> None:
+    for source, target in (("pki/ca.crt", "ca.crt"), ("admin.conf", "admin.conf"), (f"{node}.conf", "node.conf")):
+        on(node, f"cat >/etc/kubernetes/{target}", on("node1", f"cat /etc/kubernetes/{source}"))
+    on(node, f"bash /opt/kubernetes/node.sh zone-{node[-1]} {address(node)} {' '.join(map(address, ALL_NODES))}")
+
+
+def start_cluster() -> None:
+    on("node1", f"bash /opt/kubernetes/control.sh {address('node1')} {' '.join(ALL_NODES)}")
+    for node in NODES:
+        join(node)
+    config = yaml.safe_load(on("node1", "cat /etc/kubernetes/admin.conf"))
+    config["contexts"][0]["name"] = config["current-context"] = "lab"
+    ADMIN.touch(0o600)
+    ADMIN.write_text(yaml.safe_dump(config))
+
+
+def write_inventory(groups: t.Mapping[str, list[str]], more_images: t.Sequence[str] = (), **variables: t.Any) -> None:
+    """The images are those that `make images` has built."""
+    settings = yaml.safe_load((support.REPO / "inventories" / "lab" / "group_vars" / "all" / "lab.yml").read_text())
+    built = pathlib.Path(os.environ.get("LAB_STATE", "/var/lib/novacorrente-lab")) / "images"
+    images = []
+    for name in ("frontend", "haproxy", "keepalived", *more_images, *(name for name in STORES if name in groups)):
+        manifest = json.loads((built / name / "layout" / "index.json").read_text())["manifests"][-1]
+        tag = manifest["annotations"]["org.opencontainers.image.ref.name"]
+        images.append({"name": name, "tag": tag, "digest": manifest["digest"], "source": f"oci:{built / name / 'layout'}:{tag}"})
+    settings |= {
+        "platform_name": NAME,
+        "platform_vip": f"{NETWORK}.100",
+        "platform_zones": [],
+        "platform_container_networks": "172.30.0.0/17",
+        "platform_operations_networks": [f"{NETWORK}.1/32"],
+        "edge_unlimited_networks": [f"{NETWORK}.1/32"],
+        "platform_canary_seconds": 5,
+        # A new account restarts Redis, which has one member here.
+        "rollout_accept_outages": ["redis"] * ("redis" in groups),
+        "platform_accept_risks": ["MONGODB_TOO_FEW_MEMBERS", "REDIS_TOO_FEW_NODES", "MINIO_TOO_FEW_NODES", "MINIO_HOST_LOSS"],
+        "platform_images": {image["name"]: f"{REGISTRY}/{image['name']}@{image['digest']}" for image in images},
+        "registry_images": images,
+    }
+    settings.pop("backup_schedules")
+    SETTINGS.write_text(yaml.safe_dump({**settings, **variables}))
+    (INVENTORY / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": {group: {"hosts": dict.fromkeys(hosts)} for group, hosts in groups.items()}}}))
+
+
+def groups(stores: bool = False) -> dict[str, list[str]]:
+    """Data tiers stay once they are there."""
+    return {**GROUPS, **(STORES if stores or "mongodb" in (INVENTORY / "hosts.yml").read_text() else {})}
+
+
+def deploy(log: str, apps: t.Mapping[str, t.Any], *arguments: str, stores: bool = False, cluster: t.Any = CLUSTER, **options: t.Any) -> support.Run:
+    """Runs a playbook, by default site.yml, with these applications."""
+    write_inventory(groups(stores), platform_apps=dict(apps), platform_kubernetes={"lab": cluster})
+    return support.playbook(f"kubernetes-{log}", *arguments, timeout=2400, **options)
+
+
+def httpbin(version: str, **keys: t.Any) -> dict[str, t.Any]:
+    target = {} if "hosts" in keys else {"kubernetes": SMALL}
+    return {"image": app_images.reference(f"go-httpbin:{version}"), **target, "port": 8080, "health": "/get", "probe": ["/get"], "routes": ["/"], **keys}
+
+
+def start_platform() -> None:
+    write_inventory(GROUPS)
+    support.succeed("kubernetes-platform", timeout=2400)
+    for node in ALL_NODES:
+        folder = f"/etc/containerd/certs.d/{REGISTRY}"
+        on(node, f"mkdir -p {folder}; cat >{folder}/ca.crt", pathlib.Path(support.ca_file()).read_text())
+
+
+def remove() -> None:
+    if ROOT.exists():
+        lab_playbook("absent")
+    shutil.rmtree(ROOT, ignore_errors=True)
+
+
+@contextlib.contextmanager
+def running() -> t.Iterator[None]:
+    """Starts what is missing. All helpers work on this lab meanwhile."""
+    before = dict(os.environ)
+    os.environ["PLATFORM_VAULT_PASSWORD_FILE"] = str(ROOT / ".lab" / "vault-password")
+    try:
+        if f"{NAME}-node1" not in run("docker", "ps", "--format={{.Names}}").split():
+            remove()
+        with support.using(INVENTORY):
+            for step in (start_hosts, install_nodes, start_platform, start_cluster):
+                if not (done := ROOT / f"{step.__name__}.done").exists():
+                    step()
+                    done.touch()
+            support.wait_for("the nodes and their metrics", lambda: len(kubectl("top", "nodes", "--no-headers").splitlines()) == len(NODES), 600, 5)
+            yield
+    finally:
+        os.environ.clear()
+        os.environ.update(before)
+
+
+def demo() -> None:
+    with running():
+        app_images.push("go-httpbin:2.18.3")
+        app = httpbin("2.18.3", kubernetes={**SMALL, "autoscale": {"min": 2, "max": 5}})
+        succeeded(deploy("demo", {"httpbin": app}))
+        print(kubectl("get", "pods,hpa,service"))
+        print(f"curl --cacert {support.ca_file()} https://{support.vip()}/get")
+        print(f"{programs.path('kubectl')} --kubeconfig {ADMIN} --namespace {NAMESPACE} get pods")
+        print(f"PLATFORM_VAULT_PASSWORD_FILE={os.environ['PLATFORM_VAULT_PASSWORD_FILE']} ansible-playbook -i {INVENTORY} playbooks/status.yml")
+
+
+if __name__ == "__main__":
+    remove() if sys.argv[1:] == ["remove"] else demo()

@@ -1,0 +1,109 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The lab's monitoring, and an on-call rotation with a receiver for pages on its Prometheus host."""
+
+from __future__ import annotations
+
+import base64
+import datetime
+import json
+import shlex
+import ssl
+import time
+import typing as t
+import urllib.parse
+import urllib.request
+
+from harness import load, rollouts, support
+
+SETTINGS = support.REPO / ".lab" / "e2e-observed.json"
+PEOPLE = ("ana", "bea", "caio")
+PARTS = "platform-shipper.service 'platform-log*' 'platform-trace*' 'platform-portal*' 'platform-watch-*'"
+MAIN = f"systemctl show --property MainPID --value {PARTS} platform-exporter.service 'prometheus*.service'"
+# The collector's exporters, and the stores in their containers.
+OTHERS = "pgrep '^(prometheus-|victoria-logs|otelcol)'; pgrep -f '[z]ipkin.server'"
+MEMORY = f"for pid in $( ({MAIN}; {OTHERS}) | sort -u); do [ $pid = 0 ] || grep ^Pss: /proc/$pid/smaps_rollup; done"
+RECEIVER = """
+import http.server, json
+class Receiver(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        with open("/run/e2e-pages", "a") as stream:
+            print(json.dumps({"to": self.path[1:], **body}), file=stream)
+        self.send_response(200)
+        self.end_headers()
+http.server.HTTPServer(("127.0.0.1", 9199), Receiver).serve_forever()
+"""
+
+
+def ops() -> str:
+    return support.group("prometheus")[0]
+
+
+def converge(log: str, *args: str) -> support.Run:
+    return support.succeed(f"monitoring-{log}", "-i", str(SETTINGS), *args, timeout=rollouts.ALL_TIERS)
+
+
+def turn_on() -> None:
+    """Ana's shift began yesterday."""
+    given = {
+        "platform_central_logs": True,
+        "platform_traces": True,
+        "prometheus_oncall_people": [{"name": name, "webhook": f"http://127.0.0.1:9199/{name}"} for name in PEOPLE],
+        "prometheus_oncall_start": f"{datetime.date.today() - datetime.timedelta(days=1)} 00:00",
+        "prometheus_oncall_escalation_minutes": [1],
+        "prometheus_heartbeat_url": "http://127.0.0.1:9199/heartbeat",
+    }
+    SETTINGS.write_text(json.dumps({"all": {"vars": given}}))
+    support.ssh(ops(), f"systemctl stop e2e-receiver; : > /run/e2e-pages; systemd-run --collect --unit e2e-receiver python3 -c {shlex.quote(RECEIVER)}")
+    converge("on")
+
+
+def turn_off() -> None:
+    support.ssh(ops(), "systemctl stop e2e-receiver; rm -f /run/e2e-pages")
+    SETTINGS.unlink()
+    support.succeed("monitoring-off", timeout=rollouts.ALL_TIERS)
+
+
+def pages() -> list[dict[str, t.Any]]:
+    return [json.loads(line) for line in support.ssh(ops(), "cat /run/e2e-pages").splitlines()]
+
+
+def url(path: str) -> str:
+    return f"https://{support.address(ops())}:9090{path}"
+
+
+def read(address: str) -> str:
+    login = base64.b64encode(f"platform:{support.secrets()['prometheus_password']}".encode()).decode()
+    opener = urllib.request.build_opener(
+        urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=support.ca_file()))
+    )
+    with opener.open(urllib.request.Request(address, headers={"Authorization": f"Basic {login}"}), timeout=30) as answer:
+        return str(answer.read().decode())
+
+
+def get(path: str) -> t.Any:
+    return json.loads(read(url(path)))
+
+
+def query(text: str) -> list[float]:
+    return [float(series["value"][1]) for series in get("/api/v1/query?" + urllib.parse.urlencode({"query": text}))["data"]["result"]]
+
+
+def watch(words: str) -> list[str]:
+    return support.ssh(ops(), f"platform-watch {words}").splitlines()
+
+
+def container(host: str, tier: str) -> dict[str, t.Any]:
+    """The first one of the tier that runs."""
+    return next(each for each in support.containers(host) if each["Config"]["Labels"].get("novacorrente.tier") == tier and each["State"]["Running"])
+
+
+def stop_process(host: str, pid: int) -> None:
+    """The application is the child of the container's init."""
+    support.wait_for("the healer's next check", lambda: bool(query(f'platform_healing_gave_up{{tier="api",member="{host}"}}')), 60, 5)
+    time.sleep(10)
+    support.ssh(host, f"kill -STOP $(grep -ls '^PPid:.{pid}$' /proc/[0-9]*/status | cut -d / -f 3)")
+
+
+def login() -> dict[str, str]:
+    return {"Authorization": f"Bearer {load.token()}"}
