@@ -16,11 +16,21 @@ export ANSIBLE_FORCE_COLOR ?= $(if $(CI),0,)
 heading = printf '\n==== %4d s  %s\n' "$$(( $$(date +%s) - $$MAKE_STARTED ))" "$(1)"
 env = . .cache/env
 harness = PYTHONPATH=tests/e2e:tests/standins
-inventory = inventories/lab
+# The inventory of the platform that was started last: the demo or the nine hosts.
+inventory = "$$(readlink -e .lab/inventory || echo inventories/lab)"
+step = $(env); $(harness) python -m harness
+ifneq ($(filter-out 3 9,$(HOSTS)),)
+$(error HOSTS is '$(HOSTS)'. Accepted is 3 or 9)
+endif
+ifeq ($(HOSTS)$(if $(EXAMPLE),+),3+)
+$(error EXAMPLE is '$(EXAMPLE)', which is for nine hosts. Leave out HOSTS=3 or EXAMPLE)
+endif
 unit_tests = pytest -q -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true
 areas = $(filter-out vm,$(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py)))))
 
-.PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-kubernetes host-image lint unit unit-roles unit-plugins unit-long apps servers molecule molecule-quick e2e machines test test-vm test-all bench bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
+.PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-three demo-kubernetes host-image
+.PHONY: lint unit unit-roles unit-plugins integration unit-long apps servers molecule molecule-quick e2e machines
+.PHONY: test test-on-hosts test-sources test-vm test-all bench bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -39,6 +49,7 @@ programs: setup-test
 
 lab: setup ## Make the nine hosts; EXAMPLE=roles or EXAMPLE=apps replaces them to run the example the other way
 	@$(call heading,Make the lab: nine hosts)
+	@$(step) nine
 	@tools/lab-example.sh $(EXAMPLE)
 	@$(env); tools/images.py host
 	@$(env); ANSIBLE_DISPLAY_OK_HOSTS=no ansible-playbook -i localhost, playbooks/lab.yml
@@ -47,9 +58,9 @@ images: setup ## Build the platform's images
 	@$(call heading,Build the images)
 	@$(env); tools/images.py
 
-converge: lab images ## Run site.yml on the lab
+converge: lab images ## Run site.yml on the nine hosts
 	@$(call heading,Converge the platform)
-	@$(env); ansible-playbook -i $(inventory) site.yml
+	@$(env); ansible-playbook -i inventories/lab site.yml
 
 pipeline: setup ## Bring the demo's tables from their files to gold
 	@$(call heading,Run the pipeline)
@@ -57,20 +68,25 @@ pipeline: setup ## Bring the demo's tables from their files to gold
 
 show: ## Show where the lab's platform answers
 	@$(call heading,Where to look)
-	@$(env); tools/demo.sh
+	@$(step) show
 
 push: setup ## Copy a local image into the lab's registry: IMAGE=NAME:TAG
 	@$(env); tools/push_image.py "$$IMAGE"
 
-demo: converge pipeline show ## From a fresh machine to a running platform on nine hosts
+demo: ## From a fresh machine to the example on three hosts, and a release under load; HOSTS=9 for nine hosts
+	@$(MAKE) --no-print-directory $(if $(filter 9,$(HOSTS))$(EXAMPLE),converge pipeline show,demo-three)
 	@$(call heading,Done)
 
-demo-kubernetes: host-image images ## Run an application on a real Kubernetes cluster, on five hosts of their own
+demo-three: setup
+	@$(call heading,Deploy the example on three hosts)
+	@$(step) demo
+	@$(MAKE) --no-print-directory pipeline show
+	@$(call heading,Release the API under load)
+	@$(step) release
+
+demo-kubernetes: setup ## Run an application on a real Kubernetes cluster, on five hosts of their own
 	@$(call heading,Kubernetes)
 	@$(env); $(harness) python -m harness.kubernetes_lab $(DO)
-
-# These tests make their own hosts, and need only the images.
-test-kubernetes: host-image images
 
 host-image: setup
 	@$(env); tools/images.py host
@@ -82,46 +98,52 @@ lint: setup-test ## Check the sources: ansible-lint, ruff, mypy, documentation, 
 	@$(env); ansible-lint --offline --profile production
 	@$(env); tools/check-galaxy --quick
 
-unit: unit-roles unit-plugins ## Run the collection's quick unit tests
+unit: setup-test ## Run the unit tests, which start no playbook and no server
+	@$(call heading,Unit tests)
+	@$(env); $(unit_tests) tests/unit
 
 unit-roles: setup-test
 	@$(call heading,Unit tests of the roles)
-	@$(env); $(unit_tests) -m "not servers and not long" tests/unit/roles
+	@$(env); $(unit_tests) tests/unit/roles
 
 unit-plugins: setup-test
 	@$(call heading,Unit tests of the plugins)
-	@$(env); $(unit_tests) -m "not servers and not long" --ignore=tests/unit/roles tests/unit
+	@$(env); $(unit_tests) --ignore=tests/unit/roles tests/unit
 
-unit-long: setup-test ## Run the slow unit tests, most of which run whole playbooks
-	@$(call heading,Slow unit tests)
-	@$(env); $(unit_tests) -m "long and not servers" tests/unit
+integration: setup-test ## Run the tests that start a playbook, or a small server on loopback
+	@$(call heading,Integration tests)
+	@$(env); $(unit_tests) -m "not servers" tests/integration
 
-servers: programs host-image images ## Run gates and settings against real servers and stand-ins on this machine
+unit-long: integration
+
+servers: programs ## Run gates and settings against real servers and stand-ins on this machine; ONLY=PATH for some
 	@$(call heading,Servers)
 	@tools/setup.sh servers
-	@$(env); tools/check-servers
+	@$(env); tools/check-servers $(ONLY)
 
-apps: setup-test images ## Run the apps' own tests
+apps: setup-test ## Run the example's own tests
 	@$(call heading,Tests of the apps)
+	@$(env); tools/images.py minio node:24-trixie-slim
 	@$(env); tools/check-apps
 
 molecule: setup-test lab images ## Run the Molecule scenario of the whole platform: check, converge, verify
 	@$(call heading,Molecule)
 	@$(env); tools/check-molecule default
 
-molecule-quick: setup-test lab images
+molecule-quick: setup-test ## Run the Molecule scenario of a MongoDB replica set on three hosts
 	@$(call heading,Molecule)
 	@$(env); tools/check-molecule --quick
 
-e2e: setup-test pipeline ## Run the end-to-end tests on the converged lab (make demo)
+e2e: setup-test ## Run the quick end-to-end tests, which leave the demo as it is
 	@$(call heading,End to end)
 	@$(env); pytest -v -rP --durations=12 -m "not long" tests/e2e
 
-$(areas:%=test-%): test-%: programs
+$(filter-out test-journey,$(areas:%=test-%)): programs
+$(areas:%=test-%): test-%: setup-test
 	@$(call heading,End to end: $*)
 	@$(env); pytest -v -rP --durations=12 -m "$(if $(shell grep -l 'mark\.long' tests/e2e/$*/test_*.py),long)" $(if $(K),-k '$(K)') tests/e2e/$*
 
-test-vm: setup-test lab images ## Run a platform on a virtual machine with 1 processor and 2 GiB (as root; hours without KVM)
+test-vm: setup-test ## Run a platform on a virtual machine with 1 processor and 2 GiB (as root; hours without KVM)
 	@$(call heading,End to end: a virtual machine)
 	@tools/setup.sh vm
 	@$(env); pytest -v -x -rP --durations=12 tests/e2e/vm
@@ -129,29 +151,21 @@ test-vm: setup-test lab images ## Run a platform on a virtual machine with 1 pro
 machines:
 	@$(MAKE) --no-print-directory TOGETHER= EXAMPLE=apps lab images apps
 
-# Two processors share the first parts, the longest first. Tests on the lab have the machine to themselves.
-# Building the servers for logs and traces takes minutes, so they are left to make demo and make test-monitoring.
-test: export LAB_STORES = no
-test: setup-test ## A representative set: lint, unit, apps, Molecule, end to end
-	@$(MAKE) --no-print-directory -j2 TOGETHER=yes machines lint unit
-	@$(MAKE) --no-print-directory molecule-quick e2e
+# The checks of the sources get the processor time that the tests on hosts leave.
+test: setup-test ## What CI runs: the journey, Molecule with a replica set, lint and the unit tests
+	@$(MAKE) --no-print-directory -j2 TOGETHER=yes test-on-hosts test-sources
+	@$(call heading,Passed)
 
-# Hours: each part that has passed is left out when the same sources are tested again.
-test-all: programs ## test, the slow unit tests, servers, every role's own Molecule scenario, the long end-to-end tests, other versions of Python and ansible-core, sanity, bench
-	@tools/once test $(MAKE) --no-print-directory test
-	@tools/once unit-long $(MAKE) --no-print-directory unit-long
-	@tools/once bench $(MAKE) --no-print-directory EXAMPLE=apps demo bench
-	@tools/once platform $(MAKE) --no-print-directory EXAMPLE=roles molecule
-	@$(MAKE) --no-print-directory EXAMPLE=roles demo
-	@tools/once roles $(MAKE) --no-print-directory e2e
-	@for file in $$(grep -l 'mark\.long' $(areas:%=tests/e2e/%/test_*.py)); do tools/once "$$(basename $$file .py)" pytest -v -rP --durations=12 -m long $$file; done
-	@tools/once servers $(MAKE) --no-print-directory servers
-	@tools/once properties pytest -q -m "hypothesis and not servers" --hypothesis-profile=search tests/unit
-	@tools/once versions tools/check-matrix
-	@tools/once sanity tools/check-sanity
-	@tools/once molecule tools/check-molecule
+test-on-hosts:
+	@$(MAKE) --no-print-directory TOGETHER= test-journey molecule-quick
 
-bench: programs ## Measure a converge that has nothing to do, how soon gates return, ten rollouts under load, and backups
+test-sources:
+	@nice -n 19 $(MAKE) --no-print-directory TOGETHER= lint unit
+
+test-all: programs ## All tests, in the parts of tests/parts.yml; it goes on where it was interrupted; PARTS=NAME for some
+	@$(env); tools/test_all.py $(PARTS)
+
+bench: programs converge pipeline ## Measure a converge that has nothing to do, how soon gates return, ten rollouts under load, and backups
 	@$(call heading,Bench)
 	@$(env); python tests/benchmarks/bench_converge.py
 	@$(env); $(harness) python tests/benchmarks/bench_release.py
@@ -161,10 +175,10 @@ bench: programs ## Measure a converge that has nothing to do, how soon gates ret
 	@$(env); python tests/benchmarks/bench_roll.py
 	@$(env); python tests/benchmarks/bench_backup.py
 	@$(env); python tests/benchmarks/bench_pipeline.py
-	@$(env); tools/images.py postgresql && tools/images.py
+	@$(env); tools/images.py --json postgresql >/dev/null
 	@$(env); POSTGRESQL_TEST_IMAGE=novacorrente-lab/postgresql:latest python tests/benchmarks/bench_postgresql.py
 
-bench-kubernetes: host-image images ## Measure a release on Kubernetes beside kubectl
+bench-kubernetes: setup ## Measure a release on Kubernetes beside kubectl
 	@$(call heading,Bench: Kubernetes)
 	@$(env); $(harness) python tests/benchmarks/bench_kubernetes.py
 

@@ -8,6 +8,7 @@
     tools/images.py             all images, and inventories/lab/group_vars/all/images.yml
     tools/images.py redis api   these, and images.yml with whatever is built by then
     tools/images.py postgresql  an image that the lab's inventory does not use, and that is built only by name
+    tools/images.py --json redis  build these, print their digests and layouts, and leave images.yml as it is
     tools/images.py remove      remove every image made here
 
 An image is built when its files or the image below it changed, otherwise nothing happens. With LAB_IMAGES=registry the
@@ -19,6 +20,7 @@ machine has micromamba, and is pulled where it has not. LAB_STORES=no leaves out
 from __future__ import annotations
 
 import concurrent.futures
+import contextlib
 import dataclasses
 import fnmatch
 import hashlib
@@ -137,7 +139,7 @@ def run_long(name: str, argv: list[str], stdin: bytes | None = None) -> None:
     """Run a long command with its output in a log, and say every 20 seconds where it is."""
     log = CACHE / "logs" / f"{re.sub('[^a-z0-9.]+', '-', name)}.log"
     log.parent.mkdir(parents=True, exist_ok=True)
-    environment = {**os.environ, "DOCKER_BUILDKIT": "0", "DEBIAN_FRONTEND": "noninteractive"}
+    environment = {**os.environ, "DOCKER_BUILDKIT": "1", "BUILDKIT_PROGRESS": "plain", "DEBIAN_FRONTEND": "noninteractive"}
     began = time.monotonic()
     with log.open("wb") as output:
         process = subprocess.Popen(argv, stdin=subprocess.PIPE if stdin else subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT, env=environment)
@@ -160,7 +162,7 @@ def run_long(name: str, argv: list[str], stdin: bytes | None = None) -> None:
 
 def step_of(log: pathlib.Path) -> str:
     """The build's present step, as far as its log tells."""
-    steps = re.findall(r"^Step (\d+/\d+) : (.{1,60})", log.read_text(errors="replace"), re.MULTILINE)
+    steps = re.findall(r"^#\d+ \[(?:\S+ +)?(\d+/\d+)\] (.{1,60})", log.read_text(errors="replace"), re.MULTILINE)
     return f"step {steps[-1][0]} {steps[-1][1].rstrip()}" if steps else "working"
 
 
@@ -291,9 +293,7 @@ def build(image: Image, inputs: str) -> None:
         run_long(image.name, ["docker", "pull", image.tag])
         return
     say(f"{image.name}: building")
-    argv = ["docker", "build", "--network=host", "--force-rm", f"--tag={image.tag}", f"--label={LABEL}={inputs}"]
-    if image.weight == 9:
-        argv.append("--cpu-shares=256")  # compiles for minutes: the rest goes first
+    argv = ["docker", "build", "--network=host", f"--tag={image.tag}", f"--label={LABEL}={inputs}"]
     for name in PROXIES:
         if os.environ.get(name):
             argv.append(f"--build-arg={name}")
@@ -341,8 +341,8 @@ def write_facts(published: dict[str, dict[str, str]]) -> None:
         say(f"wrote {FACTS.relative_to(ROOT)}: {', '.join(sorted(published))}")
 
 
-def make(wanted: list[Image], partial: bool) -> None:
-    """Build what is needed, two at a time, the heaviest first; then publish."""
+def make(wanted: list[Image]) -> dict[str, dict[str, str]]:
+    """Build what is needed, two at a time, the heaviest first. Returns what `publish` says of each."""
     todo: dict[str, Image] = {}
 
     def add(image: Image) -> None:
@@ -390,11 +390,16 @@ def make(wanted: list[Image], partial: bool) -> None:
         except BaseException:
             pool.shutdown(wait=False, cancel_futures=True)
             raise
+    return published
+
+
+def record(published: dict[str, dict[str, str]], partial: bool) -> None:
+    """Write images.yml. After a ``partial`` build, it also has the images that were built before."""
     if partial:
         for image in PRODUCTS:
-            record = CACHE / image.name / "published.json"
-            if image.name not in published and record.is_file():
-                published[image.name] = json.loads(record.read_text())
+            file = CACHE / image.name / "published.json"
+            if image.name not in published and file.is_file():
+                published[image.name] = json.loads(file.read_text())
     if published:
         write_facts(published)
 
@@ -411,7 +416,8 @@ def remove() -> None:
 
 def main(arguments: list[str]) -> int:
     """Dispatch the command line."""
-    unknown = [name for name in arguments if name not in IMAGES and name != "remove"]
+    names = arguments[1:] if arguments == ["remove"] or arguments[:1] == ["--json"] else arguments
+    unknown = [name for name in names if name not in IMAGES]
     if unknown:
         print(f"{', '.join(unknown)}: no such image. There are: {', '.join(IMAGES)}", file=sys.stderr)
         return 2
@@ -419,8 +425,12 @@ def main(arguments: list[str]) -> int:
         CACHE.mkdir(parents=True, exist_ok=True)
         if arguments == ["remove"]:
             remove()
+        elif arguments[:1] == ["--json"]:
+            with contextlib.redirect_stdout(sys.stderr):
+                published = make([IMAGES[name] for name in names])
+            print(json.dumps(published))
         else:
-            make([IMAGES[name] for name in arguments] or [HOST, *PRODUCTS], partial=bool(arguments))
+            record(make([IMAGES[name] for name in arguments] or [HOST, *PRODUCTS]), partial=bool(arguments))
     except Failure as failure:
         print(f"\n{failure}", file=sys.stderr)
         return 1

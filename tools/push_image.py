@@ -19,7 +19,9 @@ import tempfile
 import yaml
 
 REPO = pathlib.Path(__file__).resolve().parents[1]
-INVENTORY = REPO / "inventories" / "lab"
+# A link to the inventory of the demo or of the nine hosts, whichever was started last.
+CURRENT = REPO / ".lab" / "inventory"
+INVENTORY = CURRENT.resolve() if CURRENT.exists() else REPO / "inventories" / "lab"
 
 
 def run(*words: str) -> str:
@@ -33,7 +35,7 @@ def push(image: str) -> str:
     shared, authority = INVENTORY / "group_vars" / "all", INVENTORY / "pki" / "ca.crt"
     if not authority.exists():
         sys.exit("The lab does not run. Start it with `make demo`.")
-    registry = yaml.safe_load((shared / "images.yml").read_text())["platform_images"]["haproxy"].partition("/")[0]
+    registry = yaml.safe_load(next(shared.glob("images*.yml")).read_text())["platform_images"]["haproxy"].partition("/")[0]
     password = yaml.safe_load(run("ansible-vault", "view", str(shared / "vault.yml")))["platform_registry_password"]
     reference = f"{registry}/own/{image.rpartition('/')[2]}"
     with tempfile.TemporaryDirectory() as folder:

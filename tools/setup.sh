@@ -72,8 +72,10 @@ packages() {
   : >"$log"
   if [ -n "$(dpkg --audit 2>/dev/null)" ]; then as_root dpkg --configure -a >>"$log" 2>&1 || true; fi
   apt_update
-  # Debian 13 has the client in a package of its own.
-  case " ${missing[*]} " in *" docker.io "*) apt-cache show docker-cli >/dev/null 2>&1 && missing+=(docker-cli) ;; esac
+  # Debian 13 has the client and its builder in packages of their own.
+  for name in docker-cli docker-buildx; do
+    case " ${missing[*]} " in *" docker.io "*) apt-cache show "$name" >/dev/null 2>&1 && missing+=("$name") ;; esac
+  done
   apt_get install --no-install-recommends "${missing[@]}" >>"$log" 2>&1 &
   local pid=$! start=$SECONDS
   while kill -0 "$pid" 2>/dev/null; do
@@ -120,6 +122,24 @@ virtual_environment() {
   echo "$stamp" >.venv/.stamp
 }
 
+# --- BuildKit and skopeo -----------------------------------------------------------------------------------------------
+
+# The lab builds and copies images as users do. Debian 12's skopeo is too old for that, and it has no buildx.
+clients() {
+  command -v micromamba >/dev/null || return 0
+  local prefix=$root/.cache/clients wanted=(docker-buildx=0.34.1 skopeo=1.22.0)
+  if [ "$(cat "$prefix/.stamp" 2>/dev/null)" != "${wanted[*]}" ]; then
+    say "Installing ${wanted[*]}"
+    rm -rf "$prefix"
+    micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "${wanted[@]}"
+    echo "${wanted[*]}" >"$prefix/.stamp"
+  fi
+  # Tests have home directories of their own, so the plugin goes where the client looks for every user.
+  if ! docker buildx version >/dev/null 2>&1; then
+    as_root install -D "$prefix/bin/docker-buildx" /usr/local/lib/docker/cli-plugins/docker-buildx
+  fi
+}
+
 # --- Docker engine ---------------------------------------------------------------------------------------------------
 
 # Prints the address of the engine to use, if one answers. Empty: the client's default.
@@ -155,6 +175,7 @@ $(as_root tail -n 15 "$LAB_STATE/dockerd.log")"
 python=$(find_python)
 packages
 virtual_environment
+clients
 engine
 
 # Caches and image layouts belong to whoever builds the lab.
@@ -164,8 +185,8 @@ if [ ! -w "$LAB_STATE" ]; then
 fi
 mkdir -p .cache
 # Python keeps what it has compiled, whatever the machine says: ansible-playbook starts five times as fast then.
-environment="export DOCKER_HOST='$engine' LAB_STATE='$LAB_STATE' LAB_RUN='$LAB_RUN'
-export PATH='$root/.venv/bin':\"\$PATH\"
+environment="export DOCKER_HOST='$engine' LAB_STATE='$LAB_STATE' LAB_RUN='$LAB_RUN' DOCKER_BUILDKIT=1
+export PATH='$root/.venv/bin:$root/.cache/clients/bin':\"\$PATH\"
 unset PYTHONDONTWRITEBYTECODE"
 [ "$(cat .cache/env 2>/dev/null)" = "$environment" ] || printf '%s\n' "$environment" >.cache/env
 [ $((SECONDS - began)) -lt 5 ] || say "Set up in $((SECONDS - began)) s"

@@ -16,7 +16,7 @@ RUN printf '%s\n' 'Types: deb' 'URIs: http://deb.debian.org/debian' 'Suites: tri
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
         ca-certificates chrony curl dbus docker-cli docker-compose docker-registry docker.io iproute2 iptables \
         iputils-ping less logrotate nftables openssh-server procps python3 python3-apt python3-pymongo python3-redis sudo systemd systemd-sysv \
-        tzdata unattended-upgrades aide libpam-pwquality \
+        tzdata unattended-upgrades aide libpam-pwquality rsync \
     && apt-get clean
 
 # Each host makes its own identity at its first boot. Units that need the machine itself are masked.
@@ -36,7 +36,7 @@ COPY hostkey.conf /etc/systemd/system/ssh.service.d/hostkey.conf
 COPY sessions.conf /etc/systemd/system/user.slice.d/sessions.conf
 COPY lab_bytecode.py lab_bytecode.pth /usr/lib/python3/dist-packages/
 RUN install -d -m 0700 /var/cache/lab-bytecode
-COPY lab-init /usr/local/sbin/lab-init
+COPY lab-init lab-snapshot /usr/local/sbin/
 
-VOLUME ["/var/lib/docker", "/var/lib/containerd", "/srv"]
+VOLUME ["/var/lib/docker", "/var/lib/containerd", "/srv", "/var/lib/lab-snapshot"]
 CMD ["/usr/local/sbin/lab-init"]

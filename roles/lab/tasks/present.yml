@@ -101,7 +101,7 @@
           printf "%s %s\n" "$1" "$(cut -d " " -f 1,2 /etc/ssh/ssh_host_ed25519_key.pub)"' sh "$host" &
         pids="${pids:-} $!"
       done
-      for pid in $pids; do wait "$pid"; done
+      for pid in ${pids:-}; do wait "$pid"; done
     executable: /bin/sh
   environment:
     DOCKER_HOST: "{{ lab_engine }}"

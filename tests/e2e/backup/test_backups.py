@@ -21,8 +21,8 @@ import minio
 import minio.versioningconfig
 import pytest
 
-from harness import load, replica_set, support
-from harness.stores import Store, backed_up, keeper, own_store, program, queue, recovery_point
+from harness import demo, load, replica_set, stores, support
+from harness.stores import Store, backed_up, keeper, own_store, platform_name, program, queue, recovery_point
 
 SETTINGS = "/etc/platform-backup/settings.json"
 ELSEWHERE = "/run/platform-backup-test"  # on the backup host
@@ -64,24 +64,15 @@ def test_a_restore_is_rehearsed_and_the_released_api_answers_on_it() -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("name", ["mongodb_finalize", "contract"])
-def test_a_point_of_no_return_is_passed_with_a_verified_backup_only(name: str, tmp_path: pathlib.Path) -> None:
-    verified = tmp_path / "verified.json"
-    asked = json.dumps({f"{name}_confirm": support.LAB, "platform_verified_backup": str(verified), "mongodb_finalize_burn_in": 1})
-    refused = support.playbook(f"{name}-refused", "-e", asked, playbook=f"playbooks/{name}.yml")
-    assert refused.code != 0 and "must have been verified" in refused.text, refused.text[-3000:]
-    verified.write_text(json.dumps({"mongodb": {"time": time.time(), "verified": time.time()}}))
-    with load.Load(load.token(), pause=0.3) as traffic:
-        done = support.playbook(name, "-e", asked, playbook=f"playbooks/{name}.yml")
-    assert done.code == 0, done.text[-3000:]
-    assert traffic.failures == [], traffic.failures[:5]
+def test_a_point_of_no_return_is_passed_with_a_verified_backup_only(tmp_path: pathlib.Path) -> None:
+    stores.assert_needs_a_verified_backup("mongodb_finalize", tmp_path)
 
 
 def restore(moment: int, *collections: str) -> str:
     """Back up, then bring collections back to that second; the second as the playbook was told."""
     code, said = program("run", "mongodb")
     assert code == 0, said
-    chosen, name = datetime.datetime.fromtimestamp(moment, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ"), support.hostvars("data1")["platform_name"]
+    chosen, name = datetime.datetime.fromtimestamp(moment, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ"), platform_name()
     asked = {"restore_tier": "mongodb", "restore_only": ",".join(collections), "restore_to": chosen, "restore_confirm": name}
     done = support.playbook("point-in-time", "-e", json.dumps(asked), playbook="playbooks/restore.yml")
     assert done.code == 0, done.text[-3000:]
@@ -181,7 +172,7 @@ def test_what_is_restored_beside_the_platform_can_be_read_until_it_is_ended() ->
         code, said = program("beside", *tiers)
         assert code == 0, said
     found = json.loads(said)
-    assert [one["wrong"] for one in found.values()] == [[], [], []]
+    assert {tier: one["wrong"] for tier, one in found.items()} == dict.fromkeys(backed_up(), [])
     code, said = program("drill", "redis")
     assert code == 0, said
     address = found["redis"]["reached"].split()[2]
@@ -252,7 +243,7 @@ def test_a_backup_that_is_killed_leaves_the_last_one_usable() -> None:
 @pytest.mark.long
 def test_a_restore_that_is_killed_while_it_writes_replaces_nothing_and_can_be_repeated() -> None:
     """The newest backup is by then its own safety copy, which has the damage."""
-    asked = json.dumps({"restore_tier": "mongodb", "restore_only": "restore_killed.rows", "restore_to": "newest", "restore_confirm": support.LAB})
+    asked = json.dumps({"restore_tier": "mongodb", "restore_only": "restore_killed.rows", "restore_to": "newest", "restore_confirm": platform_name()})
     with replica_set.client() as client:
         database = client["restore_killed"]
         support.ssh(keeper(), "systemctl stop platform-backup@mongodb.timer")
@@ -456,12 +447,12 @@ def test_all_hosts_are_lost_under_write_traffic_and_the_platform_comes_back(tmp_
     password = str(PRIVATE / "vault-password")
     done = support.playbook("from-escrow", "-e", json.dumps(escrow), playbook="playbooks/secrets.yml", PLATFORM_VAULT_PASSWORD_FILE=password)
     assert done.code == 0, done.text[-3000:]
-    subprocess.run(["make", "lab"], cwd=support.REPO, check=True, timeout=900, stdout=subprocess.DEVNULL, env=support.environment())
+    demo.start_hosts()
     with saved.open("rb") as stream:
         command = support.ssh_command(keeper(), "mkdir -p /srv/platform/backup && tar x -C /srv/platform/backup")
         subprocess.run(command, cwd=support.REPO, stdin=stream, check=True, timeout=600)
     saved.unlink()
-    done = support.playbook("disaster-recovery", "-e", f"restore_confirm={support.LAB}", playbook="playbooks/disaster_recovery.yml", timeout=3600)
+    done = support.playbook("disaster-recovery", "-e", f"restore_confirm={platform_name()}", playbook="playbooks/disaster_recovery.yml", timeout=3600)
     assert done.code == 0, done.text[-3000:]
     print(f"RTO {time.time() - lost:.0f} s")
 

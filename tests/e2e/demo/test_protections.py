@@ -7,15 +7,9 @@ import re
 
 import pytest
 
-from harness import known_state, observed, support
+from harness import observed, support
 
 ENTRY_PORT = 9096
-
-
-@pytest.fixture(scope="module", autouse=True)
-def converged_lab():
-    """The long test too runs on either form of the example."""
-    known_state.restore()
 
 
 def test_a_script_tag_gets_403():
@@ -39,15 +33,7 @@ def test_the_servers_are_measured(metric):
 
 
 def states():
-    """Of the API's containers by host, without their proxies."""
-    found = {}
-    for host in support.group("api"):
-        for each in support.containers(host):
-            labels = each["Config"]["Labels"]
-            is_api = labels.get("novacorrente.tier") == "api" and labels["com.docker.compose.service"] != "proxy"
-            if is_api and each["State"]["Running"]:
-                found[host] = each["State"]
-    return found
+    return {host: observed.container(host, "api")["State"] for host in support.group("api")}
 
 
 @pytest.mark.long
@@ -56,7 +42,7 @@ def test_a_stopped_process_is_replaced_within_three_minutes():
     observed.stop_process(host, before[host]["Pid"])
 
     def is_replaced():
-        return states().get(host, before[host])["Pid"] != before[host]["Pid"] and support.all_healthy(host)
+        return states()[host]["Pid"] != before[host]["Pid"] and support.all_healthy(host)
 
     print(f"Replaced after {support.wait_for('a new process', is_replaced, 180, 3):.0f} s")
     assert states()[other]["Pid"] == before[other]["Pid"]

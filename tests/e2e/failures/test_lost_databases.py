@@ -9,16 +9,10 @@ import time
 
 import pytest
 
-from harness import load, replica_set, support
+from harness import load, observed, replica_set, support
 
 # A member is missed after 10 s, and elected in some more; the API waits for the next primary (apps/api/app/mongo.py).
 WATCHED = 30
-
-
-def listed(token: str, prefix: str, count: int) -> set[str]:
-    """The insights with this prefix that the API finds, of ``count`` that were written."""
-    names = (f"{prefix}-{number}" for number in range(count))
-    return {name for name in names if load.ask(token, "GET", f"/api/v1/insights/{name}")[0] == 200}
 
 
 @pytest.mark.long
@@ -26,9 +20,11 @@ def test_a_dead_primary_fails_no_request_and_loses_no_write():
     members = support.group("mongodb")
     token = load.token()
     support.wait_for("a healthy set", lambda: replica_set.healthy(members), 60)
-    leader = replica_set.primary(members[0])
+    # A request that is under way on a host is lost with it, so this one has neither the edge nor the API.
+    (leader,) = {*members} - {*support.group("edge"), *support.group("api")}
+    replica_set.elect(leader)
     others = [host for host in members if host != leader]
-    with load.Load(token, read_path="/api/v1/insights/{middle}") as traffic:
+    with load.Load(token, read_path=load.WITHOUT_GRAPH) as traffic:
         time.sleep(3)
         before = traffic.written
         support.cut_power(leader)
@@ -42,14 +38,14 @@ def test_a_dead_primary_fails_no_request_and_loses_no_write():
         support.wait_for("the old primary is back", lambda: replica_set.healthy(members, others[0]), 180)
     print(f"{traffic.written} insights written ({before} before the power cut) and {traffic.reads} reads; the slowest request took {traffic.slowest:.1f} s")
     assert traffic.failures == [], traffic.failures[:5]
-    assert listed(token, traffic.prefix, traffic.written) == {traffic.name(number) for number in range(traffic.written)}
+    assert traffic.lost() == []
     assert replica_set.primary(others[0]) in members
 
 
 def ready(host: str) -> dict:
-    """What the API's member on a host says of its dependencies. It listens on one of two ports."""
-    address = support.address(host)
-    return json.loads(support.ssh(host, f"curl --silent --insecure https://{address}:8001/ready || curl --silent --insecure https://{address}:8002/ready"))
+    """What the API's member on a host says of its dependencies."""
+    ask = "import urllib.request; print(urllib.request.urlopen('http://127.0.0.1:8000/ready').read().decode())"
+    return json.loads(support.ssh(host, f'docker exec {observed.container(host, "api")["Id"]} python3 -c "{ask}"'))
 
 
 @pytest.mark.long

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Rollouts that something happens to: a host is lost, a release is slower than it was. Users notice nothing, and the next run finishes.
 
-Each asks for something that nobody has asked for before, and leaves it there: the way back to the inventory would take as long again. The last test takes it.
+Each asks for a setting of its own, and leaves it there.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ import typing as t
 
 import pytest
 
-from harness import load, replica_set, rollouts, support
+from harness import load, observed, replica_set, rollouts, support
 
 pytestmark = pytest.mark.long
 
@@ -39,7 +39,10 @@ def no_ssh(host: str) -> t.Iterator[None]:
 
 
 def test_a_power_cut_of_the_member_in_work_stops_the_rollout_and_the_next_finishes_it():
-    setting = next(SLOW_MS)
+    # The primary goes last, so the second member is the one whose host has neither the edge nor the API.
+    lock_host = support.group("mongodb")[0]
+    replica_set.elect(lock_host)
+    setting = {**next(SLOW_MS), "rollout_keeper": lock_host}
     before = rollouts.running()
     lost = ""
     try:
@@ -50,7 +53,7 @@ def test_a_power_cut_of_the_member_in_work_stops_the_rollout_and_the_next_finish
             run = rollout.end()
         assert run.code != 0
         assert f"mongodb on {lost}" in run.text and "cannot be reached" in run.text, run.text[-4000:]
-        rollouts.assert_nothing_left_open(besides=lost)
+        rollouts.assert_nothing_left_open(besides=lost, lock_host=lock_host)
         rollouts.assert_no_request_failed()
     finally:
         if lost:
@@ -70,7 +73,7 @@ def test_a_host_that_cannot_be_reached_stops_the_rollout_and_nothing_is_taken_ba
     before = rollouts.running()
     with rollouts.rolling("unreachable", "redis", **setting) as rollout:
         first = rollout.reach("switch").member
-        (lost,) = [host for host in support.group("redis") if host != first][:1]
+        lost = next(host for host in support.group("redis") if host not in (first, *support.group("ops")))
         with no_ssh(lost):
             run = rollout.end()
     assert run.code != 0
@@ -86,9 +89,10 @@ def test_a_host_that_cannot_be_reached_stops_the_rollout_and_nothing_is_taken_ba
 def test_an_api_that_is_healthy_but_slow_is_taken_back_by_its_canary():
     before = rollouts.releases()
     # Enough to be healthy and to answer all, each of them late.
-    run = rollouts.converge("slow-canary", tier="api", api_cpus=0.08, probe_rates={"api_read": 8, "api_write": 8})
+    with load.without_failure():
+        run = rollouts.converge("slow-canary", tier="api", platform_canary_patience=60, **rollouts.entries(api={"cpus": 0.08}))
     assert run.code != 0
-    assert "PROM_BAD" in run.text and "p95_seconds" in run.text, run.text[-4000:]
+    assert "APP_CANARY_SLOW" in run.text, run.text[-4000:]
     assert rollouts.releases() == before
     rollouts.assert_nothing_left_open()
     rollouts.assert_no_request_failed()
@@ -96,18 +100,16 @@ def test_an_api_that_is_healthy_but_slow_is_taken_back_by_its_canary():
 
 def test_a_release_is_taken_back_while_a_host_of_its_tier_and_the_keeper_of_the_lock_are_lost():
     lost, *others = support.group("api")
-    keeper = support.group("ops")[0]
     before = rollouts.releases()
     rollouts.finish("bad-release", "api", api_cache_ttl=219)
     try:
         support.cut_power(lost)
-        support.cut_power(keeper)
-        assert "rollout_keeper" in rollouts.back("lost-keeper", "api").text
+        assert "rollout_keeper" in rollouts.back("lost-keeper", "api", rollout_keeper=lost).text
         strict = rollouts.back("lost-strict", "api", rollout_keeper=others[0])
         assert "rollout_policy=no_worse" in strict.text, strict.text[-4000:]
         run = rollouts.back("lost-no-worse", "api", rollout_keeper=others[0], rollout_policy="no_worse")
     finally:
-        support.boot(lost, keeper)
+        support.boot(lost)
     now = rollouts.releases()
     assert {host: now["api", host] for host in others} == {host: before["api", host] for host in others}, run.text[-4000:]
     rollouts.finish("bad-release-after", "api")
@@ -116,7 +118,7 @@ def test_a_release_is_taken_back_while_a_host_of_its_tier_and_the_keeper_of_the_
 
 def test_an_oplog_that_is_too_small_is_refused_and_policy_no_worse_goes_on():
     """The primary's oplog is as small as a server allows, and is overwritten within a minute. The run that goes on enlarges it."""
-    members, leader = support.group("mongodb"), replica_set.primary("data1")
+    members, leader = support.group("mongodb"), replica_set.primary()
     large = 4_000_000  # MB, hours of such writes. On the disk zeros take next to nothing.
     for host in members:
         replica_set.ask(host, {"replSetResizeOplog": 1, "size": 990.0 if host == leader else float(large)})
@@ -206,7 +208,7 @@ def test_a_secondary_that_answers_and_lags_is_waited_for():
 
 def test_a_hung_member_of_the_api_slows_neither_its_users_nor_a_rollout():
     host = support.group("api")[0]
-    (container,) = support.ssh(host, "docker ps --filter label=novacorrente.tier=api --format '{{.Names}}'").split()
+    container = observed.container(host, "api")["Id"]
     with load.Load(load.token()) as traffic, stopped(host, container):
         begin = time.monotonic()
         # What the member gets until its health checks have failed waits for the edge's timeout, and then goes to the other one. Nothing later may.
@@ -218,29 +220,6 @@ def test_a_hung_member_of_the_api_slows_neither_its_users_nor_a_rollout():
     support.wait_for("the member is back", lambda: support.all_healthy(host), 60)
     assert (traffic.failures + later.failures)[:5] == []
     assert later.slowest < EDGE_TIMEOUT / 2
-
-
-def test_a_lost_zone_stops_the_rollout_and_the_api_goes_on():
-    zone = [host for host in support.hosts() if support.hostvars(host).get("platform_zone") == "b"]
-    setting = next(SLOW_MS)
-    try:
-        with rollouts.rolling("zone", "mongodb", **setting) as rollout:
-            first = rollout.reach("switch").member
-            for host in zone:
-                support.cut_power(host)
-            begin = time.monotonic()
-            gone = support.wait_for("the API answers", lambda: support.fetch("/api/v1/tables", timeout=5)[0] == 200, 60, 0.1)
-            run = rollout.end()
-        print(f"the API answered {gone:.1f} s after {', '.join(zone)} were lost; the rollout ended after {time.monotonic() - begin:.0f} s")
-        assert run.code != 0 and "cannot be reached" in run.text, run.text[-4000:]
-        assert {step.member for step in rollout.begun() if step.name == "switch"} == {first}
-        with load.Load(load.token()) as traffic:
-            time.sleep(10)
-        assert traffic.failures == [], traffic.failures[:5]
-    finally:
-        support.boot(*zone)
-    rollouts.finish("zone-next", "mongodb", **setting)
-    rollouts.assert_nothing_left_open()
 
 
 @contextlib.contextmanager

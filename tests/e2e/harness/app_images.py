@@ -27,6 +27,7 @@ IMAGES: dict[str, dict[str, str]] = {
     "go-httpbin:2.18.3": {"VERSION": "2.18.3"},
     "go-httpbin:crashing": {"VERSION": "2.18.3", "MAX_DURATION": "never"},
     "celery:5.5.3": {"VERSION": "5.5.3"},
+    "flower:2": {},
     "notes:1": {},
     "tasks:1": {},
     "wagtail:7": {"VERSION": "7.4.5"},
@@ -64,8 +65,8 @@ def build(image: str) -> str:
         dockerfile.write_text(own)
         arguments = [*(f"{name}={value}" for name, value in IMAGES.get(image, {}).items()), *(name for name in PROXIES if name in os.environ)]
         # `make clean` removes images with this label.
-        options = ["--network=host", "--force-rm", f"--tag={tag}", "--label=novacorrente_lab_inputs=e2e", *(f"--build-arg={one}" for one in arguments)]
-        run("docker", "build", *options, str(dockerfile.parent), DOCKER_BUILDKIT="0")
+        options = ["--network=host", f"--tag={tag}", "--label=novacorrente_lab_inputs=e2e", *(f"--build-arg={one}" for one in arguments)]
+        run("docker", "build", *options, str(dockerfile.parent))
     return tag
 
 

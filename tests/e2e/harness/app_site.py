@@ -64,10 +64,10 @@ class Site:
             answer = connection.getresponse()
             return Answer(answer.status, answer.headers, answer.read())
 
-    def visit(self, path, host=DOMAIN, method="GET"):
+    def visit(self, path, host=DOMAIN, method="GET", body=None, headers=None):
         """For visitors.traffic. Status 0 stands for no answer."""
         try:
-            answer = self.ask(path, host, method)
+            answer = self.ask(path, host, method, body, headers)
         except (OSError, http.client.HTTPException) as error:
             return 0, repr(error)
         return answer.status, answer.body.decode(errors="replace")

@@ -7,8 +7,6 @@ import json
 import pathlib
 import typing as t
 
-import yaml
-
 from harness import rollouts, support
 
 Apps = dict[str, dict[str, t.Any]]
@@ -39,8 +37,7 @@ def attempt(log: str, apps: Apps, *args: str, tier: str = "") -> support.Run:
     which = ("-e", f"tier={tier}") if tier else ()
     if not support.on_roles():
         # The example's entries are in group_vars, which an inventory file does not override.
-        # They are read from there, since ansible-inventory sorts keys, and another order is another release.
-        example = yaml.safe_load((support.INVENTORY / "group_vars/all/apps.yml").read_text())["platform_apps"]
+        example = rollouts.entries()["platform_apps"]
         WITH_EXAMPLE.write_text(json.dumps({"platform_apps": {**example, **apps}}))
         args = ("-e", f"@{WITH_EXAMPLE}", *args)
     run = support.playbook(f"apps-{log}", "-i", str(WANTED), *which, *args, playbook="playbooks/tier.yml" if tier else "site.yml", timeout=rollouts.ALL_TIERS)

@@ -1,83 +1,112 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The state that every test file starts from: the lab runs what its inventory says, all is healthy, and no run has left anything open."""
+"""The platforms that test files share. Each is converged once, and returns to its snapshot after a test has changed it."""
 
 from __future__ import annotations
 
 import contextlib
-import json
-import os
+import dataclasses
+import functools
+import hashlib
+import pathlib
 import subprocess
+import time
+import typing as t
 
-from harness import rollouts, support
+from harness import demo, lab_hosts, support
+from harness.snapshots import Snapshot
 
-# What the lab ran when it was last known to be converged. It outlives a session, so that the next one notices what a killed test has left.
-RECORD = support.REPO / ".lab" / "e2e-known-state.json"
-CONTAINER = '{{.Label "novacorrente.tier"}}|{{.Label "com.docker.compose.service"}}|{{.Label "novacorrente.release"}}|{{.Status}}'
-INSPECT = (
-    f"docker ps --filter label=novacorrente.release --format '{CONTAINER}'; "
-    # A reload leaves the containers' labels as they are.
-    "readlink /srv/platform/edge/loaded/config | sed 's/.*/edge|loaded|&|Up/'; "
-    "ls /srv/platform/journal/open 2>/dev/null | sed 's/^/||open|/'; "
-    "grep -qs '\"run\": *\"[^\"]' /srv/platform/journal/lock.json && echo '||lock|held'; true"
-)
-PLATFORM = ""  # in place of a tier: the journal and the lock
-
-State = dict[str, list[str]]
-"""What runs, by tier."""
+# What a converged platform is made of.
+SOURCES = ("apps", "examples/pipeline", "images", "inventories/lab", "playbooks", "plugins", "roles")
 
 
-def observe() -> tuple[State, set[str]]:
-    """What runs, and the tiers that are not healthy. One SSH connection a host."""
-    state: State = {}
-    unhealthy = set()
-    for host, text in support.on_all_hosts(INSPECT).items():
-        for tier, service, release, status in sorted(line.split("|") for line in text.splitlines()):
-            state.setdefault(tier, []).append(f"{host} {service} {release}")
-            if tier == PLATFORM or not status.startswith("Up") or any(word in status for word in ("unhealthy", "starting", "Paused")):
-                unhealthy.add(tier)
-    return state, unhealthy
+@functools.cache
+def sources() -> str:
+    listed = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", *SOURCES, demo.__file__]
+    names = subprocess.run(listed, cwd=support.REPO, capture_output=True, check=True).stdout.decode().split("\0")
+    digest = hashlib.sha256()
+    for name in sorted(names):
+        if (support.REPO / name).is_file() and not name.endswith(".md"):
+            digest.update(name.encode() + (support.REPO / name).read_bytes())
+    return digest.hexdigest()
 
 
-def differing(wanted: State, found: State) -> set[str]:
-    return {tier for tier in {*wanted, *found} if wanted.get(tier) != found.get(tier)}
+def converge_nine() -> None:
+    subprocess.run(["make", "--no-print-directory", "EXAMPLE=apps", "converge"], cwd=support.REPO, check=True)
 
 
-def stopped_hosts() -> list[str]:
-    running = subprocess.run(["docker", "ps", "--format", "{{.Names}}"], capture_output=True, text=True, check=True, timeout=60).stdout.split()
-    return [host for host in support.hosts() if f"{support.LAB}-{host}" not in running]
+def run_pipeline() -> None:
+    """Bring the example's tables to gold, unless they are there."""
+    if support.fetch("/api/v1/tables/weather?limit=1")[0] != 200:
+        support.succeed("pipeline", playbook="playbooks/run_pipeline.yml")
 
 
-def record() -> None:
-    """Call it after a converge with the lab's own inventory."""
-    RECORD.write_text(json.dumps(observe()[0]))
+def serves() -> bool:
+    return all(map(support.all_healthy, support.hosts())) and support.fetch("/api/v1/tables")[0] == 200
 
 
-def converge(tier: str = "") -> None:
-    run = rollouts.converge("known-state", tier=tier)
-    assert run.code == 0, f"the lab does not converge; `make demo` may bring it back: {run.text[-4000:]}"
+@dataclasses.dataclass(frozen=True)
+class Shared:
+    """``converge`` makes what is missing, and starts hosts that are off."""
+
+    inventory: pathlib.Path
+    hosts: t.Collection[str]
+    converge: t.Callable[[], None]
+
+    @property
+    def snapshot(self) -> Snapshot:
+        return Snapshot(self.inventory, self.hosts)
+
+    @property
+    def changed(self) -> pathlib.Path:
+        """A file, so that the next session knows what a killed test has left."""
+        return self.snapshot.folder / "changed"
+
+    def is_up(self) -> bool:
+        return len(lab_hosts.ids(self.hosts, every=False)) == len(self.hosts) and not self.changed.exists()
+
+    def select(self) -> None:
+        """Make it the one platform that runs, without what tests have left on it."""
+        lab_hosts.shut_down({*lab_hosts.DEMO, *lab_hosts.NINE} - {*self.hosts})
+        if self.changed.exists() and self.snapshot.version():
+            began = time.monotonic()
+            self.snapshot.restore()
+            print(f"Restored {self.inventory.name} from its snapshot in {time.monotonic() - began:.0f} s")
+        elif self.changed.exists():
+            lab_hosts.remove(self.hosts)
+        self.changed.unlink(missing_ok=True)
+        support.CURRENT.parent.mkdir(mode=0o700, exist_ok=True)
+        support.CURRENT.unlink(missing_ok=True)
+        support.CURRENT.symlink_to(self.inventory)
+
+    def start(self) -> None:
+        off = {*self.hosts} - lab_hosts.ids(self.hosts, every=False).keys()
+        support.boot(*off)
+        seconds = support.wait_for("a platform that serves", serves, 420, 1)
+        print(f"{self.inventory.name} serves after {seconds:.0f} s")
+
+    @contextlib.contextmanager
+    def running(self, changes: bool) -> t.Iterator[None]:
+        """All helpers work on this platform meanwhile. A user that ``changes`` it need not undo that."""
+        self.select()
+        with support.using(self.inventory):
+            if self.snapshot.version() != sources():
+                self.converge()
+                run_pipeline()
+                self.snapshot.save(sources())
+            self.start()
+            with self.changing() if changes else contextlib.nullcontext():
+                yield
+
+    @contextlib.contextmanager
+    def changing(self) -> t.Iterator[None]:
+        """The mark is set again at the end, since a test may run `make demo`, which removes it."""
+        self.changed.parent.mkdir(parents=True, exist_ok=True)
+        self.changed.touch()
+        try:
+            yield
+        finally:
+            self.changed.touch()
 
 
-def require_roles() -> None:
-    """The long tests set variables of the deprecated roles, and need two members of Neo4j."""
-    advice = "run `make demo EXAMPLE=roles` first, or set EXAMPLE=apps to try this test on the entries"
-    assert support.on_roles() or os.environ.get("EXAMPLE") == "apps", advice
-
-
-def restore() -> None:
-    """Converge what an earlier test has left otherwise. Without a record, a healthy lab counts as converged: `make demo` has just made it."""
-    support.boot(*stopped_hosts())
-    found, unhealthy = observe()
-    if unhealthy - {PLATFORM}:
-        # A container that has just started needs no converge.
-        with contextlib.suppress(AssertionError):
-            support.wait_for("healthy containers", lambda: not observe()[1] - {PLATFORM}, 45, 2)
-        found, unhealthy = observe()
-    wanted = json.loads(RECORD.read_text()) if RECORD.exists() else found
-    tiers = differing(wanted, found) | unhealthy
-    if tiers or not found:
-        print(f"an earlier test has left {', '.join(sorted(tier or 'the journal' for tier in tiers)) or 'empty hosts'}: converging")
-        one_running_tier = len(tiers) == 1 and tiers <= wanted.keys() & found.keys()
-        converge(tiers.pop() if one_running_tier else "")
-        record()
-    elif not RECORD.exists():
-        RECORD.write_text(json.dumps(found))
+DEMO = Shared(support.DEMO_INVENTORY, lab_hosts.DEMO, demo.converge)
+NINE = Shared(support.LAB_INVENTORY, lab_hosts.NINE, converge_nine)

@@ -18,7 +18,7 @@ import typing as t
 
 import yaml
 
-from harness import app_images, support
+from harness import app_images, lab_hosts, lab_images, support
 from harness import kubernetes_programs as programs
 
 NAME = os.environ.get("LAB_KUBERNETES_NAME", "novacorrente-k8s")
@@ -169,14 +169,9 @@ def start_cluster() -> None:
 
 
 def write_inventory(groups: t.Mapping[str, list[str]], more_images: t.Sequence[str] = (), **variables: t.Any) -> None:
-    """The images are those that `make images` has built."""
-    settings = yaml.safe_load((support.REPO / "inventories" / "lab" / "group_vars" / "all" / "lab.yml").read_text())
-    built = pathlib.Path(os.environ.get("LAB_STATE", "/var/lib/novacorrente-lab")) / "images"
-    images = []
-    for name in ("frontend", "haproxy", "keepalived", *more_images, *(name for name in STORES if name in groups)):
-        manifest = json.loads((built / name / "layout" / "index.json").read_text())["manifests"][-1]
-        tag = manifest["annotations"]["org.opencontainers.image.ref.name"]
-        images.append({"name": name, "tag": tag, "digest": manifest["digest"], "source": f"oci:{built / name / 'layout'}:{tag}"})
+    settings = yaml.safe_load((support.LAB_INVENTORY / "group_vars" / "all" / "lab.yml").read_text())
+    stores = [name for name in STORES if name in groups]
+    images = lab_images.entries("frontend", "haproxy", "keepalived", *more_images, *stores)
     settings |= {
         "platform_name": NAME,
         "platform_vip": f"{NETWORK}.100",
@@ -229,6 +224,8 @@ def remove() -> None:
 @contextlib.contextmanager
 def running() -> t.Iterator[None]:
     """Starts what is missing. All helpers work on this lab meanwhile."""
+    lab_images.entries()
+    lab_hosts.shut_down_shared()
     before = dict(os.environ)
     os.environ["PLATFORM_VAULT_PASSWORD_FILE"] = str(ROOT / ".lab" / "vault-password")
     try:

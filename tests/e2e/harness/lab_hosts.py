@@ -7,10 +7,18 @@ import contextlib
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import typing as t
 
-from harness import support
+import yaml
+
+from harness import lab_images, support
+
+VAULT = "group_vars/all/vault.yml"
+# The last number of each address.
+DEMO = {"node1": 201, "node2": 202, "node3": 203}
+NINE = yaml.safe_load((support.REPO / "roles/lab/defaults/main.yml").read_text())["lab_hosts"]
 
 
 def docker(*arguments: str) -> str:
@@ -41,6 +49,17 @@ def coming_back(*names: str) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
+def outsider() -> t.Iterator[str]:
+    """A container with Python on the lab's network, whose address no inventory knows."""
+    options = ("--detach", "--rm", f"--network={support.LAB}", "--entrypoint=sleep")
+    made = docker("run", *options, f"{support.LAB}/host:latest", "1800").strip()
+    try:
+        yield made
+    finally:
+        docker("rm", "--force", "--volumes", made)
+
+
+@contextlib.contextmanager
 def outgoing_rules(*chains: str) -> t.Iterator[None]:
     """Chains of nftables for this machine's own connections to the lab. They replace those that a killed test has left."""
     nft = [*(["sudo"] if os.geteuid() else []), "nft", "-f", "-"]
@@ -59,8 +78,39 @@ def recreate() -> None:
     support.succeed("fresh-hosts", playbook="playbooks/lab.yml", inventory=pathlib.Path("localhost,"))
 
 
-def add(hosts: dict[str, int], inventory: pathlib.Path) -> None:
-    """Start hosts beside the lab's own, and tell an inventory that has the lab's vault how to reach them. `make lab` removes them."""
-    assert (inventory / "group_vars" / "all" / "vault.yml").exists(), "without a vault the role would make a new lab"
-    variables = {"lab_hosts": hosts, "lab_add_only": True, "lab_inventory": str(inventory), "lab_secrets": []}
-    support.succeed("more-hosts", "-e", json.dumps(variables), playbook="playbooks/lab.yml", inventory=pathlib.Path("localhost,"))
+def play(hosts: t.Mapping[str, int], **variables: t.Any) -> None:
+    given = json.dumps({"lab_hosts": dict(hosts), "lab_add_only": True, **variables})
+    support.succeed("more-hosts", "-e", given, playbook="playbooks/lab.yml", inventory=pathlib.Path("localhost,"))
+
+
+def prepare() -> None:
+    """Make the hosts' image, and the lab's SSH key and secrets if this checkout has none."""
+    lab_images.entries()
+    if not ((support.REPO / ".lab" / "id").exists() and (support.LAB_INVENTORY / VAULT).exists()):
+        play({})
+
+
+def add(hosts: t.Mapping[str, int], inventory: pathlib.Path) -> None:
+    """Start hosts beside the lab's own. The inventory gets their addresses and the lab's vault. `make lab` removes them."""
+    prepare()
+    (inventory / VAULT).parent.mkdir(parents=True, exist_ok=True)
+    shutil.copy(support.LAB_INVENTORY / VAULT, inventory / VAULT)
+    play(hosts, lab_inventory=str(inventory), lab_secrets=[])
+
+
+def ids(names: t.Iterable[str], every: bool = True) -> dict[str, str]:
+    """The containers of those hosts that this checkout has made. Without ``every``, only those that run."""
+    own = [f"--filter=label=novacorrente_lab={support.LAB}", f"--filter=label=novacorrente_lab_checkout={support.REPO}"]
+    listed = docker("ps", f"--all={every}", *own, '--format={{.Label "novacorrente_lab_host"}} {{.ID}}')
+    found = dict(line.split() for line in listed.splitlines())
+    return {name: found[name] for name in names if name in found}
+
+
+def shut_down(names: t.Iterable[str]) -> None:
+    if running := ids(names, every=False):
+        docker("stop", *running.values())
+
+
+def shut_down_shared() -> None:
+    """Leave the processors to a test's own hosts."""
+    shut_down([*DEMO, *NINE])

@@ -13,6 +13,9 @@ import uuid
 
 from harness import support
 
+# What readers ask while Neo4j is away. The example has one member of it, whose restart is an announced outage.
+WITHOUT_GRAPH = "/api/v1/insights/{middle}"
+
 
 def token() -> str:
     """A token of the API's administrator."""
@@ -47,8 +50,21 @@ class Load:
     failures: list[str] = dataclasses.field(default_factory=list)
     written: int = 0
     reads: int = 0
-    slowest: float = 0.0
+    times: list[float] = dataclasses.field(default_factory=list)
     stop: threading.Event = dataclasses.field(default_factory=threading.Event)
+
+    @property
+    def requests(self) -> int:
+        return len(self.times)
+
+    @property
+    def slowest(self) -> float:
+        return max(self.times, default=0.0)
+
+    def lost(self) -> list[str]:
+        """The insights that were acknowledged, and that the API does not find."""
+        names = map(self.name, range(self.written))
+        return [name for name in names if ask(self.token, "GET", f"/api/v1/insights/{name}")[0] != 200]
 
     def name(self, number: int) -> str:
         return f"{self.prefix}-{number}"
@@ -56,7 +72,7 @@ class Load:
     def put(self, method: str, path: str, body: t.Any = None) -> bool:
         begin = time.monotonic()
         code, answer = ask(self.token, method, path, body)
-        self.slowest = max(self.slowest, time.monotonic() - begin)
+        self.times.append(time.monotonic() - begin)
         if code not in (200, 201):
             self.failures.append(f"{method} {path}: {code} {answer}")
         return code in (200, 201)
@@ -88,8 +104,8 @@ class Load:
 
 
 @contextlib.contextmanager
-def without_failure() -> t.Iterator[None]:
+def without_failure(**options: t.Any) -> t.Iterator[None]:
     """Writes and reads insights meanwhile. A rollout's own probe sends only GET to an entry of platform_apps."""
-    with Load(token(), pause=0.5) as traffic:
+    with Load(token(), pause=0.5, **options) as traffic:
         yield
     assert traffic.failures == [], traffic.failures[:5]

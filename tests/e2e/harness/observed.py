@@ -58,12 +58,6 @@ def turn_on() -> None:
     converge("on")
 
 
-def turn_off() -> None:
-    support.ssh(ops(), "systemctl stop e2e-receiver; rm -f /run/e2e-pages")
-    SETTINGS.unlink()
-    support.succeed("monitoring-off", timeout=rollouts.ALL_TIERS)
-
-
 def pages() -> list[dict[str, t.Any]]:
     return [json.loads(line) for line in support.ssh(ops(), "cat /run/e2e-pages").splitlines()]
 
@@ -94,8 +88,13 @@ def watch(words: str) -> list[str]:
 
 
 def container(host: str, tier: str) -> dict[str, t.Any]:
-    """The first one of the tier that runs."""
-    return next(each for each in support.containers(host) if each["Config"]["Labels"].get("novacorrente.tier") == tier and each["State"]["Running"])
+    """The first one of the tier that runs, and is no proxy."""
+    for each in support.containers(host):
+        labels = each["Config"]["Labels"]
+        is_proxy = labels.get("com.docker.compose.service") == "proxy"
+        if each["State"]["Running"] and labels.get("novacorrente.tier") == tier and not is_proxy:
+            return each
+    raise AssertionError(f"{tier} does not run on {host}")
 
 
 def stop_process(host: str, pid: int) -> None:

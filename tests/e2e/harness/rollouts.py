@@ -12,10 +12,13 @@ import re
 import subprocess
 import typing as t
 
+import yaml
+
 from harness import support
 
 Member = tuple[str, str]
 """Tier and host."""
+EXAMPLE = ("api", "graph", "worker", "scheduler")
 ALL_TIERS = 2400  # seconds that a rollout of all of them may take on a busy machine
 
 
@@ -27,19 +30,29 @@ class Running:
     started: str
 
 
+def entries(**changes: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """The variable platform_apps, with other keys for some of the example's entries. `env` is added to."""
+    # From the file, since ansible-inventory sorts keys, and another order is another release.
+    apps = yaml.safe_load((support.INVENTORY / "group_vars/all/apps.yml").read_text())["platform_apps"]
+    for name, keys in changes.items():
+        apps[name] = {**apps[name], **keys, "env": {**apps[name]["env"], **keys.get("env", {})}}
+    return {"platform_apps": apps}
+
+
+def new_release(number: int, *names: str) -> dict[str, t.Any]:
+    """Another release of these entries for each number."""
+    return entries(**dict.fromkeys(names, {"env": {"E2E_RELEASE": str(number)}}))
+
+
 def harmless(number: int = 0) -> dict[str, t.Any]:
     """Settings that change the release of each tier, and nothing that a user could notice; other ones for each number."""
-    level = ["warning", "error"][number % 2]
     return {
         "minio_stale_upload_hours": 170 + number,
         "redis_max_clients": 4000 + number,
         "mongodb_slow_ms": 150 + number,
         "neo4j_tx_log_retention": f"{3 + number} days 1G",
-        "neo4j_applier_memory_mib": 200 + number,
         "edge_haproxy_memory_mib": 220 + number,
-        "api_log_level": level,
-        "worker_log_level": level,
-        "scheduler_log_level": level,
+        **new_release(number, *EXAMPLE),
     }
 
 
@@ -99,9 +112,9 @@ def assert_unnoticed() -> None:
     assert {kind["title"]: kind["unmeasured"] for kind in seen["kinds"] if kind["unmeasured"]} == {}
 
 
-def lock_holder() -> str:
+def lock_holder(host: str = "") -> str:
     """The run that holds the platform's lock; empty where none does."""
-    held = support.ssh(support.group("ops")[0], "cat /srv/platform/journal/lock.json", check=False)
+    held = support.ssh(host or support.group("ops")[0], "cat /srv/platform/journal/lock.json", check=False)
     return str(json.loads(held or "{}").get("run", ""))
 
 
@@ -189,13 +202,24 @@ def assert_no_request_failed() -> None:
     kinds = report()["kinds"]
     for kind in kinds:
         print(f"{kind['title']}: {kind['failed']} of {kind['requests']} failed, longest gap {kind['longest_gap']} s, p99 {kind['p99']} s")
-    asked = [kind for kind in kinds if kind["kind"].startswith("api_")]
-    assert all(kind["requests"] for kind in asked)
+    asked = [kind for kind in kinds if kind["kind"] == "api" or kind["kind"].startswith("api_")]
+    assert asked and all(kind["requests"] for kind in asked)
     assert {kind["title"]: kind["classes"] for kind in asked if kind["failed"]} == {}
 
 
-def assert_nothing_left_open(besides: str = "") -> None:
+def assert_nothing_left_open(besides: str = "", lock_host: str = "") -> None:
     """No host has anything drained, and nobody holds the lock."""
     assert {host: left_open(host) for host in support.hosts() if host != besides and left_open(host)} == {}
     assert [server for host in support.group("edge") if host != besides for server in drained(host)] == []
-    assert lock_holder() == ""
+    assert lock_holder(lock_host) == ""
+
+
+def assert_forward_and_back(tiers: set[str], forward: support.Run, before: dict[Member, Running], go_back: t.Callable[[], support.Run]) -> None:
+    """The tiers were changed, all members of them and no others, and come back by a rollback. No user noticed either."""
+    assert forward.code == 0, forward.text[-4000:]
+    assert {member for member in before if member[0] in tiers} == set(restarted_since(before))
+    assert_unnoticed()
+    run = go_back()
+    assert run.code == 0, run.text[-4000:]
+    assert releases() == releases(before)
+    assert_unnoticed()

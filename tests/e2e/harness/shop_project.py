@@ -2,16 +2,13 @@
 """A Django site on three hosts of its own, made and used only through an installed `corrente`, with the defaults of `init`."""
 
 import concurrent.futures
-import contextlib
-import os
-import subprocess
 
 import pexpect
-import projects
 import yaml
 from plays import write_files
 
-from harness import app_images, lab_hosts, support, user_project
+from harness import app_images, lab_hosts, lab_images, support, user_project
+from harness.installed import Installed
 
 HOSTS = {"cli1": 71, "cli2": 72, "cli3": 73}
 PLACES = {("prod", "node1"): "cli1", ("prod", "node2"): "cli2", ("staging", "node1"): "cli3"}
@@ -31,41 +28,11 @@ MORE = """    before_deploy: python manage.py migrate --noinput
 """
 
 
-class Shop:
+class Shop(Installed):
     """prod is used through an installation from a wheel, and staging through one from Git."""
 
     def __init__(self, project):
-        self.project, self.machine, self.directory = project, project.machine, project.machine.project
-        self.programs = {"prod": self.machine.install_command("wheel"), "staging": self.machine.install_command("git")}
-        # Nothing of the checkout.
-        self.variables = {name: value for name, value in self.machine.variables().items() if name not in ("ANSIBLE_COLLECTIONS_PATH", "PYTHONPATH")}
-        self.variables["PATH"] = ":".join(path for path in os.environ["PATH"].split(":") if path != str(projects.BIN))
-
-    def words(self, *words, environment="prod"):
-        # A test run in the background ignores Ctrl-C.
-        return ["env", "--default-signal=INT", str(self.programs[environment]), "-e", environment, *map(str, words)]
-
-    def corrente(self, *words, given=b"", environment="prod", status=0, **variables):
-        command = self.words(*words, environment=environment)
-        done = subprocess.run(command, input=given, capture_output=True, cwd=self.directory, env=self.variables | variables, timeout=user_project.SECONDS)
-        shown = (done.stdout[-5000:] + done.stderr[-3000:]).decode(errors="replace")
-        with (support.OUTPUT / "corrente.log").open("a") as log:
-            print("$ corrente", *command[3:], f"\n{shown}", file=log)
-        assert status in (None, done.returncode), shown
-        return done
-
-    @contextlib.contextmanager
-    def started(self, *words, **streams):
-        streams = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, **streams}
-        with subprocess.Popen(self.words(*words), cwd=self.directory, env=self.variables, start_new_session=True, **streams) as process:
-            try:
-                yield process
-            finally:
-                process.terminate()
-
-    def terminal(self, *words, environment="prod"):
-        program, *rest = self.words(*words, environment=environment)
-        return pexpect.spawn(program, rest, cwd=self.directory, env=self.variables, encoding="utf-8", timeout=300)
+        super().__init__(project, {"prod": "wheel", "staging": "git"})
 
     def ssh(self, command, host="node1", environment="prod"):
         return lab_hosts.docker("exec", f"{support.LAB}-{PLACES[environment, host]}", "bash", "-c", command)
@@ -82,8 +49,8 @@ class Shop:
 
     def init(self, environment, addresses):
         """In a terminal. The file only says where the lab has its images."""
-        stores = user_project.STORES if len(addresses) > 1 else ()
-        sources = self.project.answers("nginx:1", stores, services=SERVICES)["sources"]
+        stores = lab_images.STORES if len(addresses) > 1 else ()
+        sources = user_project.sources(*SERVICES, *stores)
         write_files(self.machine.home, {"answers.yml": {"init_sources": sources}})
         child = self.terminal("init", "--app=shop", "--answers", self.machine.home / "answers.yml", environment=environment)
         dialogue = [("SSH login", ", ".join(f"operator@{address}" for address in addresses))]

@@ -13,9 +13,9 @@ import typing as t
 
 import yaml
 
-from harness import app_images, lab_hosts, rollouts, support
+from harness import app_images, lab_hosts, lab_images, rollouts, support
 
-LAB = support.INVENTORY / "group_vars"
+LAB = support.LAB_INVENTORY / "group_vars"
 HOSTS = {"small1": 61, "small2": 62, "small3": 63, "small4": 64}
 EDGE = {"edge": ["small1", "small2"], "app": ["small1", "small2"], "registry": ["small3"], "ops": ["small3"]}
 HTTPBIN = {"hosts": "app", "port": 8080, "health": "/get", "probe": ["/get"], "routes": ["/"]}
@@ -23,11 +23,12 @@ HTTPBIN = {"hosts": "app", "port": 8080, "health": "/get", "probe": ["/get"], "r
 
 def address(number: int) -> str:
     """An address in the lab's network."""
-    return f"{support.vip().rpartition('.')[0]}.{number}"
+    return f"198.18.0.{number}"
 
 
 def secret(name: str) -> str:
     """One that the lab's vault lacks. It stays the same while the lab does."""
+    lab_hosts.prepare()
     return hashlib.sha256(name.encode() + (support.REPO / ".lab" / "vault-password").read_bytes()).hexdigest()[:40]
 
 
@@ -41,15 +42,19 @@ class Platform:
     vip: int = 103
     images: t.Mapping[str, str] = dataclasses.field(default_factory=lambda: {"httpbin": "go-httpbin:2.18.3"})
     apps: t.Mapping[str, t.Mapping[str, t.Any]] = dataclasses.field(default_factory=lambda: {"httpbin": HTTPBIN})
+    # Images of the platform that no group is named after.
+    more_images: t.Sequence[str] = ()
 
     @property
     def inventory(self) -> pathlib.Path:
         return support.REPO / ".lab" / f"e2e-{self.name}"
 
     def settings(self) -> dict[str, t.Any]:
-        settings, built = (yaml.safe_load((LAB / "all" / name).read_text()) for name in ("lab.yml", "images.yml"))
-        needed = {"haproxy", "keepalived", *self.groups, *([] if "nginx" in self.images else ["frontend"])}
-        images = [image for image in built["registry_images"] if image["name"] in needed]
+        settings = yaml.safe_load((LAB / "all" / "lab.yml").read_text())
+        needed = {*filter(lab_images.is_known, self.groups), *self.more_images}
+        if "edge" in self.groups:
+            needed |= {"haproxy", "keepalived", *([] if "nginx" in self.images else ["frontend"])}
+        images = lab_images.entries(*(needed - self.images.keys()))
         for name, image in self.images.items():
             layout = app_images.layout(image)
             digest = json.loads((layout / "index.json").read_text())["manifests"][0]["digest"]
@@ -75,7 +80,6 @@ class Platform:
         """The inventory's files. Returns its variables."""
         shared, text = self.inventory / "group_vars" / "all", yaml.safe_dump({**self.settings(), **variables})
         shared.mkdir(parents=True, exist_ok=True)
-        shutil.copy(LAB / "all" / "vault.yml", shared)
         for file in LAB.glob("*.yml"):
             if file.stem in self.groups:
                 shutil.copy(file, shared.parent)
@@ -93,18 +97,21 @@ class Platform:
         lab_hosts.remove(self.hosts)
         shutil.rmtree(self.inventory, ignore_errors=True)
 
+    def create(self, **variables: t.Any) -> str:
+        """Start empty hosts, or with E2E_KEEP=1 those that are there, and write the inventory. Returns its variables."""
+        used = {name: number for name, number in self.hosts.items() if any(name in hosts for hosts in self.groups.values())}
+        lab_hosts.shut_down_shared()
+        if not (support.KEEP and (self.inventory / "generated.yml").exists() and len(lab_hosts.ids(used)) == len(used)):
+            self.remove()
+        lab_hosts.add(used, self.inventory)
+        return self.write(variables)
+
     @contextlib.contextmanager
     def running(self, **variables: t.Any) -> t.Iterator[None]:
         """All helpers work on this platform meanwhile. With E2E_KEEP=1 it stays, and the next run goes on with it."""
-        used = {name: number for name, number in self.hosts.items() if any(name in hosts for hosts in self.groups.values())}
         deployed = self.inventory / ".deployed"
         try:
-            kept = support.KEEP and (self.inventory / "generated.yml").exists() and used.keys() <= lab_hosts.present().keys()
-            if not kept:
-                self.remove()
-            written = self.write(variables)
-            if not kept:
-                lab_hosts.add(used, self.inventory)
+            written = self.create(**variables)
             with support.using(self.inventory):
                 if not deployed.exists() or deployed.read_text() != written:
                     support.succeed(f"{self.name}-platform", timeout=rollouts.ALL_TIERS)

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import datetime
 import json
+import pathlib
 import shlex
 import time
 import typing as t
@@ -12,11 +13,15 @@ import typing as t
 import minio
 import urllib3
 
-from harness import support
+from harness import load, support
 
 
 def keeper() -> str:
     return support.group("backup")[0]
+
+
+def platform_name() -> str:
+    return str(support.hostvars(keeper())["platform_name"])
 
 
 def backed_up() -> set[str]:
@@ -44,7 +49,7 @@ class Store(t.NamedTuple):
 
 
 def own_store() -> minio.Minio:
-    return Store(f"{support.address('data1')}:9000", "platform-root", support.secrets()["minio_root_password"]).client()
+    return Store(f"{support.address(support.group('minio')[0])}:9000", "platform-root", support.secrets()["minio_root_password"]).client()
 
 
 def queue(command: str) -> list[str]:
@@ -79,5 +84,18 @@ def back_up() -> str:
 
 
 def restore(log: str, moment: str, *tiers: str) -> support.Run:
-    asked = {"restore_tier": ",".join(tiers), "restore_to": moment, "restore_confirm": support.hostvars(keeper())["platform_name"]}
+    asked = {"restore_tier": ",".join(tiers), "restore_to": moment, "restore_confirm": platform_name()}
     return support.succeed(log, "-e", json.dumps(asked), playbook="playbooks/restore.yml", timeout=1800)
+
+
+def assert_needs_a_verified_backup(name: str, tmp_path: pathlib.Path) -> None:
+    """The playbook ``name`` is a point of no return. With such a backup it fails no request."""
+    verified = tmp_path / "verified.json"
+    asked = json.dumps({f"{name}_confirm": platform_name(), "platform_verified_backup": str(verified), "mongodb_finalize_burn_in": 1})
+    refused = support.playbook(f"{name}-refused", "-e", asked, playbook=f"playbooks/{name}.yml")
+    assert refused.code != 0 and "must have been verified" in refused.text, refused.text[-3000:]
+    verified.write_text(json.dumps({"mongodb": {"time": time.time(), "verified": time.time()}}))
+    with load.Load(load.token(), pause=0.3) as traffic:
+        done = support.playbook(name, "-e", asked, playbook=f"playbooks/{name}.yml")
+    assert done.code == 0, done.text[-3000:]
+    assert traffic.failures == [], traffic.failures[:5]

@@ -21,7 +21,12 @@ import typing as t
 import urllib.request
 
 REPO = pathlib.Path(__file__).resolve().parents[3]
-INVENTORY = REPO / "inventories" / "lab"
+# The nine hosts. Other platforms take their settings and secrets from here.
+LAB_INVENTORY = REPO / "inventories" / "lab"
+DEMO_INVENTORY = REPO / "inventories" / "demo"
+# A link to the one of these two that was started last.
+CURRENT = REPO / ".lab" / "inventory"
+INVENTORY = CURRENT.resolve() if CURRENT.exists() else LAB_INVENTORY
 LAB = "novacorrente-lab"
 OUTPUT = REPO / "tests" / "output"
 BIN = pathlib.Path(sys.executable).parent

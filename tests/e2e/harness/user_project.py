@@ -16,15 +16,20 @@ import yaml
 from plays import write_files
 from projects import Machine
 
-from harness import app_images, lab_hosts, support
+from harness import app_images, lab_hosts, lab_images, support
 
 HOSTS = {"new1": 55, "new2": 56, "new3": 57}
 DOMAIN = "shop.lab.test"
 # What the lab's small containers need.
 LAB_SETTINGS = ("platform_canary_seconds", "rollout_gate_healthy_time", "rollout_gate_interval", "edge_unlimited_networks", "mongodb_open_files", "probe_rates")
-# With several hosts, init turns on central logs and traces.
-STORES = ("logsearch", "tracestore", "tracereceiver")
 SECONDS = 1800
+
+
+def sources(*more: str) -> dict[str, str]:
+    """registry_sources for the edge, and for ``more`` images of the platform or of app_images."""
+    names = ("haproxy", "keepalived", "nginx", *more)
+    others = {name: f"oci:{app_images.layout(f'{name}:1')}:image" for name in names if not lab_images.is_known(name)}
+    return {**lab_images.sources(*filter(lab_images.is_known, names)), **others}
 
 
 class Project:
@@ -32,21 +37,19 @@ class Project:
 
     def __init__(self, machine: Machine, addresses: list[str], log: str) -> None:
         self.machine, self.addresses, self.log, self.runs = machine, addresses, log, 0
-        self.settings, images = (yaml.safe_load((support.INVENTORY / "group_vars/all" / name).read_text()) for name in ("lab.yml", "images.yml"))
-        self.sources = {image["name"]: image["source"] for image in images["registry_images"]}
+        self.settings = yaml.safe_load((support.LAB_INVENTORY / "group_vars/all/lab.yml").read_text())
 
     def inventory(self, environment: str = "prod") -> pathlib.Path:
         return self.machine.project / "inventories" / environment
 
     def answers(self, image: str, more: t.Iterable[str] = (), services: t.Iterable[str] = ()) -> dict[str, t.Any]:
         """The lab has no Docker Hub, so all images come from its own layouts. ``more`` names optional ones."""
-        names = ("haproxy", "keepalived", "nginx", *services, *more)
-        sources = {name: self.sources.get(name) or f"oci:{app_images.layout(f'{name}:1')}:image" for name in names}
-        return {"domain": DOMAIN, "image": f"oci:{app_images.layout(image)}:image", "sources": sources}
+        return {"domain": DOMAIN, "image": f"oci:{app_images.layout(image)}:image", "sources": sources(*services, *more)}
 
     def init(self, hosts: list[str], image: str, environment: str = "prod", more: t.Iterable[str] = (), **answers: t.Any) -> None:
         """With the lab's settings, and with this machine among the operators, so that a test can ask the databases."""
-        more = [*more, *(STORES if len(hosts) > 1 else ())]
+        # With several hosts, init turns on central logs and traces.
+        more = [*more, *(lab_images.STORES if len(hosts) > 1 else ())]
         lab = {"user": "operator", "operations_networks": self.settings["platform_operations_networks"]}
         code, shown = self.machine.init(hosts=hosts, environment=environment, **{**lab, **self.answers(image, more, answers.get("services", ())), **answers})
         assert code == 0, shown
@@ -94,6 +97,7 @@ def project(log: str, count: int, way: str = "archive", names: t.Mapping[str, in
 
     With E2E_KEEP=1 a ``resumable`` project and its hosts stay, and the next session goes on with them.
     """
+    lab_hosts.shut_down_shared()
     hosts = dict(list(names.items())[:count])
     # A short path, which the sockets of SSH need.
     kept = pathlib.Path(tempfile.gettempdir(), f"e2e-{log}") if resumable and support.KEEP else None
@@ -103,7 +107,6 @@ def project(log: str, count: int, way: str = "archive", names: t.Mapping[str, in
             if not (kept and (home / "lab/generated.yml").exists() and hosts.keys() <= lab_hosts.present().keys()):
                 lab_hosts.remove(names)
                 shutil.rmtree(home, ignore_errors=True)
-                write_files(home, {"lab/group_vars/all/vault.yml": (support.INVENTORY / "group_vars/all/vault.yml").read_text()})
                 lab_hosts.add(hosts, home / "lab")
             made = yaml.safe_load((home / "lab/generated.yml").read_text())["all"]
             login = {"ANSIBLE_PRIVATE_KEY_FILE": made["vars"]["ansible_ssh_private_key_file"], "ANSIBLE_SSH_CONTROL_PATH_DIR": f"{home}/cp"}

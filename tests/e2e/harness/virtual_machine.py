@@ -37,7 +37,7 @@ def build_image() -> str:
     proxies = [f"--build-arg={name}" for name in PROXIES if name in os.environ]
     with tempfile.TemporaryDirectory() as folder:
         pathlib.Path(folder, "Dockerfile").write_text(text)
-        run("docker", "build", "--network=host", "--force-rm", f"--tag={tag}", "--label=novacorrente_lab_inputs=e2e", *proxies, folder, DOCKER_BUILDKIT="0")
+        run("docker", "build", "--network=host", "--force-rm", f"--tag={tag}", "--label=novacorrente_lab_inputs=e2e", *proxies, folder)
     return tag
 
 

@@ -3,12 +3,9 @@
 
 from __future__ import annotations
 
-import json
-import pathlib
-
 import pytest
 
-from harness import load, rollouts, support
+from harness import load, observed, rollouts, support
 
 pytestmark = pytest.mark.long
 PEERS = "/srv/platform/edge/live/keepalived/peers.conf"
@@ -41,28 +38,13 @@ def test_a_new_edge_host_leaves_the_virtual_address_where_it_is():
     assert support.address(new) in support.ssh(holder, f"cat {PEERS}")
 
 
-def test_tiers_that_share_a_host_reach_each_other(tmp_path: pathlib.Path):
-    """The API beside the edge: HAProxy reaches it on its own host, and it reaches the buckets at the virtual address that its own host holds."""
-    edges = support.group("edge")
-    shared = tmp_path / "shared.json"
-    shared.write_text(json.dumps({"api": {"hosts": dict.fromkeys(edges, {})}}))
-    holder = next(host for host in edges if holds(host))
-    haproxy = f"docker exec edge-haproxy-1 timeout 3 bash -c '</dev/tcp/{support.address(holder)}/8001'"
-    buckets = f"docker exec api-api-1 python3 -c 'import socket; socket.create_connection((\"{support.vip()}\", 9000), 3)'"
-    try:
-        run = support.playbook("shared-host", "-i", str(shared), timeout=rollouts.ALL_TIERS)
-        assert run.code == 0, run.text[-4000:]
-        holder = next(host for host in edges if holds(host))
-        for command in (haproxy, buckets):
-            support.ssh(holder, command)
-        support.ssh(holder, "systemctl restart docker", timeout=120)
-        for command in (haproxy, buckets):
-            support.ssh(holder, command)
-        again = support.playbook("shared-host-again", "-i", str(shared), timeout=rollouts.ALL_TIERS)
-        assert (again.code, again.changed()) == (0, {}), again.text[-4000:]
-    finally:
-        # First those that send requests there.
-        back = rollouts.converge("shared-no-more", platform_accept_risks=["TIER_LEFT"])
-        for host in edges:
-            support.ssh(host, "docker ps --all --quiet --filter label=novacorrente.tier=api | xargs -r docker rm --force; rm -rf /srv/platform/api")
-    assert back.code == 0, back.text[-4000:]
+def test_tiers_that_share_a_host_reach_each_other():
+    """The API runs beside the edge. HAProxy reaches it on its own host, and it reaches the virtual address that its host holds."""
+    holder = next(filter(holds, support.group("edge")))
+    port = " || ".join(f"bash -c '</dev/tcp/{support.address(holder)}/{number}'" for number in (8001, 8002))
+    haproxy = f'docker exec edge-haproxy-1 timeout 6 sh -c "{port}"'
+    connect = f"import socket; socket.create_connection(('{support.vip()}', 9000), 3)"
+    buckets = f'docker exec {observed.container(holder, "api")["Id"]} python3 -c "{connect}"'
+    for command in (haproxy, buckets, "systemctl restart docker", haproxy, buckets):
+        support.ssh(holder, command, timeout=120)
+    assert support.succeed("shared-host-again", timeout=rollouts.ALL_TIERS).changed() == {}

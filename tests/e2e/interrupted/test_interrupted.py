@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from harness import support
+from harness import rollouts, support
 
 KILLS = 5
 SEED = 20261122
@@ -19,14 +19,12 @@ def ledger() -> dict[str, object]:
     """What must survive: a gold table as the API serves it, and the objects under the data drives."""
     code, _headers, body = support.fetch("/api/v1/tables/weather?limit=1000&order_by=date")
     assert code == 200, body
-    return {"rows": json.loads(body)["rows"], "drives": support.ssh("data1", "find /srv/platform/minio/data1/gold -name xl.meta | sort")}
+    return {"rows": json.loads(body)["rows"], "drives": support.ssh(support.group("minio")[0], "find /srv/platform/minio/data1/gold -name xl.meta | sort")}
 
 
 def settings(number: int) -> list[str]:
-    level = "debug" if number % 2 else "warning"
     values = {
-        "api_log_level": level,
-        "worker_log_level": level,
+        **rollouts.new_release(number, "api", "worker"),
         "redis_cache_maxmemory": f"{200 + number}mb",
         "host_journal_max_use": f"{800 + number}M",
         "edge_haproxy_memory_mib": 220 + number,

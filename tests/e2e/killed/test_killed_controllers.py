@@ -24,8 +24,8 @@ STEPS = {
 def test_controllers_killed_at_each_step_and_at_thirty_random_tasks_leave_nothing_that_one_run_does_not_finish():
     """Each run asks for something else than the one before, so that there is work to interrupt. The last one rolls every tier, and nobody notices."""
     pick, tiers = random.Random(SEED), sorted({tier for tier, _host in rollouts.running()})
-    wanted = {**rollouts.harmless(30), **dict.fromkeys(("api_log_level", "worker_log_level", "scheduler_log_level"), "debug")}
-    with load.Load(load.token(), pause=0.3) as traffic:
+    wanted = rollouts.harmless(30)
+    with load.Load(load.token(), pause=0.3, read_path=load.WITHOUT_GRAPH) as traffic:
         for (tier, setting), steps in STEPS.items():
             for number, step in enumerate(steps):
                 # What users notice is seen by the load: a probe would go on for a while beside the next run.

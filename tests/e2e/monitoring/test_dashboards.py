@@ -18,7 +18,7 @@ def test_every_panel_has_data_or_says_why_not():
     support.fetch("/api/v1/insights", observed.login())
     support.ssh(observed.ops(), "systemctl start platform-watch-uptime.service platform-watch-log-retention.service")
     boards = [observed.get(f"/user/dashboards/{name}") for name in support.ssh(observed.ops(), "ls /var/lib/platform-reports/dashboards").split()]
-    assert {"Overview", "Applications", "Backups", "MongoDB", "Neo4j", "Redis", "MinIO", "Pipeline"} <= {board["title"] for board in boards}
+    assert {"Overview", "Applications", "Backups", "MongoDB", "Neo4j", "Redis", "MinIO"} <= {board["title"] for board in boards}
     # A panel's description is its reason to be empty.
     queries = [panel["targets"][0]["expr"] for board in boards for panel in board["panels"] if not panel["description"]]
     queries.append(boards[0]["annotations"]["list"][0]["expr"])

@@ -18,8 +18,7 @@ def started() -> dict[str, str]:
 
 
 def replaced(host: str, before: dict[str, str]) -> bool:
-    states = [each["State"] for each in support.containers(host) if each["Config"]["Labels"].get("novacorrente.tier") == "api" and each["State"]["Running"]]
-    return any(state["StartedAt"] != before[f"api {host}"] and state["Health"]["Status"] == "healthy" for state in states)
+    return observed.container(host, "api")["State"]["StartedAt"] != before[f"api {host}"] and support.all_healthy(host)
 
 
 def test_no_application_is_restarted_while_mongodb_is_down():

@@ -46,7 +46,7 @@ def test_a_request_is_found_in_the_logs_and_as_a_trace():
 
 
 def test_lines_of_two_minutes_without_the_store_all_arrive():
-    mark, hosts = uuid.uuid4().hex, [support.group("edge")[0], support.group("mongodb")[0], observed.ops()]
+    mark, hosts = uuid.uuid4().hex, support.hosts()
     support.ssh(observed.ops(), f"systemctl kill --signal=KILL {UNITS}; systemctl stop {UNITS}")
     try:
         for number in range(12):

@@ -16,6 +16,8 @@ import yaml
 
 from harness import support
 
+pytestmark = [pytest.mark.long, pytest.mark.nine_hosts]
+
 Edit = t.Callable[[dict[str, t.Any]], None]
 
 
@@ -200,7 +202,7 @@ def findings(text: str) -> list[str]:
     "cases",
     [
         *[pytest.param([case for case in CASES if case.group == group], id=f"all_of_group_{group}") for group in sorted({case.group for case in CASES})],
-        *[pytest.param([case], id=case.name, marks=pytest.mark.long) for case in CASES],
+        *[pytest.param([case], id=case.name) for case in CASES],
     ],
 )
 def test_bad_input_stops_before_the_first_change(cases, untouched):

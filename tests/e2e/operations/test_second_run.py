@@ -41,15 +41,16 @@ def test_a_second_run_changes_nothing_and_stays_in_budget(options: list[str]):
 @pytest.mark.long
 def test_drift_is_repaired_although_unchanged_hosts_are_skipped():
     file, scheduler = "/etc/sysctl.d/60-platform.conf", "docker ps -q --filter label=novacorrente.tier=scheduler"
+    first, second, third = support.hosts()
     support.succeed("drift-before")
     assert "Stage the release]" not in support.succeed("drift-none").text
-    content = support.ssh("edge2", f"cat {file} && echo '# by hand' >> {file}")
-    support.ssh("app2", f"{scheduler} | xargs docker stop")
-    support.ssh("data2", "nft delete table inet platform")
+    content = support.ssh(first, f"cat {file} && echo '# by hand' >> {file}")
+    support.ssh(second, f"{scheduler} | xargs docker stop")
+    support.ssh(third, "nft delete table inet platform")
     with replica_set.client() as client:
         client.admin.command("dropUser", "backup")
         support.succeed("drift", "-e", "rollout_probe=false")
         assert client.admin.command("usersInfo", "backup")["users"]
-    assert support.ssh("edge2", f"cat {file}") == content
-    assert support.ssh("app2", scheduler).strip()
-    assert "policy drop" in support.ssh("data2", "nft list table inet platform")
+    assert support.ssh(first, f"cat {file}") == content
+    assert support.ssh(second, scheduler).strip()
+    assert "policy drop" in support.ssh(third, "nft list table inet platform")

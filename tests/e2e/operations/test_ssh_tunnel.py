@@ -19,4 +19,4 @@ def test_a_rollout_needs_only_ssh():
         run = rollouts.converge("ssh-tunnel", platform_ssh_tunnel=True, platform_restart="api")
     assert run.code == 0 and "did not make a silence" not in run.text, run.text[-4000:]
     rollouts.assert_unnoticed()
-    assert {"api_read", "s3", "mongodb", "redis", "neo4j"} <= {kind["kind"] for kind in rollouts.report()["kinds"]}
+    assert {"api", "s3", "mongodb", "redis", "neo4j"} <= {kind["kind"] for kind in rollouts.report()["kinds"]}

@@ -8,7 +8,7 @@ import pathlib
 
 import pytest
 
-from harness import support
+from harness import observed, support
 from harness.stores import backed_up
 
 
@@ -48,7 +48,7 @@ def test_a_healthy_platform_is_well_and_told(tmp_path):
 def test_a_member_that_is_down_is_named(tmp_path):
     host = support.group("worker")[0]
     # In which of its slots it runs depends on the rollouts before.
-    container = support.ssh(host, "docker ps -q --filter label=novacorrente.tier=worker").strip()
+    container = observed.container(host, "worker")["Id"]
     support.ssh(host, f"docker stop -t 1 {container}")
     try:
         run, report = status(tmp_path)
@@ -56,5 +56,5 @@ def test_a_member_that_is_down_is_named(tmp_path):
         support.ssh(host, f"docker start {container}")
     assert run.code != 0
     assert not report["ok"]
-    assert f"worker {host}: worker is exited" in report["text"]
+    assert f"worker {host}: app is exited" in report["text"]
     support.wait_for("all is well again", lambda: status(tmp_path)[0].code == 0, 240)

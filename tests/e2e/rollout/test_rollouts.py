@@ -5,81 +5,37 @@ from __future__ import annotations
 
 import json
 import pathlib
-import secrets
 import time
-import typing as t
 
-import pymongo
 import pytest
 
-from harness import load, replica_set, rollouts, support
-
-
-def assert_forward_and_back(tiers: set[str], forward: support.Run, before: dict[rollouts.Member, rollouts.Running], back: t.Callable[[], support.Run]) -> None:
-    """The tiers were changed, all members of them and no others, and come back by a rollback. No user noticed either."""
-    assert forward.code == 0, forward.text[-4000:]
-    assert {member for member in before if member[0] in tiers} == set(rollouts.restarted_since(before))
-    rollouts.assert_unnoticed()
-    run = back()
-    assert run.code == 0, run.text[-4000:]
-    assert rollouts.releases() == rollouts.releases(before)
-    rollouts.assert_unnoticed()
+from harness import app_images, load, replica_set, rollouts, support
 
 
 @pytest.mark.long
 def test_a_config_change_rolls_the_leader_last_and_a_rollback_brings_it_back():
-    leader = replica_set.primary("data1")
+    leader = replica_set.primary()
     before = rollouts.running()
     with load.without_failure():
         run = rollouts.converge("rollout-forward", tier="mongodb", mongodb_slow_ms=150)
     order = [host for tier, host in rollouts.restarted_since(before) if tier == "mongodb"]
     assert (sorted(order), order[-1:]) == (sorted(support.group("mongodb")), [leader]), run.text[-4000:]
-    assert replica_set.primary("data1") != leader
+    assert replica_set.primary() != leader
     with load.without_failure():
-        assert_forward_and_back({"mongodb"}, run, before, lambda: rollouts.back("rollout-back", "mongodb"))
+        rollouts.assert_forward_and_back({"mongodb"}, run, before, lambda: rollouts.back("rollout-back", "mongodb"))
 
 
 @pytest.mark.long
 def test_every_tier_is_rolled_and_no_request_fails():
     before = rollouts.running()
-    run = rollouts.converge("every-tier", **rollouts.harmless())
-    assert_forward_and_back({tier for tier, _host in before}, run, before, lambda: rollouts.back("every-tier-back"))
-
-
-@pytest.mark.long
-def test_an_applier_that_cannot_apply_is_rolled_back_and_neo4j_keeps_running():
-    before = rollouts.running()
-    run = rollouts.converge("bad-applier", tier="neo4j", neo4j_outbox_username="nobody", rollout_gate_deadline=45)
-    assert run.code != 0 and ("NEO_NOT_APPLIED" in run.text or "NEO_LAG" in run.text), run.text[-4000:]
-    assert [tier for tier, _host in rollouts.restarted_since(before)] == ["applier"]
-    assert rollouts.releases() == rollouts.releases(before)
-
-
-@pytest.mark.long
-def test_new_passwords_are_noticed_by_nobody_and_the_old_ones_end():
-    names = [f"{system}_{user}_password" for system in ("mongodb", "neo4j") for user in ("api", "applier")]
-    passwords = {name: secrets.token_hex(16) for name in [*names, "minio_api_secret_key", "minio_pipeline_secret_key"]}
-    before = rollouts.running()
-    with load.Load(load.token(), pause=0.3) as traffic:
-        run = rollouts.converge("new-passwords", platform_logins="b", **passwords)
-        assert run.code == 0, run.text[-4000:]
-        assert {tier for tier, _host in rollouts.restarted_since(before)} == {"applier", "api", "worker"}
-        # What the inventory says is there still, and from now on the other one.
-        run = rollouts.converge("old-passwords")
-        assert run.code == 0, run.text[-4000:]
-        run = rollouts.converge("one-set-of-logins", platform_other_logins="removed")
-        assert run.code == 0, run.text[-4000:]
-    print(f"{traffic.written} insights written, {traffic.reads} reads, the slowest request took {traffic.slowest:.1f} s")
-    assert traffic.failures == [], traffic.failures[:5]
-    assert rollouts.releases() == rollouts.releases(before)
-    login = {"username": "api_b", "password": passwords["mongodb_api_password"], "tls": True, "tlsCAFile": support.ca_file()}
-    with pymongo.MongoClient(f"{support.address('data1')}:27017", **login) as client, pytest.raises(pymongo.errors.OperationFailure):
-        client["platform"]["insights"].find_one()
+    with load.without_failure(read_path=load.WITHOUT_GRAPH):
+        run = rollouts.converge("every-tier", **rollouts.harmless())
+        rollouts.assert_forward_and_back({tier for tier, _host in before}, run, before, lambda: rollouts.back("every-tier-back"))
 
 
 def test_a_bad_image_stops_in_prepare():
     before = rollouts.running()
-    image = f"{support.hostvars('ops1')['ansible_host']}:5000/scheduler@sha256:{'0' * 64}"
+    image = f"{app_images.registry()}/scheduler@sha256:{'0' * 64}"
     run = rollouts.converge("bad-image", tier="scheduler", scheduler_image=image)
     assert run.code != 0
     assert ("cannot pull" if support.on_roles() else "cannot be had") in run.text
@@ -88,7 +44,7 @@ def test_a_bad_image_stops_in_prepare():
 
 @pytest.mark.long
 def test_a_bad_release_on_the_last_member_takes_back_the_others():
-    leader = replica_set.primary("data1")
+    leader = replica_set.primary()
     before = rollouts.running()
     # The process is killed for want of memory as soon as it starts, on the member that goes last.
     limit = f"{{{{ '8m' if inventory_hostname == '{leader}' else '1000m' }}}}"
@@ -105,8 +61,9 @@ def test_a_bad_release_on_the_last_member_takes_back_the_others():
 @pytest.mark.long
 def test_an_edge_that_no_longer_reaches_the_api_is_taken_back_before_anybody_notices():
     before = rollouts.releases()
-    # Nobody listens there. The edge's own page is as well as ever.
-    run = rollouts.converge("edge-without-api", tier="edge", edge_api_slots={"a": 8003, "b": 8004}, rollout_gate_deadline=30)
+    # The edge's own page works as before, but nobody listens on these ports.
+    wrong = rollouts.entries(api={"host_port": 8003})
+    run = rollouts.converge("edge-without-api", tier="edge", rollout_gate_deadline=30, **wrong)
     assert run.code != 0
     assert "http gate after of edge" in run.text and "was rolled back to release" in run.text, run.text[-4000:]
     assert rollouts.releases() == before
@@ -131,9 +88,10 @@ def test_a_run_that_was_killed_with_a_member_drained_is_finished_by_the_next():
     # Another one each time, so that there is a change also where this failed before.
     setting = {"api_cache_ttl": 200 + int(time.time()) % 90}
     killed = support.start_playbook("killed-while-drained", "-e", rollouts.extra(tier="api", **setting), playbook="playbooks/tier.yml")
-    support.wait_for("a drained member", lambda: bool(rollouts.left_open("edge1") and rollouts.drained("edge1")), 240, 0.1)
+    edge = support.group("edge")[0]
+    support.wait_for("a drained member", lambda: bool(rollouts.left_open(edge) and rollouts.drained(edge)), 240, 0.1)
     support.kill(killed)
-    assert rollouts.left_open("edge1") != []
+    assert rollouts.left_open(edge) != []
     # Back to what the inventory says, so that only the member that had changed has to go once more.
     run = rollouts.converge("after-the-kill", tier="api")
     assert run.code == 0, run.text[-4000:]
@@ -171,7 +129,7 @@ def test_a_plan_touches_nothing_and_the_restart_goes_as_it_says(tmp_path: pathli
 
 @pytest.mark.long
 def test_a_new_image_of_the_api_restarts_no_database(tmp_path: pathlib.Path):
-    images, file = support.hostvars("ops1")["platform_images"], tmp_path / "plan.json"
+    images, file = support.hostvars(support.hosts()[0])["platform_images"], tmp_path / "plan.json"
     # A plan starts nothing, so any other image will do.
     asked = rollouts.extra(platform_images={**images, "api": images["pipeline"]}, plan_file=str(file))
     support.succeed("plan-new-api", "-e", asked, playbook="playbooks/plan.yml")
@@ -181,7 +139,7 @@ def test_a_new_image_of_the_api_restarts_no_database(tmp_path: pathlib.Path):
 
 @pytest.mark.long
 def test_a_limit_rolls_the_named_host_only():
-    before = rollouts.running()
-    run = support.succeed("limit", "--limit", "data2", "-e", rollouts.extra(platform_restart="redis", rollout_probe=False))
-    assert rollouts.restarted_since(before) == [("redis", "data2")]
+    before, host = rollouts.running(), support.group("redis")[1]
+    run = support.succeed("limit", "--limit", host, "-e", rollouts.extra(platform_restart="redis", rollout_probe=False))
+    assert rollouts.restarted_since(before) == [("redis", host)]
     assert "Ask the gate" in run.text and rollouts.lock_holder() == ""

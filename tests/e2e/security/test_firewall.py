@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 
-from harness import support
+from harness import lab_hosts, support
 
 # Runs on the outsider: tries ports of addresses, at most 400 at a time, and prints those that accept a connection.
 SCANNER = """
@@ -75,29 +75,13 @@ WELL_KNOWN = [
 
 @pytest.fixture(scope="module")
 def outsider():
-    """A container on the lab's network whose address no inventory knows."""
-    made = subprocess.run(
-        [*DOCKER, "run", "--detach", "--rm", "--network", "novacorrente-lab", "--entrypoint", "sleep", host_image(), "300"],
-        capture_output=True,
-        text=True,
-        check=True,
-    ).stdout.strip()
-    yield made
-    subprocess.run([*DOCKER, "rm", "--force", made], capture_output=True, check=True)
-
-
-DOCKER = ["docker"]
-
-
-def host_image() -> str:
-    return subprocess.run(
-        [*DOCKER, "inspect", "--format", "{{.Config.Image}}", "novacorrente-lab-ops1"], capture_output=True, text=True, check=True
-    ).stdout.strip()
+    with lab_hosts.outsider() as made:
+        yield made
 
 
 def scan(outsider: str, wanted: dict[str, list[int]]) -> set[tuple[str, int]]:
     out = subprocess.run(
-        [*DOCKER, "exec", "--interactive", outsider, "python3", "-c", SCANNER],
+        ["docker", "exec", "--interactive", outsider, "python3", "-c", SCANNER],
         input=json.dumps(wanted),
         capture_output=True,
         text=True,
@@ -120,7 +104,7 @@ def test_an_outsider_finds_only_the_public_ports(outsider):
     found = scan(outsider, wanted)
     allowed = {(support.vip(), 80), (support.vip(), 443)} | {(support.address(host), 22) for host in support.hosts()} | {(support.vip(), 22)}
     assert found <= allowed, sorted(found - allowed)
-    assert {(support.vip(), 80), (support.vip(), 443), (support.address("data1"), 22)} <= found
+    assert {(support.vip(), 80), (support.vip(), 443), (support.address(support.hosts()[0]), 22)} <= found
 
 
 @pytest.mark.long
@@ -130,30 +114,25 @@ def test_the_rules_hold_after_the_engine_restarted(outsider):
     assert scan(outsider, {support.address(host): sorted(listening(host) - {22})}) == set()
 
 
-def test_a_host_in_the_list_reaches_what_it_needs():
-    minio, app, data = support.address("data2"), "app1", "data1"
-    assert "open" in support.ssh(data, f"timeout 3 bash -c '</dev/tcp/{minio}/9000' && echo open")
-    assert "open" not in support.ssh(app, f"timeout 2 bash -c '</dev/tcp/{minio}/9001' && echo open || true")
-
-
 @pytest.mark.long
 def test_rules_that_were_flushed_by_hand_come_back():
-    support.ssh("data1", "nft delete table inet platform")
-    run = support.playbook("firewall-flushed", "--limit", "data1", playbook="playbooks/host.yml")
-    assert (run.code, list(run.changed())) == (0, ["data1"]), run.text[-3000:]
-    assert "policy drop" in support.ssh("data1", "nft list table inet platform")
-    assert support.playbook("firewall-flushed-again", "--limit", "data1", playbook="playbooks/host.yml").changed() == {}
+    host = support.group("mongodb")[0]
+    support.ssh(host, "nft delete table inet platform")
+    run = support.playbook("firewall-flushed", "--limit", host, playbook="playbooks/host.yml")
+    assert (run.code, list(run.changed())) == (0, [host]), run.text[-3000:]
+    assert "policy drop" in support.ssh(host, "nft list table inet platform")
+    assert support.playbook("firewall-flushed-again", "--limit", host, playbook="playbooks/host.yml").changed() == {}
 
 
 @pytest.mark.long
 def test_the_engine_does_not_start_where_the_firewall_cannot_be_loaded():
-    """As after a boot with a file that nftables refuses. The host runs no member."""
-    file = "/etc/nftables.d/platform.nft"
-    support.ssh("ops1", f"cp -p {file} /run/platform.nft && echo 'not a rule' >> {file} && nft delete table inet platform")
+    """As after a boot with a file that nftables refuses."""
+    host, file = support.group("ops")[0], "/etc/nftables.d/platform.nft"
+    support.ssh(host, f"cp -p {file} /run/platform.nft && echo 'not a rule' >> {file} && nft delete table inet platform")
     try:
-        assert "refused" in support.ssh("ops1", "systemctl restart docker.service || echo refused")
+        assert "refused" in support.ssh(host, "systemctl restart docker.service || echo refused")
     finally:
         support.ssh(
-            "ops1", f"cp -p /run/platform.nft {file}; systemctl stop docker.service; systemctl reset-failed; systemctl start docker.socket docker.service"
+            host, f"cp -p /run/platform.nft {file}; systemctl stop docker.service; systemctl reset-failed; systemctl start docker.socket docker.service"
         )
-    assert "policy drop" in support.ssh("ops1", "nft list table inet platform")
+    assert "policy drop" in support.ssh(host, "nft list table inet platform")

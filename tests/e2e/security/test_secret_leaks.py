@@ -14,7 +14,6 @@ import pathlib
 import shutil
 import subprocess
 import tarfile
-import time
 import typing as t
 import urllib.parse
 
@@ -22,18 +21,13 @@ import pytest
 
 from harness import rollouts, support
 
-# Another one in each run, as the last may have left its own.
-NUMBER = int(time.time()) % 90 + 1
+NUMBER = 1
 # A variable of each tier, whose other value is another release of it, the same to those who use the platform.
 CHANGES: dict[str, dict[str, str | int]] = {
     "minio": {"minio_stale_upload_hours": 168 + NUMBER},
     "redis": {"redis_cache_maxmemory": f"{150 + NUMBER}mb"},
     "mongodb": {"mongodb_slow_ms": 100 + NUMBER},
     "neo4j": {"neo4j_tx_log_size": f"{16 + NUMBER}m"},
-    "applier": {"neo4j_applier_memory_mib": 192 + NUMBER},
-    "api": {"api_token_ttl": 3600 + NUMBER},
-    "worker": {"worker_stop_grace_seconds": 300 + NUMBER},
-    "scheduler": {"scheduler_misfire_seconds": 21600 + NUMBER},
     "edge": {"edge_haproxy_memory_mib": 256 + NUMBER},
 }
 # Looks at the processes of a machine until nobody reads it any more: ps is then refused its output.
@@ -81,17 +75,15 @@ def test_the_search_finds_a_planted_secret():
 
 
 # All tiers are staged, where their secrets are; one is changed, too, or every one.
-@pytest.fixture(scope="module", params=["scheduler", pytest.param(" ".join(CHANGES), id="every_tier")])
+@pytest.fixture(scope="module", params=["scheduler", pytest.param(" ".join([*CHANGES, *rollouts.EXAMPLE]), id="every_tier")])
 def converged_under_watch(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
-    """A converge at -vvv that changes tiers, with the process lists of all hosts and of this one meanwhile.
-
-    The next file's known state goes back to the inventory's own values.
-    """
+    """A converge at -vvv that changes tiers, with the process lists of all hosts and of this one meanwhile."""
     folder = tmp_path_factory.mktemp("processes")
     tiers = request.param.split()
     before = support.releases()
-    assert {tier for _host, tier in before} <= set(CHANGES), "CHANGES has to name a variable of each tier"
-    changes = {name: value for tier in tiers for name, value in CHANGES[tier].items()}
+    assert {tier for _host, tier in before} <= {*CHANGES, *rollouts.EXAMPLE}, "CHANGES has to name a variable of each tier"
+    changes = {name: value for tier in tiers for name, value in CHANGES.get(tier, {}).items()}
+    changes.update(rollouts.new_release(NUMBER, *set(tiers).intersection(rollouts.EXAMPLE)))
     changes["platform_fast_path"] = "false"
     commands = {"this machine": ["sh", "-c", WATCH], **{host: support.ssh_command(host, WATCH) for host in support.hosts()}}
     watchers = {}
@@ -193,8 +185,8 @@ def test_the_search_finds_a_secret_in_a_compressed_layer(tmp_path):
 @pytest.mark.long
 def test_no_secret_in_an_image(tmp_path):
     """All that is published: layers, decompressed, and what the manifest and the configuration (environment, history) say."""
-    sources = {image["name"]: image["source"] for image in support.hostvars("ops1")["registry_images"]}
-    assert set(sources) == set(support.hostvars("ops1")["platform_images"])
+    sources = {image["name"]: image["source"] for image in support.hostvars(support.hosts()[0])["registry_images"]}
+    assert set(sources) == set(support.hostvars(support.hosts()[0])["platform_images"])
     searched: set[str] = set()
     for name, source in sources.items():
         folder = tmp_path / name

@@ -1,26 +1,26 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The web application firewall, limits and bans on the lab's edge, with the example application behind it. The next file's converge turns them off."""
+"""The web application firewall, limits and bans on the lab's edge, with the example application behind it."""
 
 from __future__ import annotations
 
 import concurrent.futures
 import json
+import pathlib
 import re
-import shlex
 
 import pytest
 from waf_samples import PORTUGUESE, SAMPLES
 
-from harness import app_images, load, rollouts, support, visitors
+from harness import app_images, lab_hosts, load, rollouts, support, visitors
 
 pytestmark = pytest.mark.long
 
 PLAIN_NGINX = "spa:1"
-# Runs on a host of the lab: holds unfinished requests open, sends some more, and prints how often each status came.
+# Runs on an outsider: holds unfinished requests open, sends some more, and prints how often each status came.
 CLIENT = """
 import collections, http.client, json, socket, ssl, sys, time
 address, held, count, pause = sys.argv[1], int(sys.argv[2]), int(sys.argv[3]), float(sys.argv[4])
-context = ssl.create_default_context(cafile="/srv/platform/api/live/tls/ca.crt")
+context = ssl.create_default_context(cadata=sys.argv[5])
 slow = [context.wrap_socket(socket.create_connection((address, 443), 30), server_hostname=address) for _ in range(held)]
 for stream in slow:
     stream.sendall(b"GET /health HTTP/1.1\\r\\nHost: x")
@@ -65,7 +65,6 @@ def test_an_image_without_modsecurity_is_refused_before_a_restart():
 
 def test_the_change_from_standard_to_strict_costs_no_request(turned_on):
     assert turned_on.failures == []
-    # The probe has a WebSocket too.
     rollouts.assert_unnoticed()
 
 
@@ -95,14 +94,16 @@ def test_the_example_application_works():
 
 @pytest.mark.usefixtures("turned_on")
 def test_one_client_is_limited_and_banned_while_another_is_served():
-    def visit(host, *arguments):
-        return json.loads(support.ssh(host, shlex.join(["python3", "-c", CLIENT, support.vip(), *map(str, arguments)]), timeout=300))
+    def visit(client, *arguments):
+        authority = pathlib.Path(support.ca_file()).read_text()
+        return json.loads(lab_hosts.docker("exec", client, "python3", "-c", CLIENT, support.vip(), *map(str, arguments), authority))
 
-    greedy, modest = support.group("api")
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        too_many, few = pool.submit(visit, greedy, 100, 300, 0), pool.submit(visit, modest, 0, 60, 0.4)
-    assert too_many.result()["429"] >= 50
-    assert few.result() == {"200": 60}
-    assert visit(greedy, 0, 1, 0) == {"429": 1}
+    with lab_hosts.outsider() as greedy, lab_hosts.outsider() as modest:
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            too_many, few = pool.submit(visit, greedy, 100, 300, 0), pool.submit(visit, modest, 0, 60, 0.4)
+        assert too_many.result()["429"] >= 50
+        assert few.result() == {"200": 60}
+        assert visit(greedy, 0, 1, 0) == {"429": 1}
+        address = lab_hosts.docker("exec", greedy, "hostname", "--ip-address").strip()
     logs = "".join(support.ssh(host, "docker logs edge-haproxy-1 2>&1") for host in support.group("edge"))
-    assert re.findall(r'"banned": "([0-9.]+)"', logs) == [support.address(greedy)]
+    assert re.findall(r'"banned": "([0-9.]+)"', logs) == [address]

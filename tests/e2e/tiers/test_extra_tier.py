@@ -15,7 +15,7 @@ import pytest
 
 from harness import rollouts, support, visitors
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.nine_hosts]
 
 TIER, PORT, HOSTS = "greeter", 8700, ["app1", "app2"]
 Play = t.Callable[..., support.Run]

@@ -8,7 +8,7 @@ import uuid
 
 import pytest
 
-from harness import released, support, user_project
+from harness import lab_images, released, support, user_project
 from harness.app_site import Site
 
 pytestmark = pytest.mark.long
@@ -69,7 +69,7 @@ def test_an_upgrade_keeps_metrics_logs_the_audit_trail_and_uptime():
         project.play()
         assert history(site, mark, moment) == before
 
-        sources = {name: project.sources[name] for name in ("logsearch", "tracestore", "tracereceiver")}
+        sources = lab_images.sources(*lab_images.STORES)
         project.edit("group_vars/all/main.yml", lambda variables: variables["registry_sources"].update(sources))
         project.play("playbooks/images.yml")
         project.play()

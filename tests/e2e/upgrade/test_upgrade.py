@@ -70,16 +70,17 @@ class Release:
 
 @pytest.fixture(scope="module", autouse=True, params=RELEASES)
 def converged_lab(request: pytest.FixtureRequest) -> t.Iterator[str]:
-    """Converged by the release. Where the lab's own inventory differs from that one, the next file converges it."""
-    known_state.require_roles()
-    release = Release(request.param)
-    release.adopt() if ADOPT else release.install()
-    # This checkout may need the newer secrets.
-    shutil.copy(support.INVENTORY / VAULT, release.inventory / VAULT)
-    with support.using(release.inventory):
-        yield release.commit
-    if not known_state.RECORD.exists():
-        known_state.RECORD.write_text("{}")
+    """The nine hosts, converged by the release."""
+    if not ADOPT:
+        known_state.NINE.select()
+        lab_hosts.prepare()
+    with known_state.NINE.changing(), support.using(support.LAB_INVENTORY):
+        release = Release(request.param)
+        release.adopt() if ADOPT else release.install()
+        # This checkout may need the newer secrets.
+        shutil.copy(support.INVENTORY / VAULT, release.inventory / VAULT)
+        with support.using(release.inventory):
+            yield release.commit
 
 
 class Data:

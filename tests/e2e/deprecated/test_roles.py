@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The deprecated roles api, worker, scheduler and applier keep working. They have three hosts of their own."""
+
+import secrets
+
+import pymongo
+import pytest
+
+from harness import load, replica_set, rollouts, small_platform, stores, support, surveys
+
+pytestmark = pytest.mark.long
+
+ALL, FRONT, LAST = ["small1", "small2", "small3"], ["small1", "small2"], ["small3"]
+GROUPS = {
+    **dict.fromkeys(("edge", "api", "worker", "scheduler"), FRONT),
+    **dict.fromkeys(("minio", "redis", "mongodb"), ALL),
+    **dict.fromkeys(("registry", "prometheus", "backup", "ops"), LAST),
+    "neo4j": ["small2", "small3"],
+}
+PLATFORM = small_platform.Platform("roles", GROUPS, images={}, apps={}, more_images=("pipeline",))
+ROLES = {"api", "worker", "scheduler", "applier"}
+
+
+@pytest.fixture(scope="module", autouse=True)
+def converged_lab():
+    with PLATFORM.running(platform_accept_risks=["MINIO_TOO_FEW_NODES"], platform_canary_seconds=20):
+        surveys.launch("run_pipeline")
+        yield
+
+
+def test_the_pipeline_has_filled_the_tables_and_a_second_run_changes_nothing():
+    assert load.ask(load.token(), "GET", "/api/v1/tables/weather?limit=3")[1]["total"] > 1000
+    assert support.succeed("roles-again").changed() == {}
+
+
+def test_each_role_is_released_and_rolled_back_and_no_request_fails():
+    before = rollouts.running()
+    levels = dict.fromkeys(("api_log_level", "worker_log_level", "scheduler_log_level"), "warning")
+    run = rollouts.converge("roles-forward", neo4j_applier_memory_mib=200, **levels)
+    rollouts.assert_forward_and_back(ROLES, run, before, lambda: rollouts.back("roles-back"))
+
+
+def test_an_api_that_is_healthy_but_slow_is_rolled_back_by_its_canary():
+    before = rollouts.releases()
+    # Enough to be healthy and to answer all, each of them late.
+    run = rollouts.converge("roles-slow", tier="api", api_cpus=0.08, probe_rates={"api_read": 8, "api_write": 8})
+    assert run.code != 0 and "PROM_BAD" in run.text and "p95_seconds" in run.text, run.text[-4000:]
+    assert rollouts.releases() == before
+    rollouts.assert_nothing_left_open()
+    rollouts.assert_no_request_failed()
+
+
+def test_a_restart_of_both_members_of_neo4j_fails_no_read():
+    """Clients turn to the first member as soon as it has started, since the second one then stops."""
+    with load.without_failure():
+        rollouts.finish("roles-neo4j", "neo4j", platform_restart="neo4j")
+
+
+def test_an_applier_that_cannot_apply_is_rolled_back_and_neo4j_keeps_running():
+    before = rollouts.running()
+    run = rollouts.converge("bad-applier", tier="neo4j", neo4j_outbox_username="nobody", rollout_gate_deadline=45)
+    assert run.code != 0 and ("NEO_NOT_APPLIED" in run.text or "NEO_LAG" in run.text), run.text[-4000:]
+    assert [tier for tier, _host in rollouts.restarted_since(before)] == ["applier"]
+    assert rollouts.releases() == rollouts.releases(before)
+
+
+def test_new_passwords_are_noticed_by_nobody_and_the_old_ones_end():
+    names = [f"{system}_{user}_password" for system in ("mongodb", "neo4j") for user in ("api", "applier")]
+    passwords = {name: secrets.token_hex(16) for name in [*names, "minio_api_secret_key", "minio_pipeline_secret_key"]}
+    before = rollouts.running()
+    with load.Load(load.token(), pause=0.3) as traffic:
+        run = rollouts.converge("new-passwords", platform_logins="b", **passwords)
+        assert run.code == 0, run.text[-4000:]
+        assert {tier for tier, _host in rollouts.restarted_since(before)} == {"applier", "api", "worker"}
+        # What the inventory says is there still, and from now on the other one.
+        run = rollouts.converge("old-passwords")
+        assert run.code == 0, run.text[-4000:]
+        run = rollouts.converge("one-set-of-logins", platform_other_logins="removed")
+        assert run.code == 0, run.text[-4000:]
+    print(f"{traffic.written} insights written, {traffic.reads} reads, the slowest request took {traffic.slowest:.1f} s")
+    assert traffic.failures == [], traffic.failures[:5]
+    assert rollouts.releases() == rollouts.releases(before)
+    login = {"username": "api_b", "password": passwords["mongodb_api_password"], "tls": True, "tlsCAFile": support.ca_file()}
+    with pymongo.MongoClient(f"{support.address(replica_set.first())}:27017", **login) as client, pytest.raises(pymongo.errors.OperationFailure):
+        client["platform"]["insights"].find_one()
+
+
+@pytest.mark.parametrize("from_dump", [False, True])
+def test_a_graph_is_rebuilt(from_dump):
+    member, other = support.group("neo4j")[:2]
+    answers = {"neo4j_rebuild_from": other, "neo4j_rebuild_outage": "true"} if from_dump else {}
+    assert member in surveys.launch("neo4j_rebuild", neo4j_rebuild_member=member, **answers).changed()
+
+
+def test_the_api_serves_after_the_contract_phase(tmp_path):
+    stores.assert_needs_a_verified_backup("contract", tmp_path)
+    stores.back_up()
+    surveys.launch("restore_drill")
+    surveys.launch("contract", contract_confirm=stores.platform_name())
+    assert load.ask(load.token(), "GET", "/api/v1/tables")[0] == 200

@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The command `corrente` as a user has it: installed, and with nothing of the checkout in its environment."""
+
+import contextlib
+import os
+import subprocess
+
+import pexpect
+import projects
+
+from harness import support, user_project
+
+
+class Installed:
+    """``ways`` says for each of the project's environments whether its command comes from a `wheel` or from `git`."""
+
+    def __init__(self, project, ways):
+        self.project, self.machine, self.directory = project, project.machine, project.machine.project
+        self.programs = {environment: self.machine.install_command(way) for environment, way in ways.items()}
+        self.variables = self.machine.variables()
+        for name in ("ANSIBLE_COLLECTIONS_PATH", "PYTHONPATH"):
+            self.variables.pop(name, None)
+        self.variables["PATH"] = ":".join(path for path in os.environ["PATH"].split(":") if path != str(projects.BIN))
+
+    def words(self, *words, environment="prod"):
+        # A test run in the background ignores Ctrl-C.
+        return ["env", "--default-signal=INT", str(self.programs[environment]), "-e", environment, *map(str, words)]
+
+    def corrente(self, *words, given=b"", environment="prod", status=0, **variables):
+        command = self.words(*words, environment=environment)
+        done = subprocess.run(command, input=given, capture_output=True, cwd=self.directory, env=self.variables | variables, timeout=user_project.SECONDS)
+        shown = (done.stdout[-5000:] + done.stderr[-3000:]).decode(errors="replace")
+        with (support.OUTPUT / "corrente.log").open("a") as log:
+            print("$ corrente", *command[3:], f"\n{shown}", file=log)
+        assert status in (None, done.returncode), shown
+        return done
+
+    @contextlib.contextmanager
+    def started(self, *words, **streams):
+        streams = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, **streams}
+        with subprocess.Popen(self.words(*words), cwd=self.directory, env=self.variables, start_new_session=True, **streams) as process:
+            try:
+                yield process
+            finally:
+                process.terminate()
+
+    def terminal(self, *words, environment="prod"):
+        program, *rest = self.words(*words, environment=environment)
+        return pexpect.spawn(program, rest, cwd=self.directory, env=self.variables, encoding="utf-8", timeout=300)

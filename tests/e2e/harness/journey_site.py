@@ -1,0 +1,134 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Flower and a Celery worker, both unchanged, on one host from `corrente init`.
+
+A write is a task: Flower queues it in Redis, and the worker stores its result in PostgreSQL.
+"""
+
+import contextlib
+import itertools
+import json
+import subprocess
+
+from plays import write_files
+
+from harness import app_images, support, user_project, visitors
+from harness.app_site import Site
+from harness.installed import Installed
+
+HOSTS = {"journey1": 210}
+SERVICES = ("postgresql", "redis")
+DOCKERFILE = """FROM {base}
+COPY celeryconfig.py version.txt /app/
+{more}
+EXPOSE 5555
+CMD ["celery", "flower"]
+"""
+SETTINGS = """import os
+
+broker_url = os.environ["REDIS_URL"]
+result_backend = "db+postgresql://" + os.environ["DATABASE_URL"].partition("://")[2]
+"""
+# Two mistakes that leave /healthcheck working.
+BREAK_THE_PAGE = "RUN find /usr -path '*/flower/templates/base.html' -exec sed -i '$a {{ unknown }}' {} +"
+BREAK_THE_WRITES = """RUN echo 'task_serializer = "unknown"' >> celeryconfig.py"""
+# What a user adds to the entry that init has written.
+ENTRIES = """      FLOWER_UNAUTHENTICATED_API: "true"
+    health: /healthcheck
+    # Creates the tables.
+    before_deploy: celery result none
+  worker:
+    build: .
+    hosts: app
+    command: celery worker --concurrency=1
+    uses: [postgresql, redis]
+    env:
+      DATABASE_URL: ${postgresql.url}
+      REDIS_URL: ${redis.url}
+"""
+STORED = b"COPY (SELECT task_id FROM celery_taskmeta WHERE status = 'SUCCESS') TO STDOUT;"
+
+
+class Journey(Installed):
+    """``acknowledged`` has the ids of all tasks that the site has accepted."""
+
+    def __init__(self, project):
+        super().__init__(project, {"prod": "wheel"})
+        self.site, self.acknowledged = Site(project, HOSTS, project.addresses[0]), set()
+        self.base, self.versions = app_images.build("flower:2"), itertools.count(1)
+
+    def commit(self, *mistakes):
+        """Commit a new version, and return its name."""
+        version = f"version {next(self.versions)}"
+        dockerfile = DOCKERFILE.format(base=self.base, more="\n".join(mistakes))
+        write_files(self.directory, {"Dockerfile": dockerfile, "celeryconfig.py": SETTINGS, "version.txt": version})
+        self.machine.commit(self.directory)
+        return version
+
+    def init(self):
+        """The only answer that a user would not give is where the lab has its images."""
+        self.commit()
+        write_files(self.machine.home, {"answers.yml": {"init_sources": user_project.sources(*SERVICES)}})
+        where = (f"--hosts=operator@{self.site.address}", f"--domain={user_project.DOMAIN}")
+        self.corrente("init", *where, f"--services={','.join(SERVICES)}", f"--answers={self.machine.home}/answers.yml")
+        apps = self.project.inventory() / "group_vars/all/apps.yml"
+        apps.write_text(apps.read_text() + ENTRIES)
+
+    def version(self, app="web"):
+        return self.corrente("exec", app, "--", "cat", "version.txt").stdout.decode()
+
+    def sql(self, statement):
+        return self.corrente("db", "shell", "web", given=statement).stdout.decode()
+
+    def write(self, number):
+        """Every second write is answered only when the worker has done it, so some request is always under way."""
+        verb = "apply" if number % 2 else "async-apply"
+        body, headers = json.dumps({"args": [number]}), {"Content-Type": "application/json"}
+        status, text = self.site.visit(f"/api/task/{verb}/celery.accumulate", method="POST", body=body, headers=headers)
+        if status == 200:
+            self.acknowledged.add(json.loads(text)["task-id"])
+        return status, text
+
+    def lost(self):
+        """The acknowledged writes that PostgreSQL lacks, once the worker has had time for its queue."""
+        with contextlib.suppress(AssertionError):
+            support.wait_for("the worker", lambda: self.acknowledged <= {*self.sql(STORED).split()}, 60, 2)
+            return set()
+        return self.acknowledged - {*self.sql(STORED).split()}
+
+    @contextlib.contextmanager
+    def visited(self):
+        """Yields the reads and the writes. The edge does not exempt this client from its limits."""
+        with visitors.traffic(lambda _number: self.site.visit("/"), 3) as reads, visitors.traffic(self.write, 4) as writes:
+            yield reads, writes
+
+    @contextlib.contextmanager
+    def unnoticed(self, what):
+        """No request may fail meanwhile, and no write be lost."""
+        with self.visited() as (reads, writes):
+            yield
+        reads.assert_none_failed(f"{what}, reads")
+        writes.assert_none_failed(f"{what}, writes")
+        self.assert_none_lost(what)
+
+    def assert_none_lost(self, what):
+        lost = self.lost()
+        print(f"{what}: {len(lost)} of {len(self.acknowledged)} acknowledged writes are lost")
+        assert self.acknowledged and not lost
+
+    def kill_at(self, step, *words):
+        """Run the command, and end it and all its processes by SIGKILL when a rollout begins ``step``."""
+        progress = self.machine.home / "progress.jsonl"
+        progress.write_text("")
+
+        def is_there():
+            return any(json.loads(line).get("step") == step for line in progress.read_text().split("\n")[:-1])
+
+        with (support.OUTPUT / "corrente.log").open("ab") as log:
+            options = {"cwd": self.directory, "stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
+            variables = {**self.variables, "PLATFORM_PROGRESS_PATH": str(progress)}
+            process = subprocess.Popen(self.words(*words), env=variables, start_new_session=True, **options)
+        try:
+            support.wait_for(step, lambda: process.poll() is not None or is_there(), user_project.SECONDS, 0.1)
+            assert process.poll() is None, f"The command ended before its {step}."
+        finally:
+            support.kill(process)

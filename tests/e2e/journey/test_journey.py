@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The main promise, on every commit: from the first deployment to a restore, no request fails and no write is lost.
+
+One host, the installed `corrente`, and the defaults of `init`. Each test goes on from the one before.
+"""
+
+import datetime
+import time
+
+import pytest
+
+from harness import journey_site, user_project
+from harness.journey_site import BREAK_THE_PAGE, BREAK_THE_WRITES
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module", autouse=True)
+def converged_lab():
+    """It has a host of its own."""
+
+
+@pytest.fixture(scope="module")
+def journey():
+    with user_project.project("journey", 1, "", journey_site.HOSTS) as project:
+        made = journey_site.Journey(project)
+        made.init()
+        made.commit()
+        made.corrente("deploy")
+        yield made
+
+
+def refused(journey):
+    """What a deployment says that has to fail."""
+    done = journey.corrente("deploy", "web", status=None)
+    assert done.returncode != 0, "The bad release was deployed."
+    return (done.stdout + done.stderr).decode()
+
+
+def test_the_first_deployment_serves(journey):
+    with journey.unnoticed("the first deployment"):
+        journey.corrente("status")
+
+
+def test_a_release_of_the_site_and_its_worker(journey):
+    version = journey.commit()
+    with journey.unnoticed("a release"):
+        journey.corrente("deploy")
+    assert (journey.version(), journey.version("worker")) == (version, version)
+
+
+def test_a_release_that_answers_500_gets_no_visitor(journey):
+    before = journey.version()
+    journey.commit(BREAK_THE_PAGE, BREAK_THE_WRITES)
+    with journey.unnoticed("a release that answers 500"):
+        shown = refused(journey)
+    assert "CONTAINER_SMOKE_TEST" in shown and journey.version() == before, shown
+
+
+def test_a_release_that_fails_only_writes_is_rolled_back_by_the_canary(journey):
+    """The edge repeats no POST, so the writes that show the fault do fail."""
+    before = journey.version()
+    journey.commit(BREAK_THE_WRITES)
+    with journey.visited() as (reads, writes):
+        shown = refused(journey)
+    reads.assert_none_failed("a failed canary, reads")
+    print(f"a failed canary, writes: {len(writes.failures)} of {len(writes.failures) + len(writes.answers)} failed")
+    assert "APP_CANARY_ERRORS" in shown and writes.failures, shown
+    assert [failure for failure in writes.failures if ": 500 " not in failure] == []
+    with journey.unnoticed("after a failed canary"):
+        assert journey.version() == before
+
+
+def test_the_next_run_finishes_what_a_killed_controller_began(journey):
+    version = journey.commit()
+    with journey.unnoticed("a killed controller"):
+        journey.kill_at("drain", "deploy", "web")
+        journey.corrente("deploy", "web")
+    assert journey.version() == version
+    assert journey.site.on_host("ls /srv/platform/journal/open") == ""
+
+
+def test_a_rollback(journey):
+    before = journey.version()
+    with journey.unnoticed("a rollback"):
+        journey.corrente("rollback", "web")
+    assert journey.version() == journey.version("worker") != before
+
+
+def test_a_backup_brings_back_every_write_that_was_deleted(journey):
+    with journey.unnoticed("a backup"):
+        journey.corrente("backups", "--now")
+    time.sleep(1)
+    moment = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+    time.sleep(1)
+    journey.sql(b"DELETE FROM celery_taskmeta;")
+    assert journey.sql(journey_site.STORED).split() == []
+    journey.corrente("backups", "postgresql", "--now")
+    journey.corrente("restore", "postgresql", "--to", moment, "--yes")
+    with journey.unnoticed("after a restore"):
+        journey.corrente("status")
