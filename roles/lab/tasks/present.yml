@@ -101,13 +101,13 @@
           printf "%s %s\n" "$1" "$(cut -d " " -f 1,2 /etc/ssh/ssh_host_ed25519_key.pub)"' sh "$host" &
         pids="${pids:-} $!"
       done
-      for pid in ${pids:-}; do wait "$pid"; done
+      for pid in $pids; do wait "$pid"; done
     executable: /bin/sh
   environment:
     DOCKER_HOST: "{{ lab_engine }}"
   register: __lab_keys
   changed_when: false
-  when: not ansible_check_mode
+  when: not ansible_check_mode and lab_hosts | length > 0
 
 - name: Write the addresses and host keys
   ansible.builtin.copy:
@@ -121,7 +121,7 @@
       content: "{{ lookup('ansible.builtin.template', 'generated.yml.j2') }}"
   loop_control:
     label: "{{ item.path }}"
-  when: not ansible_check_mode
+  when: not ansible_check_mode and lab_hosts | length > 0
 
 - name: Name the hosts that were started
   ansible.builtin.add_host:

@@ -5,8 +5,8 @@ A write is a task: Flower queues it in Redis, and the worker stores its result i
 """
 
 import contextlib
-import itertools
 import json
+import secrets
 import subprocess
 
 from plays import write_files
@@ -35,7 +35,7 @@ BREAK_THE_WRITES = """RUN echo 'task_serializer = "unknown"' >> celeryconfig.py"
 ENTRIES = """      FLOWER_UNAUTHENTICATED_API: "true"
     health: /healthcheck
     # Creates the tables.
-    before_deploy: celery result none
+    before_deploy: python -c "import celery; celery.Celery().AsyncResult('none').state"
   worker:
     build: .
     hosts: app
@@ -54,11 +54,11 @@ class Journey(Installed):
     def __init__(self, project):
         super().__init__(project, {"prod": "wheel"})
         self.site, self.acknowledged = Site(project, HOSTS, project.addresses[0]), set()
-        self.base, self.versions = app_images.build("flower:2"), itertools.count(1)
+        self.base = app_images.build("flower:2")
 
     def commit(self, *mistakes):
         """Commit a new version, and return its name."""
-        version = f"version {next(self.versions)}"
+        version = f"version {secrets.token_hex(4)}"
         dockerfile = DOCKERFILE.format(base=self.base, more="\n".join(mistakes))
         write_files(self.directory, {"Dockerfile": dockerfile, "celeryconfig.py": SETTINGS, "version.txt": version})
         self.machine.commit(self.directory)

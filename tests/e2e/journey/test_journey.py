@@ -22,9 +22,10 @@ def converged_lab():
 
 @pytest.fixture(scope="module")
 def journey():
-    with user_project.project("journey", 1, "", journey_site.HOSTS) as project:
+    with user_project.project("journey", 1, "", journey_site.HOSTS, resumable=True) as project:
         made = journey_site.Journey(project)
-        made.init()
+        if not project.inventory().exists():
+            made.init()
         made.commit()
         made.corrente("deploy")
         yield made
