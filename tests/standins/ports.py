@@ -12,5 +12,7 @@ import socket
 def free_ports(count: int) -> list[int]:
     """All different. Another process may take one until it is used, which the system makes unlikely by counting on."""
     with contextlib.ExitStack() as stack:
-        listeners = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _number in range(count)]
-        return [int(listener.getsockname()[1]) for listener in listeners]
+        sockets = [stack.enter_context(socket.socket()) for _number in range(count)]
+        for each in sockets:
+            each.bind(("127.0.0.1", 0))
+        return [int(each.getsockname()[1]) for each in sockets]

@@ -1,14 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Limits follow the host, and docs/reference/sizes.md says what validation counts."""
+"""Limits follow the host, as docs/reference/sizes.md says."""
 
 from __future__ import annotations
 
-import json
-import re
-
 import pytest
 import yaml
-from plays import HERE, REPOSITORY, run_playbook, write_files
+from plays import REPOSITORY
+from size_tables import ASCENDING, WEB, catalog, groups_with, memory, table
 from templates import render
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.processors import capped
@@ -19,54 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import build, unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 
-ASCENDING = sizes.SIZES[::-1]
 KNOWN = unplaced(own_sources())
-WEB = {"image": "shop:1", "hosts": "app", "port": 8080, "routes": ["/"]}
-
-
-def table(name):
-    text = (REPOSITORY / "docs/reference/sizes.md").read_text().partition(f"<!-- {name} -->\n")[2].partition("\n\n")[0]
-    return [[cell.strip() for cell in line.strip("|").split("|")] for line in text.splitlines()[2:]]
-
-
-def groups_with(services):
-    return {name: ["node1"] for name in ("edge", "app", "registry", *services, *(["backup"] if services else []))}
-
-
-def catalog(groups, stated, apps=None):
-    found, problems = tier.with_applications(own_sources(), apps or {"web": WEB}, "", groups, (), "", lambda _host, name: name == "platform_postgresql")
-    assert not problems
-    return sizes.fitted(found, lambda host: stated.get(host, {}), 384)
-
-
-def memory(mib, **more):
-    return {"node1": {"platform_host_memory_mib": mib, **more}}
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("row", table("hosts"), ids=lambda row: row[0])
-def test_the_table_of_hosts_is_what_validation_counts(tmp_path, row):
-    services = [] if row[0] == "none" else row[0].split(", ")
-    groups, total = groups_with(services), int(row[1].split()[0]) * 1024 * 95 // 100
-    sums = dict(zip(ASCENDING, map(int, row[2:]), strict=True))
-    entries = catalog(groups, {}).values()
-    assert {size: 384 + sum(sizes.needed_mib(entry, size, {}) for entry in entries) for size in ASCENDING} == sums
-    assert check_memory(total // 2, sums["tiny"], {}), "half of that host would do"
-
-    variables = {**HERE, "platform_apps": {"web": WEB}, "platform_postgresql": True, "platform_host_memory_mib": total, "platform_address": "192.0.2.1"}
-    tasks = [
-        {"novacorrente.platform.validate": {"online": False, "fail": False}, "register": "checked"},
-        {"ansible.builtin.copy": {"content": "{{ checked | to_json }}", "dest": f"{tmp_path}/checked.json"}},
-    ]
-    inventory = {"all": {"hosts": {"node1": variables}, "children": {name: {"hosts": {"node1": {}}} for name in groups}}}
-    write_files(tmp_path, {"hosts.json": inventory, "play.yml": [{"hosts": "all", "gather_facts": False, "tasks": tasks}]})
-    code, shown = run_playbook(tmp_path, tmp_path / "play.yml")
-    assert code == 0, shown
-    checked = json.loads((tmp_path / "checked.json").read_text())
-    counted = checked["hosts"]["node1"]["memory_mib"]
-    assert counted == sums[catalog(groups, memory(total))["web"]["size"]]
-    assert not check_memory(total, counted, {})
-    assert not [each for each in checked["findings"] if re.search(r"memory|cache|heap", each["variable"])]
 
 
 def test_the_table_of_limits_is_what_the_descriptors_say():

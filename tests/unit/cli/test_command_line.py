@@ -1,34 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command as a process, and the package that brings it."""
+"""The command's help, and the package that brings it."""
 
-import subprocess
 import tomllib
 
 import pytest
 from click.testing import CliRunner
-from plays import REPOSITORY, write_files
-from projects import Machine
+from plays import REPOSITORY
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import requirements
 from corrente import main
-
-HOSTS = {"all": {"children": {"app": {"hosts": {"node1": {"ansible_host": "127.0.0.1", "ansible_port": 1}}}}}}
-APPS = {"platform_apps": {"shop": {"image": "shop:1", "hosts": "app"}}}
-
-
-@pytest.fixture
-def corrente(tmp_path):
-    machine = Machine(tmp_path)
-    files = {"ansible.cfg": "", "src/file": "", "inventories/prod/hosts.yml": HOSTS, "inventories/prod/group_vars/all/apps.yml": APPS}
-    write_files(machine.project, files)
-
-    def run(*words):
-        command = [REPOSITORY / "tools/corrente", *words]
-        done = subprocess.run(command, cwd=machine.project / "src", env=machine.variables(), input="", capture_output=True, text=True, timeout=120)
-        assert done.returncode and "Traceback" not in done.stderr
-        return done.stderr
-
-    return run
 
 
 @pytest.mark.parametrize("verb", main.VERBS)
@@ -36,19 +16,6 @@ def test_the_help_of_each_verb_has_an_example(verb):
     shown = CliRunner().invoke(main.corrente, [verb, "--help"])
     assert shown.exit_code == 0 and f"corrente {verb}" in shown.output.partition("\n")[2]
     assert f"`{verb}" in (REPOSITORY / "docs/reference/corrente.md").read_text()
-
-
-def test_errors_name_the_cause_and_what_to_do(corrente, tmp_path):
-    assert "Accepted is one of shop" in corrente("logs", "shpo")
-    assert "corrente doctor" in corrente("run", "shop", "--", "id")
-    assert "Lines of node1 are missing" in corrente("logs", "shop")
-    assert "Accepted is the tag" in corrente("deploy", "--tag", "a b")
-    # The cache notices it.
-    write_files(tmp_path / "project/inventories", {"prod/group_vars/all/apps.yml": "platform_apps:\n  a: [\n"})
-    assert "apps.yml" in corrente("status")
-    (tmp_path / "project/inventories/staging").mkdir()
-    assert "-e staging" in corrente("status")
-    assert "one of prod, staging" in corrente("status", "-e", "test")
 
 
 def test_the_package_brings_what_the_roles_need():

@@ -2,11 +2,11 @@
 """Compose files and .env files, as entries and notes."""
 
 import json
-import pathlib
 import shutil
 import subprocess
 
 import pytest
+from plays import REPOSITORY
 
 from corrente.compose import reader, translation
 from corrente.compose.model import Target
@@ -14,7 +14,7 @@ from corrente.errors import Failure
 from corrente.variables import looks_secret
 from corrente.yaml_splice import value_at
 
-FILES = pathlib.Path(__file__).parent / "compose_files"
+FILES = REPOSITORY / "tests/standins/compose_files"
 
 
 def translated(directory):

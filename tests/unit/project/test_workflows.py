@@ -3,40 +3,21 @@
 
 from __future__ import annotations
 
-import http.server
-import json
 import pathlib
 import re
 import runpy
 import shutil
-import subprocess
-import threading
 
 import pytest
 import yaml
 from plays import REPOSITORY, write_files
 from projects import Machine
+from workflow_steps import DIGEST, EXAMPLE, FILES, RECORD, WORKFLOWS, recording_machine
 
-FILES = REPOSITORY / "roles/init/files"
-WORKFLOWS = sorted([*FILES.glob("workflows/*.yml"), *REPOSITORY.glob(".github/workflows/*.yml")])
-DIGEST = "sha256:" + "a" * 64
-RECORD = """#!/bin/sh
-echo "${0##*/} $*" >> "$HOME/calls"
-[ "$1" != inspect ] || echo "sha256:$(echo "$5" | sha256sum | cut -c 1-64)"
-[ "$3" != --digestfile ] || echo "sha256:$(echo "$6" | sha256sum | cut -c 1-64)" > "$4"
-[ "${0##*/}" = ansible-playbook ] || exit 0
-case $KUBECONFIG in "$HOME"/*) cp -p "$KUBECONFIG" "$HOME/kubeconfig" ;; esac
-cat "$ANSIBLE_PRIVATE_KEY_FILE" "$PLATFORM_VAULT_PASSWORD_FILE" > "$HOME/secrets"
-echo "$ANSIBLE_PRIVATE_KEY_FILE" > "$HOME/key-file"
-exit "${CODE:-0}"
-"""
-EXAMPLE = REPOSITORY / "tools/ci"
-LINTERS = [
-    # GitHub has had the key since May 2026. actionlint 1.7.12 lacks it: rhysd/actionlint#657.
-    ["actionlint", "-ignore", 'unexpected key "queue" for "concurrency"', *WORKFLOWS],
-    ["zizmor", "--offline", "--strict-collection", *WORKFLOWS],
-    ["shellcheck", "--external-sources", f"--source-path={REPOSITORY}", FILES / "ci", EXAMPLE],
-]
+
+@pytest.fixture
+def machine(tmp_path: pathlib.Path) -> Machine:
+    return recording_machine(tmp_path)
 
 
 def jobs_of(name: str) -> dict:
@@ -48,24 +29,6 @@ def test_actions_are_pinned_and_permissions_are_stated(path: pathlib.Path) -> No
     text = path.read_text(encoding="utf-8")
     used = re.findall(r"\buses: (.*)", text)
     assert used and all(re.fullmatch(r"[\w/-]+@[0-9a-f]{40} # v[\d.]+", action) for action in used) and "\npermissions:" in text
-
-
-@pytest.mark.servers
-@pytest.mark.parametrize("command", LINTERS, ids=lambda words: words[0])
-def test_the_linters_pass(command: list[str]) -> None:
-    if not shutil.which(command[0]):
-        pytest.skip(f"needs the program {command[0]}")
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
-
-
-@pytest.fixture
-def machine(tmp_path: pathlib.Path) -> Machine:
-    write_files(tmp_path, {"bin/ansible-playbook": RECORD, "bin/skopeo": RECORD, "calls": ""})
-    apps = "image: \"{{ release_image | default('ghcr.io/team/shop:prod', true) }}\""
-    write_files(tmp_path / "project/inventories", {"prod/hosts.yml": "", "prod/group_vars/all/apps.yml": apps})
-    secrets = {"SSH_KEY": "Zq7 key", "VAULT_PASSWORD": "Zq7 password", "REGISTRY_TOKEN": "", "REGISTRY_USER": "me"}
-    return Machine(tmp_path, environment={**secrets, "IMAGE": f"ghcr.io/team/shop@{DIGEST}"})
 
 
 def test_the_tag_of_an_environment_moves_only_after_a_deployment_that_passed(machine: Machine) -> None:
@@ -94,21 +57,6 @@ def test_bad_input_starts_nothing(machine: Machine, words: list[str], environmen
     assert code == 2 and told in shown and (machine.home / "calls").read_text() == "", shown
 
 
-def test_a_notification_is_plain_text(machine: Machine) -> None:
-    bodies = []
-
-    class Handler(http.server.BaseHTTPRequestHandler):
-        def do_POST(self) -> None:
-            bodies.append(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
-            self.send_response(204)
-            self.end_headers()
-
-    with http.server.HTTPServer(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.handle_request, daemon=True).start()
-        machine.succeed("bash", FILES / "ci", "notify", WEBHOOK_URL=f"http://127.0.0.1:{server.server_port}/", TEXT='"a" <!channel>', no_proxy="*")
-    assert bodies == [{"text": '"a" &lt;!channel&gt;'}]
-
-
 def test_a_job_that_waits_for_an_environment_is_not_cancelled_by_the_next() -> None:
     """GitHub's changelog of 2026-05-07: without `queue: max`, a group keeps only the newest job that waits."""
     for job in (jobs_of("deploy")["staging"], jobs_of("deploy")["prod"], jobs_of("rollback")["rollback"]):
@@ -126,16 +74,6 @@ def test_every_playbook_gets_the_kubeconfig_as_a_private_file(machine: Machine) 
     write_files(machine.home, {"own": "of the runner"})
     machine.succeed("bash", FILES / "ci", "undo", "prod", KUBECONFIG_CONTENT="", KUBECONFIG=f"{machine.home}/own")
     assert seen.read_text() == "of the runner"
-
-
-@pytest.mark.servers
-def test_packages_are_installed_with_the_python_of_the_runner(machine: Machine) -> None:
-    assert not any("setup-python" in path.read_text() for path in FILES.glob("workflows/*"))
-    write_files(machine.home, {f"bin/{name}": RECORD for name in ("sudo", "ansible-galaxy")})
-    write_files(machine.project, {"tools/requirements.txt": "pip"})
-    runner = {"GITHUB_PATH": f"{machine.home}/path", "RUNNER_TEMP": str(machine.home), "PIP_NO_INDEX": "1"}
-    assert f"pip in {machine.home}/venv/" in machine.succeed("bash", FILES / "ci", "install", **runner)
-    assert (machine.home / "path").read_text() == f"{machine.home}/venv/bin\n"
 
 
 def test_the_example_has_the_workflows_of_a_project() -> None:

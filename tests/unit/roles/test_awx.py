@@ -13,7 +13,7 @@ import pytest
 import yaml
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ed25519
-from plays import HERE, REPOSITORY, run_playbook, write_files
+from plays import REPOSITORY
 
 from ansible_collections.novacorrente.platform.plugins.doc_fragments.gate import ModuleDocFragment
 from ansible_collections.novacorrente.platform.plugins.filter.core import awx_objects
@@ -217,21 +217,3 @@ def test_the_example_in_the_documentation_is_accepted() -> None:
     (example,) = re.findall(r"(?s)```yaml\n(awx_url.*?)```", (REPOSITORY / "docs/awx.md").read_text(encoding="utf-8"))
     settings = yaml.safe_load(re.sub(r'ssh_key: ".*"', lambda _match: f"ssh_key: {json.dumps(KEY)}", example))
     assert objects(**settings)["problems"] == []
-
-
-@pytest.mark.servers
-@pytest.mark.parametrize(("state", "drifts"), [("current", False), ("new", True)])
-def test_the_drift_check_fails_where_a_rollout_would_change_a_member(tmp_path: pathlib.Path, state: str, drifts: bool) -> None:
-    """The tier's role only reports the state of its member."""
-    report = {"state": state, "release": "a", "current": "" if drifts else "a", "reasons": []}
-    variables = {**HERE, "platform_root": str(tmp_path), "platform_extra_tiers": {"cache": str(tmp_path / "cache")}}
-    files = {
-        "hosts.json": {"all": {"vars": variables, "children": {"cache": {"hosts": {"data1": {}}}}}},
-        "cache/meta/tier.yml": {"title": "the cache"},
-        "cache/tasks/main.yml": [{"ansible.builtin.set_fact": {"cache_release": report}}],
-        "cache/tasks/gate.yml": [{"ansible.builtin.set_fact": {"cache_gate": {"verdict": "pass", "margin": 1}}}],
-        "bin/docker": "#!/bin/sh\nexit 1\n",
-    }
-    write_files(tmp_path, files)
-    code, shown = run_playbook(tmp_path, "playbooks/drift.yml")
-    assert "PLAY [Report drift]" in shown and (code != 0, "The platform differs from its inventory" in shown) == (drifts, drifts), shown

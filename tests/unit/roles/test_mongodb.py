@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the role mongodb gives a member: a configuration that the server takes, keys in the server's form, the members of the set, the app's indexes."""
+"""What the role mongodb gives a member: its configuration, its keys, the members of the set, the app's indexes."""
 
 from __future__ import annotations
 
-import contextlib
 import json
 import pathlib
 import re
@@ -13,36 +12,9 @@ import typing as t
 import pytest
 import templates
 import yaml
-from authority import Authority
-from mongodb_servers import Member, wait_for
+from mongodb_role import KEY, OTHER_KEY, SECRETS, render
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
-SECRETS = {name: f"{name}-of-this-test" for name in ("mongodb_admin_password", "mongodb_api_password", "mongodb_applier_password")}
-KEY, OTHER_KEY = "dR4kWz8TnX2vLq6MhY9pJc3GbS7fKt5N", "Vu7yQm3HxZ9sBw2KdP6nRf8JtC4gLa5E"
-
-
-def render(path: str, **changes: t.Any) -> str:
-    return str(templates.render("mongodb", path, mongodb_keyfile=KEY, **SECRETS, **changes))
-
-
-@pytest.mark.servers
-@pytest.mark.parametrize("changes", [{}, {"mongodb_oplog_min_hours": 24, "mongodb_parameters": {"cursorTimeoutMillis": 60000, "ttlMonitorEnabled": True}}])
-def test_the_server_takes_the_configuration(tmp_path: pathlib.Path, changes: dict[str, t.Any]) -> None:
-    authority = Authority(tmp_path)
-    member = Member(tmp_path, authority, "platform")
-    member.keyfile.write_text(render("secrets/keyfile"))
-    text = render("config/mongod.conf", **changes)
-    files = {"/run/secrets/keyfile": member.keyfile, "/live/tls/private/mongod.pem": member.pem, "/live/tls/ca.crt": authority.file}
-    for there, here in {"192.0.2.31": "127.0.0.1", "27017": member.port, "/data/db": tmp_path / "db", **files}.items():
-        text = text.replace(there, str(here))
-    member.config.write_text(text)
-    wanted = {"enableLocalhostAuthBypass": False, "shutdownTimeoutMillisForSignaledShutdown": 5000, **changes.get("mongodb_parameters", {})}
-    with contextlib.closing(member.start()), member.client("__system", KEY, authSource="local", authMechanism="SCRAM-SHA-256") as client:
-        options = wait_for(lambda: client.admin.command("getCmdLineOpts"), "the server starts")["parsed"]
-        parameters = client.admin.command("getParameter", **dict.fromkeys(wanted, 1))
-    assert (options["net"]["tls"]["mode"], options["security"]["authorization"]) == ("requireTLS", "enabled")
-    assert options["storage"].get("oplogMinRetentionHours") == changes.get("mongodb_oplog_min_hours")
-    assert {name: parameters[name] for name in wanted} == wanted
 
 
 @pytest.mark.parametrize(("limit", "cache"), [("512m", 0.25), ("1024m", 0.25), ("2g", 0.5), ("4096m", 1.5), ("16g", 7.5)])

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is refused of the options that a playbook was given. tests/unit/roles/test_options.py has the playbooks that ask."""
+"""What is refused of the options that a playbook was given.
+
+tests/integration/roles/test_options.py has the playbooks that ask.
+"""
 
 from __future__ import annotations
 

@@ -3,12 +3,9 @@
 
 from __future__ import annotations
 
-import socket
-
-import ports
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.audit import container_profile, finding, listening_ports, lynis_report, reach
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.audit import container_profile, finding, lynis_report
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.audit_report import audit_report, audit_targets
 
 RULE = {"protocol": "tcp", "any": False, "to": "", "sources": ["192.0.2.1"], "ports": [27017]}
@@ -58,14 +55,6 @@ def test_the_data_file_of_lynis():
     assert (index, [(each["check"], each["grave"]) for each in found]) == (81, [("lynis SSH-7408 Port", False), ("lynis PKGS-7392", True)])
     with pytest.raises(KeyError):
         lynis_report("\n".join(lines[:-1]))
-
-
-def test_ports():
-    assert listening_ports("LISTEN 0 1 0.0.0.0:22 *:*\nLISTEN 0 1 [::]:22 *:*\nLISTEN 0 1 127.0.0.53%lo:53 *:*\nLISTEN 0 1 *:9100 *:*\n") == [22, 9100]
-    (port,) = ports.free_ports(1)
-    with socket.create_server(("127.0.0.1", port)):
-        assert reach(f"127.0.0.1:{port}") == "open"
-    assert reach(f"127.0.0.1:{port}") == "refused"
 
 
 def test_a_container_is_not_audited_for_its_machines_kernel():

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Compose files are imported into a project from `init`, which then validates. Docker Hub and `docker build` are stand-ins."""
 
-import pathlib
 import shutil
 
 import image_registry
@@ -22,7 +21,7 @@ def test_four_styles_pass_validation(tmp_path):
     write_files(tmp_path, {"bin/docker": DOCKER, "bin/ssh": "#!/bin/sh\nexit 255\n"})
     image_registry.write_layout(tmp_path / "built", "built")
     machine = Machine(tmp_path)
-    shutil.copytree(pathlib.Path(__file__).parent / "compose_files", machine.project, dirs_exist_ok=True)
+    shutil.copytree(REPOSITORY / "tests/standins/compose_files", machine.project, dirs_exist_ok=True)
     write_files(machine.project, {f"{context}/Dockerfile": "FROM scratch\n" for context in ("owner/backend", "owner/frontend", "anchors")})
     tags = {source.removeprefix("docker.io/"): source for source in DEFAULT_SOURCES.values() if source != "build:"}
     with image_registry.docker_hub(tmp_path, tags):

@@ -15,7 +15,7 @@ from platform_backup.mongodb_copy import RAW
 from platform_backup.repository import iso
 from store_servers import MongoDB
 
-pytestmark = [pytest.mark.servers, pytest.mark.long]
+pytestmark = pytest.mark.servers
 
 NOW = datetime.datetime.now(datetime.UTC)
 

@@ -23,7 +23,6 @@ DRILLS = "platform-backup-drill*"  # units that a restore ends
 SYSTEMS = ["minio", "redis", "mongodb"]
 
 
-@pytest.mark.long
 def test_the_platform_stays_locked_where_a_restore_may_go_on(tmp_path: pathlib.Path) -> None:
     variables = {**HERE, "platform_root": str(tmp_path), "platform_name": "test", "minio_root_password": "m", "redis_admin_password": "r"}
     away = {"ansible_connection": "ssh"}
@@ -70,7 +69,6 @@ def test_a_platform_with_a_direct_graph_and_no_example_restores_it_from_its_back
     assert json.loads((tmp_path / "logins").read_text()) == {"mongodb": {"username": "admin", "password": "a"}, "neo4j": {"password": "n"}}
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("edition", ["community", "enterprise"])
 def test_a_restore_comes_to_its_end_where_a_host_of_the_graph_is_lost(tmp_path: pathlib.Path, edition: str) -> None:
     """The only one, or the first of a cluster, which is settled by the next."""
@@ -87,7 +85,6 @@ def test_a_restore_comes_to_its_end_where_a_host_of_the_graph_is_lost(tmp_path: 
     assert ("Configure users, constraints and indexes" in shown) == cluster
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("said", ['{"systems": {"mongodb": {"moment": 1797487200}}}', ""], ids=["proven", "ended by a restore"])
 def test_a_drill_by_hand_can_be_ended_and_has_then_proven_nothing(tmp_path: pathlib.Path, said: str) -> None:
     run = f"""#!/bin/sh
@@ -104,7 +101,6 @@ exec "$@"
     assert ("The drill was ended" in shown) == (not said)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("put_off", [False, True])
 def test_a_person_is_told_that_no_backup_was_made(tmp_path: pathlib.Path, put_off: bool) -> None:
     answer = {"minio": {"kept": 1}, "redis": {"deferred": "A rollout works on redis."} if put_off else {"kept": 1}}
@@ -117,7 +113,6 @@ def test_a_person_is_told_that_no_backup_was_made(tmp_path: pathlib.Path, put_of
 NOW = time.time()
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("there", "earlier", "asked", "missing"),
     [

@@ -9,7 +9,7 @@ import pytest
 from backup_host import backed_up
 from store_servers import Redis
 
-pytestmark = [pytest.mark.servers, pytest.mark.long]
+pytestmark = pytest.mark.servers
 
 
 @pytest.fixture

@@ -20,7 +20,6 @@ def run(home: pathlib.Path, playbook: str, options: t.Mapping[str, t.Any], *word
     return run_playbook(home, f"playbooks/{playbook}.yml", "-e", json.dumps(options), *words)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     "case",
     [

@@ -12,7 +12,7 @@ from platform_backup.containers import wait
 from platform_neo4j import replace
 from store_servers import MinIO, MongoDB, Neo4j, Redis, succeeds
 
-pytestmark = [pytest.mark.servers, pytest.mark.long]
+pytestmark = pytest.mark.servers
 
 GOOD = {"one": "good", "two": "good"}
 # Breakpoints (backup_runner.py): each is reached after its step.

@@ -53,7 +53,6 @@ def holder_of(home: pathlib.Path) -> dict[str, t.Any]:
     return dict(json.loads((home / LOCK).read_text()))
 
 
-@pytest.mark.long
 def test_a_living_rollout_is_respected_until_its_lock_is_broken(home: pathlib.Path):
     first = start_playbook(home, "playbooks/internal/open.yml", home / "hold.yml")
     holder = holder_of(home)
@@ -98,7 +97,6 @@ def test_the_lock_of_a_killed_rollout_is_taken_over_at_once(home: pathlib.Path):
     assert holder_of(home)["run"] != dead["run"]
 
 
-@pytest.mark.long
 def test_another_controller_respects_a_rollout_that_waits_and_takes_over_from_one_that_was_killed(home: pathlib.Path):
     first = start_playbook(home, "playbooks/internal/open.yml", home / "hold.yml", "-e", "lock_heartbeat=0.3")
     try:
@@ -116,7 +114,6 @@ def test_another_controller_respects_a_rollout_that_waits_and_takes_over_from_on
     assert holder_of(home)["run"] != holder["run"]
 
 
-@pytest.mark.long
 def test_the_heartbeat_ends_with_the_lock(home: pathlib.Path):
     first = start_playbook(home, "playbooks/internal/open.yml", home / "hold.yml", "-e", "lock_heartbeat=0.1")
     try:

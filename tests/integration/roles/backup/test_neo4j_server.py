@@ -14,7 +14,7 @@ from platform_backup import containers, neo4j_community, neo4j_member
 from platform_neo4j.transfer import Problem
 from store_servers import PASSWORD, Neo4j
 
-pytestmark = [pytest.mark.servers, pytest.mark.long]
+pytestmark = pytest.mark.servers
 
 BATCH = "UNWIND range(1, 100) AS k CREATE (:Item {{batch: {0}, k: k, text: randomUUID(), at: datetime()}})-[:OF]->(:Part {{batch: {0}}})"
 BATCHES = "MATCH (n:Item)-[:OF]->() RETURN n.batch AS batch, count(n) ORDER BY batch"

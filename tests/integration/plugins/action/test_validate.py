@@ -43,7 +43,6 @@ def test_three_hosts_run_everything_with_one_risk(complete: Inventory, tmp_path:
     assert "Validation: 0 errors and 2 warnings." in output
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(("given", "codes"), [("", {"GROUP_UNUSED"}), ("platform_postgresql: false\n", set())])
 def test_a_group_postgresql_of_the_users_own_is_left_alone(complete: Inventory, tmp_path: pathlib.Path, given: str, codes: set[str]) -> None:
     inventory = complete.copy(tmp_path, "staging")
@@ -78,7 +77,6 @@ def test_an_existing_vault_is_never_overwritten(complete: Inventory) -> None:
     assert vault.read_bytes() == before and before.startswith(b"$ANSIBLE_VAULT")
 
 
-@pytest.mark.long
 def test_a_vault_for_awx_has_each_value_encrypted_by_itself(complete: Inventory, tmp_path: pathlib.Path) -> None:
     """AWX stores what ansible-inventory tells without the password."""
     inventory = complete.copy(tmp_path)
@@ -190,7 +188,6 @@ def outside_role(path: pathlib.Path, descriptor: dict[str, t.Any]) -> str:
     return str(path)
 
 
-@pytest.mark.long
 def test_a_platform_without_the_example_needs_only_what_its_tiers_need(tmp_path: pathlib.Path) -> None:
     inventory = Inventory(tmp_path)
     shutil.rmtree(inventory.path)

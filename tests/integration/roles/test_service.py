@@ -11,7 +11,6 @@ import pytest
 from plays import HERE, REPOSITORY, run_playbook, write_files
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("measured", [True, False])
 def test_an_exporter_that_cannot_be_had_is_told_of_and_costs_no_host(tmp_path: pathlib.Path, measured: bool) -> None:
     service = (REPOSITORY / "playbooks/internal/tasks/service.yml").read_text(encoding="utf-8")

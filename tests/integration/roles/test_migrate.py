@@ -138,7 +138,6 @@ esac
 """
 
 
-@pytest.mark.long
 @pytest.mark.skipif(not (REPOSITORY / "playbooks/internal/open.yml").exists(), reason="the platform's lock is not there yet")
 def test_contracting_asks_all_members_what_they_run(tmp_path: pathlib.Path) -> None:
     hosts = {"api": {"hosts": {"app1": {}, "app2": {}}}, "neo4j": {"hosts": {"data1": {}}}, "ops": {"hosts": {"ops1": {}}}}

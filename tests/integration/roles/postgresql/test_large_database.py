@@ -12,7 +12,7 @@ import pytest
 from postgresql_backups import ask, cluster, restoring, result_of
 from postgresql_servers import docker
 
-pytestmark = [pytest.mark.servers, pytest.mark.long, pytest.mark.skipif(not servers.IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
+pytestmark = [pytest.mark.servers, pytest.mark.skipif(not servers.IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
 
 # Four rows fill a page.
 ROWS = 3_000_000

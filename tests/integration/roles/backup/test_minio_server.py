@@ -14,7 +14,7 @@ from minio.objectlockconfig import DAYS, ObjectLockConfig
 from minio.sse import SseCustomerKey
 from store_servers import MinIO
 
-pytestmark = [pytest.mark.servers, pytest.mark.long]
+pytestmark = pytest.mark.servers
 
 BUCKETS = ("shop", "plain")
 NAMES = ["a b+c%20&?#~*", "x\uff0fy", "q\u201br", "tab\tx", "line\nx", "c\x01x", " lead ", "back\\slash", "l" * 255]

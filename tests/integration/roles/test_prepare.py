@@ -43,7 +43,6 @@ def rollouts(tmp_path_factory: pytest.TempPathFactory) -> t.Iterator[dict[str, t
         yield started
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("case", CASES)
 def test_where_no_member_can_be_staged_the_lock_is_released_and_the_cause_told(
     rollouts: dict[str, tuple[pathlib.Path, subprocess.Popen[str]]], case: str
