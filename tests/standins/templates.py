@@ -7,6 +7,7 @@ import functools
 import pathlib
 import typing as t
 
+import compiled_templates
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
@@ -33,6 +34,7 @@ SHARED = {"applier": ["neo4j"], "prometheus_portal": ["prometheus"], "prometheus
 
 SWITCHES = ("platform_observability", "platform_security_profile")
 LOADER = DataLoader()
+compiled_templates.install()
 
 
 Inventory = tuple[dict[str, list[str]], dict[str, dict[str, t.Any]]]
@@ -63,7 +65,9 @@ def evaluate(role: str, text: str, of: Inventory | None = None, typed: bool = Tr
     for folder in roles:
         for part in ("defaults", "vars"):
             file = folder / part / "main.yml"
-            values.update((LOADER.load_from_file(str(file), trusted_as_template=True) or {}) if file.exists() else {})
+            if file.exists():
+                # `unsafe` saves a deep copy. Templates do not change the variables that they are given.
+                values.update(LOADER.load_from_file(str(file), unsafe=True, trusted_as_template=True) or {})
     values.update({**hostvars[groups.get(role, groups["all"])[0]], **SECRETS, **changes, "tier": role, "hostvars": changes.get("hostvars", hostvars)})
     values = typed_variables(values, map(str, roles), Templar(loader=LOADER)) if typed else values
     return Templar(loader=LOADER, variables=values).template(trust_as_template(text), overrides={"trim_blocks": True})

@@ -7,6 +7,7 @@ into its temporary directory to stand in for a program.
 
 from __future__ import annotations
 
+import gc
 import os
 import pathlib
 import re
@@ -65,6 +66,11 @@ class Guard:
 
 
 GUARD = Guard()
+
+
+def pytest_collection_finish():
+    # The modules and the collected tests stay to the end, so the garbage collector need not search them.
+    gc.freeze()
 
 
 @pytest.fixture(scope="session", autouse=True)

@@ -131,12 +131,13 @@ def test_an_accepted_text_stays_text(path):
 
     harmless, generator = rendered(words), random.Random(name_of(path))
     structured = path.name.endswith((".yml.j2", ".json.j2", "mongod.conf.j2"))
+    parsed = yaml.safe_load(harmless) if structured else None
     for _example in range(8 if structured else 2):
         texts = {name: accepted_text(TEXTS[name], generator) for name in names}
         if structured:
             expands = path.name == "compose.yml.j2" or "grafana" in path.parts
             meant = {words[name]: text.replace("$", "$$") if expands else text for name, text in texts.items()}
-            assert yaml.safe_load(rendered(texts)) == replaced(yaml.safe_load(harmless), meant), texts
+            assert yaml.safe_load(rendered(texts)) == replaced(parsed, meant), texts
         else:
             lines = [[line.endswith("\\") and path.parent.name != "secrets" for line in text.splitlines()] for text in (rendered(texts), harmless)]
             assert len(lines[0]) == len(lines[1]) and ("systemd" not in path.parts or lines[0] == lines[1]), texts
