@@ -42,9 +42,10 @@ def staging(folder: pathlib.Path, files: t.Mapping[str, t.Any], vault: str = "")
         (inventory.path / "hosts.yml").unlink()
     names = yaml.safe_load((inventory.path / "group_vars/all/vault.yml.example").read_text())
     text = "".join(f"{name}: Q{secrets.token_hex(19)}\n" for name in names if not re.search(rf"^{name}:", vault, re.MULTILINE)) + vault
-    secret = VaultSecret(inventory.password.read_bytes().strip())
+    secret: t.Any = VaultSecret(inventory.password.read_bytes().strip())  # type: ignore[no-untyped-call]
     templates.LOADER.set_vault_secrets([("platform", secret)])
-    write_files(inventory.path, {**files, "group_vars/all/vault.yml": VaultLib([("platform", secret)]).encrypt(text, vault_id="platform").decode()})
+    encrypted = VaultLib([("platform", secret)]).encrypt(text, vault_id="platform")  # type: ignore[no-untyped-call]
+    write_files(inventory.path, {**files, "group_vars/all/vault.yml": encrypted.decode()})
     return inventory
 
 
