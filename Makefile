@@ -100,7 +100,7 @@ lint: setup-test ## Check the sources: ansible-lint, ruff, mypy, documentation, 
 
 unit: setup-test ## Run the unit tests, which start no playbook and no server
 	@$(call heading,Unit tests)
-	@$(env); $(unit_tests) tests/unit
+	@$(env); $(unit_tests) -n 2 tests/unit
 
 unit-roles: setup-test
 	@$(call heading,Unit tests of the roles)

@@ -36,6 +36,5 @@ def add_next_version(image: str) -> str:
         (context / "Dockerfile").write_text(f"FROM {image}\n" + (context / "Dockerfile.next-version").read_text())
         proxies = [f"--build-arg={name}" for name in os.environ if name.lower().endswith("_proxy")]
         options = ["--network=host", "--force-rm", "--quiet", f"--tag={tag}", "--label=novacorrente_lab_inputs=e2e"]
-        environment = {**os.environ, "DOCKER_BUILDKIT": "0"}
-        subprocess.run(["docker", "build", *options, *proxies, context], env=environment, check=True, timeout=1200)
+        subprocess.run(["docker", "build", *options, *proxies, context], check=True, timeout=1200)
     return tag
