@@ -163,7 +163,7 @@ test-sources:
 	@nice -n 19 $(MAKE) --no-print-directory TOGETHER= lint unit
 
 test-all: programs ## All tests, in the parts of tests/parts.yml; it goes on where it was interrupted; PARTS=NAME for some
-	@$(env); tools/test_all.py $(PARTS)
+	@$(env); PYTEST_ADDOPTS=--durations=12 tools/test_all.py $(PARTS)
 
 bench: programs converge pipeline ## Measure a converge that has nothing to do, how soon gates return, ten rollouts under load, and backups
 	@$(call heading,Bench)

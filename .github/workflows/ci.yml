@@ -80,7 +80,7 @@ jobs:
         with:
           python-version: "3.11"
       - name: Deploy, back up and drill
-        run: make lab images test-install K=restricted
+        run: make test-install K=restricted
         env:
           LAB_IMAGES: registry
           LAB_DISTRIBUTION: ${{ matrix.distribution }}

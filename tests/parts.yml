@@ -1,0 +1,59 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The parts of `make test-all`, in their order. Each is a Bash command, and is stopped after 30 minutes.
+
+# What CI runs, and the tests without hosts.
+test: make test
+images: tools/images.py
+integration: make integration
+example: make apps && make servers ONLY=apps
+servers-plugins: make servers ONLY="tests/integration --ignore=tests/integration/roles"
+servers-backup: make servers ONLY=tests/integration/roles/backup
+servers-postgresql: make servers ONLY=tests/integration/roles/postgresql
+servers-roles: make servers ONLY="tests/integration/roles $(echo --ignore=tests/integration/roles/{backup,postgresql})"
+properties: pytest -q -n 2 -m "hypothesis and not servers" --hypothesis-profile=search tests/unit tests/integration
+versions: tools/check-matrix
+sanity: tools/check-sanity
+
+# On the demo. The backups come last, since they replace its hosts, and with them its snapshot.
+demo: >-
+  make demo && pytest tests/e2e/{demo,operations/test_second_run.py,operations/test_ssh_tunnel.py,operations/test_status.py,operations/test_survey_answers.py}
+rollouts: pytest tests/e2e/rollout/test_rollouts.py
+faults: pytest tests/e2e/failures
+killed: pytest tests/e2e/killed
+interrupted: pytest tests/e2e/{interrupted,releases}
+hosts: pytest tests/e2e/{hosts/test_maintenance.py,hosts/test_membership.py,apps/test_with_a_database.py}
+monitoring: pytest tests/e2e/monitoring
+security: >-
+  pytest tests/e2e/{security/test_firewall.py,security/test_image_gate.py,security/test_secret_leaks.py,security/test_waf.py}
+certificates: pytest tests/e2e/security/test_ca_rotation.py
+manual: pytest tests/e2e/{manual/test_quick_start.py,manual/test_training.py}
+backups: pytest tests/e2e/backup/test_backups.py
+
+# On hosts of their own.
+deprecated: pytest tests/e2e/deprecated
+one-host: pytest tests/e2e/{rollout/test_one_host.py,hosts/test_small_host.py}
+alerts: pytest tests/e2e/hosts/test_alerts_of_one_host.py
+programs: pytest tests/e2e/apps/test_unchanged_programs.py
+behaviour: pytest tests/e2e/{apps/test_behaviour.py,apps/test_data_services.py}
+recipes: pytest tests/e2e/{apps/test_recipes.py,backup/test_volumes.py}
+cli: pytest tests/e2e/cli
+copies: pytest tests/e2e/copies
+edge: pytest tests/e2e/edge
+install: >-
+  pytest tests/e2e/{install/test_first_deployment.py,install/test_rented_server.py,install/test_restricted_hosts.py}
+jobs: pytest tests/e2e/{install/test_awx_jobs.py,install/test_workflow_steps.py}
+secrets: pytest tests/e2e/{install/test_managed_services.py,install/test_secret_rotation.py}
+hardening: pytest tests/e2e/{security/test_hardening_and_people.py,security/test_renewal.py}
+runbooks: pytest tests/e2e/{manual/test_runbooks.py,manual/test_last_resorts.py}
+postgresql: pytest tests/e2e/{postgresql/test_availability.py,postgresql/test_postgresql.py}
+postgresql-upgrade: pytest tests/e2e/postgresql/test_major_upgrade.py
+kubernetes: pytest tests/e2e/kubernetes
+upgrade-projects: pytest tests/e2e/{upgrade/test_monitoring_history.py,upgrade/test_released_project.py}
+
+# On nine hosts.
+molecule: make molecule EXAMPLE=apps
+molecule-roles: make converge pipeline EXAMPLE=apps && tools/check-molecule
+topology: pytest tests/e2e/{topology,tiers,operations/test_bad_input.py}
+upgrade-b96ef1f: pytest tests/e2e/upgrade/test_upgrade.py -k b96ef1f
+upgrade-4380a3c6: pytest tests/e2e/upgrade/test_upgrade.py -k 4380a3c6
