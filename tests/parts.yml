@@ -17,7 +17,8 @@ sanity: tools/check-sanity
 
 # On the demo. The backups come last, since they replace its hosts, and with them its snapshot.
 demo: >-
-  make demo && pytest tests/e2e/{demo,operations/test_second_run.py,operations/test_ssh_tunnel.py,operations/test_status.py,operations/test_survey_answers.py}
+  make demo &&
+  pytest tests/e2e/{demo,operations/test_second_run.py,operations/test_ssh_tunnel.py,operations/test_status.py,operations/test_survey_answers.py}
 rollouts: pytest tests/e2e/rollout/test_rollouts.py
 faults: pytest tests/e2e/failures
 killed: pytest tests/e2e/killed

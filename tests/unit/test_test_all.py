@@ -13,63 +13,15 @@ SPEC = importlib.util.spec_from_file_location("all_parts", REPOSITORY / "tools/t
 tool = sys.modules["all_parts"] = importlib.util.module_from_spec(SPEC)
 SPEC.loader.exec_module(tool)
 
-RELEASED_TARGETS = [
-    "apps",
-    "bench",
-    "bench-kubernetes",
-    "bench-monitoring",
-    "clean",
-    "converge",
-    "demo",
-    "demo-kubernetes",
-    "e2e",
-    "help",
-    "host-image",
-    "images",
-    "lab",
-    "lint",
-    "lock",
-    "machines",
-    "molecule",
-    "molecule-quick",
-    "pipeline",
-    "programs",
-    "push",
-    "servers",
-    "setup",
-    "setup-test",
-    "show",
-    "test",
-    "test-all",
-    "test-vm",
-    "unit",
-    "unit-long",
-    "unit-plugins",
-    "unit-roles",
-]
-RELEASED_AREAS = [
-    "apps",
-    "backup",
-    "cli",
-    "copies",
-    "demo",
-    "edge",
-    "failures",
-    "hosts",
-    "install",
-    "interrupted",
-    "killed",
-    "kubernetes",
-    "manual",
-    "monitoring",
-    "operations",
-    "postgresql",
-    "releases",
-    "rollout",
-    "security",
-    "tiers",
-    "upgrade",
-]
+RELEASED_TARGETS = """
+    apps bench bench-kubernetes bench-monitoring clean converge demo demo-kubernetes e2e help host-image images lab
+    lint lock machines molecule molecule-quick pipeline programs push servers setup setup-test show test test-all
+    test-vm unit unit-long unit-plugins unit-roles
+"""
+RELEASED_AREAS = """
+    apps backup cli copies demo edge failures hosts install interrupted killed kubernetes manual monitoring operations
+    postgresql releases rollout security tiers upgrade
+"""
 
 
 @pytest.fixture
@@ -142,4 +94,4 @@ def test_the_released_make_targets_exist():
     printed = ["make", "--print-data-base", "--question", "--no-builtin-rules", "help"]
     rules = subprocess.run(printed, cwd=REPOSITORY, capture_output=True, text=True).stdout.splitlines()
     targets = {line.partition(":")[0] for line in rules}
-    assert {*RELEASED_TARGETS, *(f"test-{area}" for area in RELEASED_AREAS)} <= targets
+    assert {*RELEASED_TARGETS.split(), *(f"test-{area}" for area in RELEASED_AREAS.split())} <= targets

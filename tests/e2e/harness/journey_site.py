@@ -79,6 +79,9 @@ class Journey(Installed):
     def sql(self, statement):
         return self.corrente("db", "shell", "web", given=statement).stdout.decode()
 
+    def read(self, _number):
+        return self.site.visit("/")
+
     def write(self, number):
         """Every second write is answered only when the worker has done it, so some request is always under way."""
         verb = "apply" if number % 2 else "async-apply"
@@ -98,7 +101,7 @@ class Journey(Installed):
     @contextlib.contextmanager
     def visited(self):
         """Yields the reads and the writes. The edge does not exempt this client from its limits."""
-        with visitors.traffic(lambda _number: self.site.visit("/"), 3) as reads, visitors.traffic(self.write, 4) as writes:
+        with visitors.traffic(self.read, 3) as reads, visitors.traffic(self.write, 4) as writes:
             yield reads, writes
 
     @contextlib.contextmanager

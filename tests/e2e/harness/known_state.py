@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The platforms that test files share. Each is converged once, and returns to its snapshot after a test has changed it."""
+"""The platforms that test files share. Each is converged once, and returns to its snapshot after a change."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A snapshot of a platform: its hosts' disks, which each host keeps (images/lab-host/lab-snapshot), and its inventory."""
+"""A platform's snapshot: its inventory, and its hosts' disks, which each host keeps (images/lab-host/lab-snapshot)."""
 
 from __future__ import annotations
 

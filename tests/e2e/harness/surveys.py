@@ -7,4 +7,5 @@ from harness import support
 
 
 def launch(template, **answers):
-    return support.succeed(f"survey-{template}", *survey_arguments(template, **answers), playbook=f"playbooks/{template}.yml")
+    arguments = survey_arguments(template, **answers)
+    return support.succeed(f"survey-{template}", *arguments, playbook=f"playbooks/{template}.yml")
