@@ -35,12 +35,12 @@ BREAK_THE_WRITES = """RUN echo 'task_serializer = "unknown"' >> celeryconfig.py"
 ENTRIES = """      FLOWER_UNAUTHENTICATED_API: "true"
     health: /healthcheck
     # Creates the tables.
-    before_deploy: python -c "import celery; celery.Celery().AsyncResult('none').state"
+    before_deploy: python -c "import celery; celery.current_app.AsyncResult('none').state"
   worker:
     build: .
     hosts: app
     command: celery worker --concurrency=1
-    uses: [postgresql, redis]
+    uses: {postgresql: {database: web}, redis: {database: web}}
     env:
       DATABASE_URL: ${postgresql.url}
       REDIS_URL: ${redis.url}
