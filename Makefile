@@ -30,7 +30,7 @@ areas = $(filter-out vm,$(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/
 
 .PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-three demo-kubernetes host-image
 .PHONY: lint unit unit-roles unit-plugins integration unit-long apps servers molecule molecule-quick e2e machines
-.PHONY: test test-on-hosts test-sources test-vm test-all bench bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
+.PHONY: test beside-journey test-vm test-all bench bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -151,16 +151,14 @@ test-vm: setup-test ## Run a platform on a virtual machine with 1 processor and 
 machines:
 	@$(MAKE) --no-print-directory TOGETHER= EXAMPLE=apps lab images apps
 
-# The checks of the sources get the processor time that the tests on hosts leave.
-test: setup-test ## What CI runs: the journey, Molecule with a replica set, lint and the unit tests
-	@$(MAKE) --no-print-directory -j2 TOGETHER=yes test-on-hosts test-sources
+# The journey waits for gates and canaries much of its time, so the rest runs beside it.
+test: setup-test ## What CI runs: the journey, lint, the unit tests and Molecule with a replica set
+	@$(MAKE) --no-print-directory -j2 TOGETHER=yes test-journey beside-journey
 	@$(call heading,Passed)
 
-test-on-hosts:
-	@$(MAKE) --no-print-directory TOGETHER= test-journey molecule-quick
-
-test-sources:
+beside-journey:
 	@nice -n 19 $(MAKE) --no-print-directory TOGETHER= lint unit
+	@$(MAKE) --no-print-directory TOGETHER= molecule-quick
 
 test-all: programs ## All tests, in the parts of tests/parts.yml; it goes on where it was interrupted; PARTS=NAME for some
 	@$(env); PYTEST_ADDOPTS=--durations=12 tools/test_all.py $(PARTS)

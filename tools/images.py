@@ -22,6 +22,7 @@ from __future__ import annotations
 import concurrent.futures
 import contextlib
 import dataclasses
+import fcntl
 import fnmatch
 import hashlib
 import io
@@ -423,6 +424,8 @@ def main(arguments: list[str]) -> int:
         return 2
     try:
         CACHE.mkdir(parents=True, exist_ok=True)
+        # Two suites may ask for the same image. The lock ends with the process.
+        fcntl.flock(os.open(CACHE, os.O_RDONLY), fcntl.LOCK_EX)
         if arguments == ["remove"]:
             remove()
         elif arguments[:1] == ["--json"]:

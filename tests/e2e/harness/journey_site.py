@@ -8,6 +8,7 @@ import contextlib
 import json
 import secrets
 import subprocess
+import time
 
 from plays import write_files
 
@@ -77,7 +78,7 @@ class Journey(Installed):
         return self.corrente("exec", app, "--", "cat", "version.txt").stdout.decode()
 
     def sql(self, statement):
-        return self.corrente("db", "shell", "web", given=statement).stdout.decode()
+        return self.corrente("db", "shell", "web", "postgresql", given=statement).stdout.decode()
 
     def read(self, _number):
         return self.site.visit("/")
@@ -93,10 +94,10 @@ class Journey(Installed):
 
     def lost(self):
         """The acknowledged writes that PostgreSQL lacks, once the worker has had time for its queue."""
-        with contextlib.suppress(AssertionError):
-            support.wait_for("the worker", lambda: self.acknowledged <= {*self.sql(STORED).split()}, 60, 2)
-            return set()
-        return self.acknowledged - {*self.sql(STORED).split()}
+        deadline = time.monotonic() + 60
+        while (lost := self.acknowledged - {*self.sql(STORED).split()}) and time.monotonic() < deadline:
+            time.sleep(2)
+        return lost
 
     @contextlib.contextmanager
     def visited(self):

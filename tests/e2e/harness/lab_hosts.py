@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import json
 import os
 import pathlib
@@ -86,8 +87,10 @@ def play(hosts: t.Mapping[str, int], **variables: t.Any) -> None:
 def prepare() -> None:
     """Make the hosts' image, and the lab's SSH key and secrets if this checkout has none."""
     lab_images.entries()
-    if not ((support.REPO / ".lab" / "id").exists() and (support.LAB_INVENTORY / VAULT).exists()):
-        play({})
+    with (support.REPO / ".cache" / "lab.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not ((support.REPO / ".lab" / "id").exists() and (support.LAB_INVENTORY / VAULT).exists()):
+            play({})
 
 
 def add(hosts: t.Mapping[str, int], inventory: pathlib.Path) -> None:
