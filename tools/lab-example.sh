@@ -20,12 +20,12 @@ case $wanted in
         "or keep it with EXAMPLE=roles." >&2
       exit 1
     fi
-    [ "$current" = apps ] || rm -f ../../.lab/{id,e2e-known-state.json}
+    [ "$current" = apps ] || rm -f ../../.lab/id
     ln -sfn ../../../../examples/pipeline/apps.yml "$entries"
     rm -f roles.yml
     ;;
   roles)
-    [ "$current" = roles ] || rm -f ../../.lab/{id,e2e-known-state.json} "$entries"
+    [ "$current" = roles ] || rm -f ../../.lab/id "$entries"
     ln -sfn ../../tests/e2e/deprecated_roles.yml roles.yml
     echo "  The example runs on the deprecated roles. EXAMPLE=apps replaces the hosts, and runs it as platform_apps."
     ;;

@@ -9,7 +9,7 @@ import time
 
 from plays import write_files
 
-from harness import demo, known_state, load, small_platform, support
+from harness import demo, known_state, lab_hosts, load, small_platform, support
 
 MEMBERS = ["small1", "small2", "small3"]
 # The platform of the Molecule scenario replica_set.
@@ -42,7 +42,7 @@ def start_demo() -> None:
 def show() -> None:
     """Say where the platform answers, after asking it."""
     table, name = "/api/v1/tables/weather?limit=1", support.INVENTORY.name
-    if not (support.INVENTORY / "pki/ca.crt").exists():
+    if not ((support.INVENTORY / "pki/ca.crt").exists() and lab_hosts.ids(support.hosts(), every=False)):
         sys.exit("The lab does not run. Start it with `make demo`.")
     support.wait_for(f"an answer to {table} on {support.vip()}", lambda: support.fetch(table)[0] == 200, 60)
     edges, ops = support.group("edge"), support.address(support.group("prometheus")[0])

@@ -1,6 +1,6 @@
 ---
 - name: Bring a small tier through the release module
-  hosts: ops1
+  hosts: ops
   gather_facts: false
   tasks:
     - name: Stage the release
