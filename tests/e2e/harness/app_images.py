@@ -13,7 +13,7 @@ import shutil
 import subprocess
 import tempfile
 
-from harness import support
+from harness import lab_images, support
 
 FOLDER = pathlib.Path(__file__).parents[1] / "apps" / "images"
 # Build arguments by image. The name before the colon is the folder.
@@ -49,10 +49,6 @@ def run(*argv: str, **extra: str) -> str:
 @functools.cache
 def build(image: str) -> str:
     """Build an image, from the engine's cache where nothing has changed; its name in this machine's engine."""
-    if image.startswith("spa:"):
-        # No image of the lab has this base.
-        run(str(support.BIN / "python"), str(support.REPO / "tools/images.py"), "nginx:1.30")
-    present = run("docker", "images", "--format", "{{.Repository}}:{{.Tag}}").split()
     tag = f"{support.LAB}/e2e-{image}"
     with tempfile.TemporaryDirectory() as folder:
         # A tier that the lab's inventory lacks has its image among the platform's.
@@ -60,6 +56,9 @@ def build(image: str) -> str:
         dockerfile = pathlib.Path(shutil.copytree(source, f"{folder}/context")) / "Dockerfile"
         if image in CONDA:
             run("micromamba", "create", "--yes", "--no-deps", "--channel=conda-forge", f"--prefix={dockerfile.parent}/conda", CONDA[image])
+        bases = re.findall(r"(?m)^FROM ((\w+):\S+)", dockerfile.read_text())
+        lab_images.entries(*{base for base, name in bases if (support.REPO / "images/base" / name).is_dir()})
+        present = run("docker", "images", "--format", "{{.Repository}}:{{.Tag}}").split()
         # The lab has base images of its own, unless it was made with LAB_IMAGES=registry.
         own = re.sub(r"(?m)^FROM (\S+)", lambda m: f"FROM {support.LAB}/{m[1]}" if f"{support.LAB}/{m[1]}" in present else m[0], dockerfile.read_text())
         dockerfile.write_text(own)
