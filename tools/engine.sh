@@ -130,7 +130,7 @@ remove() {
   stop
   case "$LAB_STATE:$LAB_RUN" in /*/*:/*/*) ;; *) fail "LAB_STATE and LAB_RUN must be directories of their own, not $LAB_STATE and $LAB_RUN." ;; esac
   # Deepest first. A mount that is still busy is detached: nobody of ours is left to use it.
-  cut -d ' ' -f 5 /proc/self/mountinfo | grep -E "^($LAB_STATE|$LAB_RUN)(/|$)" | sort -r | while read -r mount; do
+  cut -d ' ' -f 5 /proc/self/mountinfo | { grep -E "^($LAB_STATE|$LAB_RUN)(/|$)" || true; } | sort -r | while read -r mount; do
     umount "$mount" 2>/dev/null || umount --lazy "$mount" 2>/dev/null || true
   done
   policy=$(sed -n 's/.*policy=//p' "$LAB_STATE/machine" 2>/dev/null || true)
