@@ -7,3 +7,11 @@ minor_changes:
   - >-
     lab - ``make test`` deploys, releases, rolls back and restores an application under writes.
     ``make test-all`` runs in parts, continues after an interruption, and writes ``tests/output/test-all.md``.
+bugfixes:
+  - >-
+    edge - when all members of an application were slow for about five seconds, HAProxy marked them down and answered 503.
+    They now stay in the balancer for 30 s, and a request waits up to 12 s for a connection.
+    A request that is sent to a host in the moment of its loss goes to another member after 4 s, instead of 2 s.
+  - >-
+    example - the API gave a slow member of Neo4j 7 s for a read, and 2 s for a new connection, even when no other member
+    was left. It now has 14 s.
