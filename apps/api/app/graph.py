@@ -2,9 +2,9 @@
 """Reads of the graph, from any member that answers and is not too far behind.
 
 Community members know nothing of each other; an applier keeps each equal to the outbox (applier.py). A read asks one after the other, beginning with the
-next each time; one that fails is asked last for PAUSE seconds. Slow is not dead (a server that just started plans its first queries): where nobody answered in
-READ_TIMEOUT, those that were slow are asked once more with SLOW_TIMEOUT before the read is refused. With enterprise there is one
-"member", the cluster, and the driver's routing and retries find a server in it.
+next each time; one that fails is asked last for PAUSE seconds. A server that has just started plans its first queries,
+and is slow. So if nobody answers in READ_TIMEOUT, the slow members are asked again and share the rest of SLOW_TIMEOUT.
+With enterprise there is one "member", the cluster, and the driver's routing and retries find a server in it.
 
 A read and the number that the member has reached come from one transaction. Lag is the distance from the newest number known; while MongoDB is away that
 is the last one seen, and nothing newer can have been accepted.
@@ -31,7 +31,7 @@ from .settings import GraphSettings
 log = logging.getLogger("app.graph")
 
 READ_TIMEOUT = 2.0  # seconds a Community member has for one read, before the next is asked
-SLOW_TIMEOUT = 5.0  # seconds for the second time; with two members all of it is less than the edge waits for an answer (15)
+SLOW_TIMEOUT = 14.0  # seconds for all tries of a read; the edge waits 15 for an answer
 PAUSE = 5.0  # seconds for which a member that failed is asked last
 FRESH = 1.0  # seconds for which the newest number is believed
 MAX_LINKS = 5000
@@ -86,9 +86,14 @@ class Graph:
 
     async def read(self, work: Work[T]) -> tuple[T, Reading]:
         """What `work` reads in one transaction of one member. Raises Unavailable."""
+        deadline = time.monotonic() + SLOW_TIMEOUT
         newest = await self._newest()
-        reasons, members = [], [(member, self.timeout) for member in self._order()]
-        for member, timeout in members:  # grows while it is gone through
+        reasons, members = [], self._order()
+        for turn, member in enumerate(members):  # grows while it is gone through
+            first = turn < len(self.members)
+            timeout = self.timeout if first else (deadline - time.monotonic()) / (len(members) - turn)
+            if not first and timeout < self.timeout / 2:
+                continue
             try:
                 reading, result = await self._ask(member, work, newest, timeout)
             except Behind as exc:
@@ -100,8 +105,8 @@ class Graph:
                 if time.monotonic() >= member.down_until:
                     log.warning("graph member %s does not answer: %s", member.name, type(exc).__name__)
                 member.down_until = time.monotonic() + PAUSE
-                if isinstance(exc, TimeoutError) and timeout < SLOW_TIMEOUT:
-                    members.append((member, SLOW_TIMEOUT))
+                if isinstance(exc, TimeoutError) and first:
+                    members.append(member)
             else:
                 metrics.GRAPH_READS.labels(member.name, "good").inc()
                 member.down_until = 0.0

@@ -24,7 +24,8 @@ def drivers(settings: GraphSettings) -> list[tuple[str, neo4j.AsyncDriver]]:
         "encrypted": settings.tls,
         "trusted_certificates": trust,  # the driver takes it with the schemes bolt and neo4j only
         "connection_timeout": 1.5,
-        "connection_acquisition_timeout": 2.0,
+        # It includes TLS and the login, at which a member is slow after its start. Callers set shorter limits.
+        "connection_acquisition_timeout": ROUTED_TIMEOUT,
         "connection_write_timeout": 5.0,
         "max_connection_pool_size": 50,
         "max_connection_lifetime": 600,
@@ -37,6 +38,5 @@ def drivers(settings: GraphSettings) -> list[tuple[str, neo4j.AsyncDriver]]:
         options["max_transaction_retry_time"] = 0
         return [(address, neo4j.AsyncGraphDatabase.driver(f"bolt://{address}", **options)) for address in addresses]
     options["max_transaction_retry_time"] = ROUTED_TIMEOUT
-    options["connection_acquisition_timeout"] = ROUTED_TIMEOUT
     options["resolver"] = lambda _address: [neo4j.Address.parse(address) for address in addresses]
     return [(",".join(addresses), neo4j.AsyncGraphDatabase.driver(f"neo4j://{addresses[0]}", **options))]

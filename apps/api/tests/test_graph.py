@@ -5,8 +5,10 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import dataclasses
 import pathlib
 import random
+import signal
 import threading
 import time
 import typing as t
@@ -16,6 +18,7 @@ import neo4j
 import pytest
 from app import applier, graph, mongo, outbox
 from app.applier import Ahead, Applier, Stuck
+from app.graph import SLOW_TIMEOUT
 from app.insights import Conditions, Insights
 from app.neo4j_client import FAILURES
 from app.problems import Problem
@@ -395,6 +398,29 @@ def test_a_cluster_is_reached_by_routing(graph_servers: list[Neo4jServer], autho
             assert reading.lag == 0
         finally:
             await reads.close()
+
+    asyncio.run(go())
+
+
+def test_a_member_that_stalls_for_eight_seconds_is_waited_for_while_the_other_is_down(
+    graph_servers: list[Neo4jServer], authority: Certificates, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(graph, "SLOW_TIMEOUT", SLOW_TIMEOUT)
+    slow = graph_servers[0]
+    uris = (slow.uri, f"bolt+s://127.0.0.1:{free_port()}")
+
+    async def go() -> None:
+        async with connected(authority, slow) as (driver,):
+            await wipe(driver)
+        reader = graph.Graph(dataclasses.replace(settings_of(authority), uris=uris), box_of(Database()))
+        assert slow.process
+        slow.process.send_signal(signal.SIGSTOP)
+        asyncio.get_running_loop().call_later(8, slow.process.send_signal, signal.SIGCONT)
+        try:
+            assert (await reader.read(graph.position))[0].number == 0
+        finally:
+            slow.process.send_signal(signal.SIGCONT)
+            await reader.close()
 
     asyncio.run(go())
 
