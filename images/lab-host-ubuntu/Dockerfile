@@ -7,7 +7,7 @@ STOPSIGNAL SIGRTMIN+3
 
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-        ca-certificates curl dbus iproute2 iptables nftables openssh-server python3 python3-apt sudo systemd systemd-sysv \
+        ca-certificates curl dbus iproute2 iptables nftables openssh-server python3 python3-apt rsync sudo systemd systemd-sysv \
     && rm -f /etc/ssh/ssh_host_* /var/lib/dbus/machine-id /usr/sbin/policy-rc.d && : > /etc/machine-id \
     && systemctl disable ssh.socket && systemctl enable ssh.service \
     && systemctl mask systemd-modules-load.service systemd-remount-fs.service console-getty.service getty.target \
@@ -18,7 +18,7 @@ RUN apt-get update \
 
 COPY lab-host/hostkey.conf /etc/systemd/system/ssh.service.d/hostkey.conf
 COPY lab-host/sessions.conf /etc/systemd/system/user.slice.d/sessions.conf
-COPY lab-host/lab-init /usr/local/sbin/lab-init
+COPY lab-host/lab-init lab-host/lab-snapshot /usr/local/sbin/
 
-VOLUME ["/var/lib/docker", "/var/lib/containerd", "/srv"]
+VOLUME ["/var/lib/docker", "/var/lib/containerd", "/srv", "/var/lib/lab-snapshot"]
 CMD ["/usr/local/sbin/lab-init"]

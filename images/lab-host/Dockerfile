@@ -36,7 +36,9 @@ COPY hostkey.conf /etc/systemd/system/ssh.service.d/hostkey.conf
 COPY sessions.conf /etc/systemd/system/user.slice.d/sessions.conf
 COPY lab_bytecode.py lab_bytecode.pth /usr/lib/python3/dist-packages/
 RUN install -d -m 0700 /var/cache/lab-bytecode
-COPY lab-init lab-snapshot /usr/local/sbin/
+COPY lab-init lab-snapshot shared_runc.py /usr/local/sbin/
+COPY shared-runc.service /etc/systemd/system/
+RUN systemctl enable shared-runc.service
 
 VOLUME ["/var/lib/docker", "/var/lib/containerd", "/srv", "/var/lib/lab-snapshot"]
 CMD ["/usr/local/sbin/lab-init"]

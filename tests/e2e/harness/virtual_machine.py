@@ -69,8 +69,8 @@ class VirtualMachine:
             "root/.ssh/authorized_keys": self.key.with_suffix(".pub").read_text(),
         }
         write_files(root, files)
-        shutil.copy(DOCKERFILE.with_name("shared_runc.py"), root / "usr/local/sbin")
-        shutil.copy(DOCKERFILE.with_name("shared-runc.service"), root / "etc/systemd/system")
+        shutil.copy(support.REPO / "images/lab-host/shared_runc.py", root / "usr/local/sbin")
+        shutil.copy(support.REPO / "images/lab-host/shared-runc.service", root / "etc/systemd/system")
         (root / "etc/systemd/system/multi-user.target.wants/shared-runc.service").symlink_to("../shared-runc.service")
         # As on the lab's hosts, Python keeps what it compiles of Ansible's modules.
         for name in ("lab_bytecode.py", "lab_bytecode.pth"):

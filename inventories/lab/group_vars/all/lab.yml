@@ -27,8 +27,11 @@ mongodb_open_files: 16384
 neo4j_open_files: 16384
 # Nine hosts share this machine's processors: compiling everything for speed would take longer than it saves.
 neo4j_jvm_options: ["-XX:TieredStopAtLevel=1"]
-# The same goes for the probe of a rollout. Where an answer waits for a processor, that is no outage.
-probe_rates: {api_read: 3, api_write: 3, websocket: 1, s3: 2, mongodb: 4, redis: 2, neo4j: 1}
+# Where every query waits for a processor, each would be logged as slow. Nobody reads the diagnostic data.
+mongodb_slow_sample_rate: 0.02
+mongodb_parameters: {diagnosticDataCollectionEnabled: false}
+# The probe of a rollout has to leave some time to the rollout. Where an answer waits for a processor, that is no outage.
+probe_rates: {api: 3, api_read: 3, api_write: 3, websocket: 1, s3: 1, mongodb: 2, redis: 1, neo4j: 1}
 probe_budget:
   api_read: {gap: 5}
   api_write: {gap: 5}

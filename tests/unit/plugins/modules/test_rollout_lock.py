@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who gets the lock. How processes are judged is in tests/integration/plugins/action/test_rollout_lock.py."""
+"""Who gets the lock. The checks of processes are in tests/integration/plugins/action/test_rollout_lock.py."""
 
 from __future__ import annotations
 
