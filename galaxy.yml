@@ -59,6 +59,7 @@ build_ignore:
   - images/neo4j
   - images/redis
   # The lab is made from the repository; its secrets and certificates belong to one machine.
+  - inventories/bare
   - inventories/demo
   - inventories/lab
   - inventories/*/.platform

@@ -15,6 +15,9 @@ def converged_lab(request):
     if "nine_hosts" in marks:
         with known_state.NINE.running(changes="long" in marks):
             yield
+    elif "bare" in marks:
+        with known_state.BARE.running(changes="long" in marks):
+            yield
     elif "long" not in marks and support.INVENTORY == support.LAB_INVENTORY and known_state.NINE.is_up():
         # Quick tests change nothing, so they also run on nine hosts with the deprecated roles.
         known_state.run_pipeline()

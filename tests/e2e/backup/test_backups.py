@@ -447,7 +447,7 @@ def test_all_hosts_are_lost_under_write_traffic_and_the_platform_comes_back(tmp_
     password = str(PRIVATE / "vault-password")
     done = support.playbook("from-escrow", "-e", json.dumps(escrow), playbook="playbooks/secrets.yml", PLATFORM_VAULT_PASSWORD_FILE=password)
     assert done.code == 0, done.text[-3000:]
-    demo.start_hosts()
+    demo.DEMO.start_hosts()
     with saved.open("rb") as stream:
         command = support.ssh_command(keeper(), "mkdir -p /srv/platform/backup && tar x -C /srv/platform/backup")
         subprocess.run(command, cwd=support.REPO, stdin=stream, check=True, timeout=600)

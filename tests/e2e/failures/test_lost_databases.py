@@ -11,6 +11,8 @@ import pytest
 
 from harness import load, observed, replica_set, support
 
+pytestmark = pytest.mark.bare
+
 # A member is missed after 10 s, and elected in some more; the API waits for the next primary (apps/api/app/mongo.py).
 WATCHED = 30
 

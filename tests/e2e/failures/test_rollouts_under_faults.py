@@ -16,7 +16,7 @@ import pytest
 
 from harness import load, observed, replica_set, rollouts, support
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.bare]
 
 EDGE_TIMEOUT = 15  # seconds, edge_api_timeout_seconds
 # Settings that no earlier test, nor the run before this one, has asked for.
@@ -148,11 +148,11 @@ def stopped(host: str, container: str) -> t.Iterator[None]:
     """All processes of a container stand still, as on a host that swaps or waits for its disk."""
     processes = f"docker top {container} -eo pid | tail -n +2"
     # Not by `docker kill`, which takes the container for one that was stopped by hand.
-    support.ssh(host, f"systemctl stop platform-watch-healer && {processes} | xargs kill -STOP")
+    support.ssh(host, f"{processes} | xargs kill -STOP")
     try:
         yield
     finally:
-        support.ssh(host, f"{processes} | xargs kill -CONT && systemctl start platform-watch-healer")
+        support.ssh(host, f"{processes} | xargs kill -CONT")
 
 
 @contextlib.contextmanager

@@ -36,7 +36,7 @@ ADDRESSES = """\
 
 def start_demo() -> None:
     known_state.DEMO.select()
-    demo.converge()
+    demo.DEMO.converge()
 
 
 def show() -> None:
@@ -53,9 +53,9 @@ def show() -> None:
 def release() -> None:
     """Release the demo's API while clients write and read, and say what they saw."""
     version, token = time.strftime("demo-%H%M%S"), load.token()
-    write_files(demo.INVENTORY, {"group_vars/all/release.yml": {"api_version": version}})
+    write_files(demo.DEMO.inventory, {"group_vars/all/release.yml": {"api_version": version}})
     with load.Load(token) as clients:
-        demo.corrente("deploy", "api")
+        demo.DEMO.corrente("deploy", "api")
     lost = clients.lost()
     print(f"\n  Clients wrote {clients.written} insights and read their links while the API changed to {version}.")
     print(f"  Failed requests: {len(clients.failures)} of {clients.requests}. Lost writes: {len(lost)}.", end=" ")

@@ -66,7 +66,7 @@ class Shared:
 
     def select(self) -> None:
         """Make it the one platform that runs, without what tests have left on it."""
-        lab_hosts.shut_down({*lab_hosts.DEMO, *lab_hosts.NINE} - {*self.hosts})
+        lab_hosts.shut_down(lab_hosts.SHARED - {*self.hosts})
         if self.changed.exists() and self.snapshot.version():
             began = time.monotonic()
             self.snapshot.restore()
@@ -108,5 +108,6 @@ class Shared:
             self.changed.touch()
 
 
-DEMO = Shared(support.DEMO_INVENTORY, lab_hosts.DEMO, demo.converge)
+DEMO = Shared(demo.DEMO.inventory, demo.DEMO.hosts, demo.DEMO.converge)
+BARE = Shared(demo.BARE.inventory, demo.BARE.hosts, demo.BARE.converge)
 NINE = Shared(support.LAB_INVENTORY, lab_hosts.NINE, converge_nine)

@@ -19,7 +19,9 @@ from harness import lab_images, support
 VAULT = "group_vars/all/vault.yml"
 # The last number of each address.
 DEMO = {"node1": 201, "node2": 202, "node3": 203}
+BARE = {"bare1": 205, "bare2": 206, "bare3": 207}
 NINE = yaml.safe_load((support.REPO / "roles/lab/defaults/main.yml").read_text())["lab_hosts"]
+SHARED = {*DEMO, *BARE, *NINE}
 
 
 def docker(*arguments: str) -> str:
@@ -116,4 +118,4 @@ def shut_down(names: t.Iterable[str]) -> None:
 
 def shut_down_shared() -> None:
     """Leave the processors to a test's own hosts."""
-    shut_down([*DEMO, *NINE])
+    shut_down(SHARED)

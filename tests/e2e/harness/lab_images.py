@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import subprocess
 import sys
@@ -13,10 +14,15 @@ from harness import support
 STORES = ("logsearch", "tracestore", "tracereceiver")
 
 
+@functools.cache
+def build(*names: str) -> dict[str, dict[str, str]]:
+    command = [sys.executable, str(support.REPO / "tools/images.py"), "--json", "host", *names]
+    return dict(json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True, timeout=3600).stdout))
+
+
 def entries(*names: str) -> list[dict[str, str]]:
     """As in registry_images."""
-    command = [sys.executable, str(support.REPO / "tools/images.py"), "--json", "host", *names]
-    built = json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True, timeout=3600).stdout)
+    built = build(*sorted(names))
     return [{"name": name, **{key: built[name][key] for key in ("tag", "digest", "source")}} for name in sorted(built)]
 
 

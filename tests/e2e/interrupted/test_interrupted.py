@@ -11,6 +11,8 @@ import pytest
 
 from harness import rollouts, support
 
+pytestmark = pytest.mark.bare
+
 KILLS = 5
 SEED = 20261122
 

@@ -10,7 +10,7 @@ import pytest
 
 from harness import load, replica_set, rollouts, support
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.bare]
 
 SEED = 20261217
 # Steps of the critical section, and a setting that leads through them. A new member of the API is there before the old one is drained.

@@ -10,7 +10,7 @@ import pytest
 
 from harness import support
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.bare]
 
 TIER = "scheduler"
 # The process is killed for want of memory as soon as it starts.

@@ -11,7 +11,7 @@ import pytest
 
 from harness import support
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.bare]
 
 HOST = "node3"
 BASE = "/srv/platform-demo/demo"

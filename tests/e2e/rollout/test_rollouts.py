@@ -11,6 +11,8 @@ import pytest
 
 from harness import app_images, load, replica_set, rollouts, support
 
+pytestmark = pytest.mark.bare
+
 
 @pytest.mark.long
 def test_a_config_change_rolls_the_leader_last_and_a_rollback_brings_it_back():
