@@ -19,10 +19,6 @@ sanity: tools/check-sanity
 demo: >-
   make demo &&
   pytest tests/e2e/{demo,operations/test_second_run.py,operations/test_ssh_tunnel.py,operations/test_status.py,operations/test_survey_answers.py}
-rollouts: pytest tests/e2e/rollout/test_rollouts.py
-faults: pytest tests/e2e/failures
-killed: pytest tests/e2e/killed
-interrupted: pytest tests/e2e/{interrupted,releases}
 hosts: pytest tests/e2e/{hosts/test_maintenance.py,hosts/test_membership.py,apps/test_with_a_database.py}
 monitoring: pytest tests/e2e/monitoring
 security: >-
@@ -30,6 +26,12 @@ security: >-
 certificates: pytest tests/e2e/security/test_ca_rotation.py
 manual: pytest tests/e2e/{manual/test_quick_start.py,manual/test_training.py}
 backups: pytest tests/e2e/backup/test_backups.py
+
+# On the bare example.
+rollouts: pytest tests/e2e/rollout/test_rollouts.py
+faults: pytest tests/e2e/failures
+killed: pytest tests/e2e/killed
+interrupted: pytest tests/e2e/{interrupted,releases}
 
 # On hosts of their own.
 deprecated: pytest tests/e2e/deprecated

@@ -30,7 +30,7 @@ neo4j_jvm_options: ["-XX:TieredStopAtLevel=1"]
 # Where every query waits for a processor, each would be logged as slow. Nobody reads the diagnostic data.
 mongodb_slow_sample_rate: 0.02
 mongodb_parameters: {diagnosticDataCollectionEnabled: false}
-# The probe of a rollout has to leave some time to the rollout. Where an answer waits for a processor, that is no outage.
+# The probe has to leave some time to the rollout. Where an answer waits for a processor, that is no outage.
 probe_rates: {api: 3, api_read: 3, api_write: 3, websocket: 1, s3: 1, mongodb: 2, redis: 1, neo4j: 1}
 probe_budget:
   api_read: {gap: 5}
