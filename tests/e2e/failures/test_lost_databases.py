@@ -26,7 +26,7 @@ def test_a_dead_primary_fails_no_request_and_loses_no_write():
     (leader,) = {*members} - {*support.group("edge"), *support.group("api")}
     replica_set.elect(leader)
     others = [host for host in members if host != leader]
-    with load.Load(token, pause=0.05, read_path=load.WITHOUT_GRAPH) as traffic:
+    with load.Load(token, read_path=load.WITHOUT_GRAPH) as traffic:
         time.sleep(3)
         before = traffic.written
         support.cut_power(leader)

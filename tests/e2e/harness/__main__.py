@@ -54,7 +54,7 @@ def release() -> None:
     """Release the demo's API while clients write and read, and say what they saw."""
     version, token = time.strftime("demo-%H%M%S"), load.token()
     write_files(demo.DEMO.inventory, {"group_vars/all/release.yml": {"api_version": version}})
-    with load.Load(token) as clients:
+    with load.Load(token, pause=0.5) as clients:
         demo.DEMO.corrente("deploy", "api")
     lost = clients.lost()
     print(f"\n  Clients wrote {clients.written} insights and read their links while the API changed to {version}.")

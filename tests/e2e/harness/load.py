@@ -44,7 +44,7 @@ class Load:
     """
 
     token: str
-    pause: float = 0.5
+    pause: float = 0.05
     read_path: str = "/api/v1/insights/{middle}/neighbours?depth=2"
     prefix: str = dataclasses.field(default_factory=lambda: f"e2e-{uuid.uuid4().hex[:8]}")
     failures: list[str] = dataclasses.field(default_factory=list)
@@ -106,6 +106,6 @@ class Load:
 @contextlib.contextmanager
 def without_failure(**options: t.Any) -> t.Iterator[None]:
     """Writes and reads insights meanwhile. A rollout's own probe sends only GET to an entry of platform_apps."""
-    with Load(token(), **options) as traffic:
+    with Load(token(), pause=0.5, **options) as traffic:
         yield
     assert traffic.failures == [], traffic.failures[:5]

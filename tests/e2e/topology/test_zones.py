@@ -30,7 +30,7 @@ def test_a_lost_zone_stops_the_rollout_and_the_api_goes_on():
         print(f"the API answered {gone:.1f} s after {', '.join(zone)} were lost; the rollout ended after {time.monotonic() - begin:.0f} s")
         assert run.code != 0 and "cannot be reached" in run.text, run.text[-4000:]
         assert {step.member for step in rollout.begun() if step.name == "switch"} == {first}
-        with load.Load(load.token(), pause=0.05) as traffic:
+        with load.Load(load.token()) as traffic:
             time.sleep(10)
         assert traffic.failures == [], traffic.failures[:5]
     finally:
