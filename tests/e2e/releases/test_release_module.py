@@ -13,7 +13,7 @@ from harness import support
 
 pytestmark = [pytest.mark.long, pytest.mark.bare]
 
-HOST = "node3"
+HOST = "bare3"
 BASE = "/srv/platform-demo/demo"
 TIER = "label=novacorrente.tier=demo"
 SECRET = "a-secret-only-this-test-knows"
