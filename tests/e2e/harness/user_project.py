@@ -56,6 +56,10 @@ class Project:
         shutil.copy(self.machine.home / "lab/.known_hosts", self.inventory(environment) / ".known_hosts")
         write_files(self.inventory(environment), {"group_vars/all/lab.yml": {name: self.settings[name] for name in LAB_SETTINGS}})
 
+    def leave_out_stores(self) -> None:
+        """Without the servers for central logs and traces, which init gives to several hosts."""
+        self.edit("group_vars/all/lab.yml", lambda lab: lab.update(platform_central_logs=False, platform_traces=False))
+
     def edit(self, name: str, change: t.Callable[[t.Any], None], environment: str = "prod") -> None:
         path = self.inventory(environment) / name
         content = yaml.safe_load(path.read_text())

@@ -13,7 +13,7 @@ import pymongo
 import pytest
 import redis
 
-from harness import support, user_project, visitors
+from harness import small_platform, user_project, visitors
 
 pytestmark = pytest.mark.long
 
@@ -32,11 +32,12 @@ UNUSED |= {"MINIO_ENDPOINT": "127.0.0.1:1", "MINIO_ACCESS_KEY": "none", "MINIO_S
 def test_one_command_rotates_passwords_without_a_failed_request() -> None:
     assert shutil.which("sops"), "this test needs the program sops, 3.11 or newer"
     key = subprocess.run(["age-keygen"], capture_output=True, text=True, check=True).stdout
-    vip = f"{support.vip().rpartition('.')[0]}.102"
+    vip = small_platform.address(102)
     with user_project.project("install-rotation", 3) as project:
         project.machine.environment["SOPS_AGE_KEY"] = key
         store = {"secret_store": "sops", "age_recipient": re.findall(r"age1\w+", key)[0]}
         project.init(project.addresses, "notes:1", port=8000, services=["mongodb", "redis"], vip=vip, **store)
+        project.leave_out_stores()
         project.edit("group_vars/all/apps.yml", lambda apps: apps["platform_apps"]["web"]["env"].update(UNUSED, MONGODB_DATABASE="${mongodb.database}"))
         project.edit("group_vars/all/main.yml", lambda settings: settings.update(edge_virtual_router_id=52))
         project.play()

@@ -103,6 +103,7 @@ def converged_lab(request):
         found = Site(project)
         if not project.inventory().exists():
             project.init(project.addresses, "go-httpbin:2.18.3", services=["postgresql"])
+            project.leave_out_stores()
             uses = {"postgresql": {"pooling": "transaction"}}
             project.edit("group_vars/all/apps.yml", lambda apps: apps["platform_apps"]["web"].update(uses=uses))
             project.play()

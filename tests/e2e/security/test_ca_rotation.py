@@ -16,6 +16,12 @@ from harness import load, rollouts, support
 
 PKI = support.DEMO_INVENTORY / "pki"
 PLAYBOOK = "playbooks/ca_rotation.yml"
+# The certificates of a client, and of servers that answer only one client.
+FILES = {
+    "shipper": "/etc/platform-shipper/tls.crt",
+    "logstore": "/etc/platform-logstore/tls.crt",
+    "volume_backup": "/etc/platform-volumes/tls.pem",
+}
 
 
 def trusted() -> list[str]:
@@ -52,15 +58,18 @@ def tls_ports() -> dict[str, list[int]]:
     return found
 
 
-def shown(host: str, ports: list[int]) -> set[int]:
+def shown(tier: str, host: str) -> set[int]:
     """Serial numbers of the certificates at a member's ports, as far as they are open: the API uses one of its two."""
+    ports = tls_ports().get(tier, [])
     asks = [f"timeout 10 openssl s_client -connect {support.address(host)}:{port} </dev/null | openssl x509 -noout -serial" for port in ports]
+    if tier in FILES:
+        asks = [f"openssl x509 -noout -serial -in {FILES[tier]}"]
     return {int(line.removeprefix("serial="), 16) for line in support.ssh(host, "; ".join(asks), check=False).split()}
 
 
 @pytest.mark.long
 def test_all_certificates_are_renewed_and_no_request_fails():
-    old, before, ports = issued(), support.started_at(), tls_ports()
+    old, before = issued(), support.started_at()
     for file in PKI.glob("hosts/*/*.pem"):
         file.unlink()
     with load.Load(load.token(), pause=0.3, read_path=load.WITHOUT_GRAPH) as traffic:
@@ -70,7 +79,7 @@ def test_all_certificates_are_renewed_and_no_request_fails():
     print(f"{len(new)} certificates; {traffic.written} insights written, {traffic.reads} reads, the slowest request took {traffic.slowest:.1f} s")
     assert traffic.failures == [], traffic.failures[:5]
     assert set(new) == set(old) and not set(new.values()) & set(old.values())
-    assert {(tier, host): shown(host, ports[tier]) for tier, host in new} == {member: {serial} for member, serial in new.items()}
+    assert {member: shown(*member) for member in new} == {member: {serial} for member, serial in new.items()}
     # Sentinel and Neo4j Community read their certificates at their start only.
     restarted = {name.partition("/")[2] for name, when in support.started_at().items() if when != before[name]}
     assert restarted == {"redis-sentinel-1", "neo4j-neo4j-1"}

@@ -186,6 +186,7 @@ def test_one_host_renews_all_its_certificates_twice_without_a_failed_request():
 
 def prepare_two_edges(project, server):
     project.init(project.addresses, "go-httpbin:2.17.1", vip=vip_of(project))
+    project.leave_out_stores()
     configure(project, server)
     server.point(DOMAIN, vip_of(project), HOSTS)
 
