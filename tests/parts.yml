@@ -20,6 +20,8 @@ demo: >-
   make demo &&
   pytest tests/e2e/{demo,operations/test_second_run.py,operations/test_ssh_tunnel.py,operations/test_status.py,operations/test_survey_answers.py}
 hosts: pytest tests/e2e/{hosts/test_maintenance.py,hosts/test_membership.py,apps/test_with_a_database.py}
+example-rollouts: pytest tests/e2e/rollout/test_example.py
+example-faults: pytest tests/e2e/failures/test_lost_databases.py
 monitoring: pytest tests/e2e/monitoring
 security: >-
   pytest tests/e2e/{security/test_firewall.py,security/test_image_gate.py,security/test_secret_leaks.py,security/test_waf.py}
@@ -27,9 +29,9 @@ certificates: pytest tests/e2e/security/test_ca_rotation.py
 manual: pytest tests/e2e/{manual/test_quick_start.py,manual/test_training.py}
 backups: pytest tests/e2e/backup/test_backups.py
 
-# On the bare example.
+# On the bare platform.
 rollouts: pytest tests/e2e/rollout/test_rollouts.py
-faults: pytest tests/e2e/failures
+faults: pytest tests/e2e/failures/test_rollouts_under_faults.py
 killed: pytest tests/e2e/killed
 interrupted: pytest tests/e2e/{interrupted,releases}
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the API's users notice of lost databases. The host of MongoDB's primary loses its power: no request fails, and every acknowledged write is there.
-The whole graph is away: its own endpoints say so with 503, and no other does."""
+The whole graph is away: its own endpoints say so with 503, and no other does. All hosts lose their power, and come back by themselves."""
 
 from __future__ import annotations
 
@@ -9,9 +9,7 @@ import time
 
 import pytest
 
-from harness import load, observed, replica_set, support
-
-pytestmark = pytest.mark.bare
+from harness import load, observed, replica_set, rollouts, support
 
 # A member is missed after 10 s, and elected in some more; the API waits for the next primary (apps/api/app/mongo.py).
 WATCHED = 30
@@ -76,3 +74,18 @@ def test_a_graph_that_is_down_fails_its_own_endpoints_only():
     support.wait_for("the link in the graph", lambda: f"{name.rpartition('/')[2]}-2" in str(load.ask(token, "GET", f"{name}/neighbours?depth=1")[1]), 240)
     support.wait_for("healthy members", lambda: all(support.all_healthy(member) for member in members), 240, 1)
     support.wait_for("readiness", lambda: ready(host)["status"] == "ready", 30)
+
+
+@pytest.mark.long
+def test_a_power_cut_of_all_hosts_is_followed_by_a_start_without_help():
+    token, name = load.token(), f"/api/v1/insights/e2e-{time.time_ns():x}"
+    assert load.ask(token, "PUT", name, {"title": "before the dark"})[0] == 201
+    for host in support.hosts():
+        support.cut_power(host)
+    begin = time.monotonic()
+    support.switch_on(*support.hosts())
+    support.wait_for("the insight", lambda: load.ask(token, "GET", name)[0] == 200, 120)
+    print(f"all is healthy and answers {time.monotonic() - begin:.0f} s after the power came back")
+    run = rollouts.converge("cold-start")
+    assert run.code == 0, run.text[-4000:]
+    assert run.changed() == {}

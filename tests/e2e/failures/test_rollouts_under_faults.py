@@ -14,11 +14,11 @@ import typing as t
 
 import pytest
 
-from harness import load, observed, replica_set, rollouts, support
+from harness import bare, observed, replica_set, rollouts, support, visitors
 
 pytestmark = [pytest.mark.long, pytest.mark.bare]
 
-EDGE_TIMEOUT = 15  # seconds, edge_api_timeout_seconds
+EDGE_TIMEOUT = 15  # timeout_seconds of the API
 # Settings that no earlier test, nor the run before this one, has asked for.
 SLOW_MS = ({"mongodb_slow_ms": number} for number in itertools.count(300 + int(time.time()) % 1000))
 CACHE = ({"redis_cache_maxmemory": f"{number}mb"} for number in itertools.count(100 + int(time.time()) % 80))
@@ -88,9 +88,9 @@ def test_a_host_that_cannot_be_reached_stops_the_rollout_and_nothing_is_taken_ba
 
 def test_an_api_that_is_healthy_but_slow_is_taken_back_by_its_canary():
     before = rollouts.releases()
-    # Enough to be healthy and to answer all, each of them late.
-    with load.without_failure():
-        run = rollouts.converge("slow-canary", tier="api", platform_canary_patience=60, **rollouts.entries(api={"cpus": 0.08}))
+    slow = rollouts.entries(api={"env": {"DELAY_SECONDS": "0.5"}})
+    with bare.reading_and_writing():
+        run = rollouts.converge("slow-canary", "api", platform_canary_seconds=20, platform_canary_patience=30, **slow)
     assert run.code != 0
     assert "APP_CANARY_SLOW" in run.text, run.text[-4000:]
     assert rollouts.releases() == before
@@ -101,7 +101,7 @@ def test_an_api_that_is_healthy_but_slow_is_taken_back_by_its_canary():
 def test_a_release_is_taken_back_while_a_host_of_its_tier_and_the_keeper_of_the_lock_are_lost():
     lost, *others = support.group("api")
     before = rollouts.releases()
-    rollouts.finish("bad-release", "api", api_cache_ttl=219)
+    rollouts.finish("bad-release", "api", **rollouts.new_release(219, "api"))
     try:
         support.cut_power(lost)
         assert "rollout_keeper" in rollouts.back("lost-keeper", "api", rollout_keeper=lost).text
@@ -189,7 +189,8 @@ def test_a_secondary_that_answers_and_lags_is_waited_for():
     """Locked as for a snapshot of its disk, it stays a secondary and applies nothing."""
     members, leader = support.group("mongodb"), replica_set.primary()
     before = rollouts.running()
-    with load.Load(load.token(), pause=0.3) as traffic, rollouts.rolling("lag", "mongodb", rollout_gate_healthy_time=20, **next(SLOW_MS)) as rollout:
+    settings = {"rollout_gate_healthy_time": 20, **next(SLOW_MS)}
+    with bare.reading_and_writing(), rollouts.rolling("lag", "mongodb", **settings) as rollout:
         first = rollout.reach("gate after").member
         support.wait_for("a healthy set", lambda: replica_set.healthy(members, leader), 60)
         with replica_set.client(first) as member:
@@ -203,23 +204,27 @@ def test_a_secondary_that_answers_and_lags_is_waited_for():
                 member.admin.command("fsyncUnlock")
         run = rollout.end()
     assert run.code == 0, run.text[-4000:]
-    assert traffic.failures == [], traffic.failures[:5]
 
 
 def test_a_hung_member_of_the_api_slows_neither_its_users_nor_a_rollout():
     host = support.group("api")[0]
     container = observed.container(host, "api")["Id"]
-    with load.Load(load.token()) as traffic, stopped(host, container):
-        begin = time.monotonic()
-        # What the member gets until its health checks have failed waits for the edge's timeout, and then goes to the other one. Nothing later may.
-        time.sleep(EDGE_TIMEOUT)
-        with load.Load(traffic.token) as later:
+    times = []
+
+    def timed(_number: int) -> tuple[int, str]:
+        began, answer = time.monotonic(), visitors.ask(bare.NOTES)
+        times.append(time.monotonic() - began)
+        return answer
+
+    with bare.reading(), stopped(host, container):
+        # Until the member's health checks have failed, a read waits for the edge's timeout, and is then repeated.
+        # A write is not repeated, so the writer begins later.
+        time.sleep(EDGE_TIMEOUT + 10)
+        with bare.reading_and_writing(), visitors.traffic(timed, rate=1) as later:
             rollouts.finish("hung", "redis", **next(CACHE))
-            time.sleep(max(0.0, begin + 60 - time.monotonic()))
-    print(f"{traffic.written + later.written} insights written, the slowest request took {traffic.slowest:.1f} s, of the later ones {later.slowest:.1f} s")
     support.wait_for("the member is back", lambda: support.all_healthy(host), 60)
-    assert (traffic.failures + later.failures)[:5] == []
-    assert later.slowest < EDGE_TIMEOUT / 2
+    later.assert_none_failed("later reads")
+    assert max(times) < EDGE_TIMEOUT / 2
 
 
 @contextlib.contextmanager
@@ -233,7 +238,8 @@ def small_disk(host: str, folder: str) -> t.Iterator[None]:
 
 
 def test_a_disk_that_is_full_stops_the_rollout_and_the_member_serves_on():
-    host, folder, setting = support.group("scheduler")[0], "/srv/platform/scheduler", {"scheduler_memory_mib": 200}
+    host, folder = support.group("scheduler")[0], "/srv/platform/scheduler"
+    setting = rollouts.new_release(200, "scheduler")
     before = rollouts.releases()
     with small_disk(host, folder):
         with rollouts.rolling("full-disk", "scheduler", **setting) as rollout:
@@ -249,19 +255,3 @@ def test_a_disk_that_is_full_stops_the_rollout_and_the_member_serves_on():
         rollouts.finish("full-disk-next", "scheduler", **setting)
         # What is written here goes with the disk.
         rollouts.finish("full-disk-after", "scheduler")
-
-
-def test_a_power_cut_of_all_hosts_is_followed_by_a_start_without_help():
-    run = rollouts.converge("back-to-the-inventory")
-    assert run.code == 0, run.text[-4000:]
-    token, name = load.token(), f"/api/v1/insights/e2e-{time.time_ns():x}"
-    assert load.ask(token, "PUT", name, {"title": "before the dark"})[0] == 201
-    for host in support.hosts():
-        support.cut_power(host)
-    begin = time.monotonic()
-    support.switch_on(*support.hosts())
-    support.wait_for("the insight", lambda: load.ask(token, "GET", name)[0] == 200, 120)
-    print(f"all is healthy and answers {time.monotonic() - begin:.0f} s after the power came back")
-    run = rollouts.converge("cold-start")
-    assert run.code == 0, run.text[-4000:]
-    assert run.changed() == {}

@@ -36,7 +36,7 @@ ADDRESSES = """\
 
 def start_demo() -> None:
     known_state.DEMO.select()
-    demo.DEMO.converge()
+    demo.converge()
 
 
 def show() -> None:

@@ -12,16 +12,18 @@ import subprocess
 import time
 import typing as t
 
-from harness import demo, lab_hosts, support
+from harness import bare, demo, lab_hosts, support
 from harness.snapshots import Snapshot
 
 # What a converged platform is made of.
 SOURCES = ("apps", "examples/pipeline", "images", "inventories/lab", "playbooks", "plugins", "roles")
+SOURCES += ("tests/e2e/apps/images/notes", *(f"tests/e2e/harness/{name}*" for name in ("bare", "demo", "from_init")))
+EXAMPLE_PAGE = "/api/v1/tables"
 
 
 @functools.cache
 def sources() -> str:
-    listed = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", *SOURCES, demo.__file__]
+    listed = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", *SOURCES]
     names = subprocess.run(listed, cwd=support.REPO, capture_output=True, check=True).stdout.decode().split("\0")
     digest = hashlib.sha256()
     for name in sorted(names):
@@ -30,18 +32,24 @@ def sources() -> str:
     return digest.hexdigest()
 
 
-def converge_nine() -> None:
-    subprocess.run(["make", "--no-print-directory", "EXAMPLE=apps", "converge"], cwd=support.REPO, check=True)
-
-
 def run_pipeline() -> None:
     """Bring the example's tables to gold, unless they are there."""
     if support.fetch("/api/v1/tables/weather?limit=1")[0] != 200:
         support.succeed("pipeline", playbook="playbooks/run_pipeline.yml")
 
 
-def serves() -> bool:
-    return all(map(support.all_healthy, support.hosts())) and support.fetch("/api/v1/tables")[0] == 200
+def converge_demo() -> None:
+    demo.converge()
+    run_pipeline()
+
+
+def converge_nine() -> None:
+    subprocess.run(["make", "--no-print-directory", "EXAMPLE=apps", "converge"], cwd=support.REPO, check=True)
+    run_pipeline()
+
+
+def serves(page: str = EXAMPLE_PAGE) -> bool:
+    return all(map(support.all_healthy, support.hosts())) and support.fetch(page)[0] == 200
 
 
 @dataclasses.dataclass(frozen=True)
@@ -51,6 +59,7 @@ class Shared:
     inventory: pathlib.Path
     hosts: t.Collection[str]
     converge: t.Callable[[], None]
+    page: str = EXAMPLE_PAGE
 
     @property
     def snapshot(self) -> Snapshot:
@@ -81,7 +90,7 @@ class Shared:
     def start(self) -> None:
         off = {*self.hosts} - lab_hosts.ids(self.hosts, every=False).keys()
         support.boot(*off)
-        seconds = support.wait_for("a platform that serves", serves, 420, 1)
+        seconds = support.wait_for("a platform that serves", lambda: serves(self.page), 420, 1)
         print(f"{self.inventory.name} serves after {seconds:.0f} s")
 
     @contextlib.contextmanager
@@ -91,7 +100,6 @@ class Shared:
         with support.using(self.inventory):
             if self.snapshot.version() != sources():
                 self.converge()
-                run_pipeline()
                 self.snapshot.save(sources())
             self.start()
             with self.changing() if changes else contextlib.nullcontext():
@@ -108,6 +116,6 @@ class Shared:
             self.changed.touch()
 
 
-DEMO = Shared(demo.DEMO.inventory, demo.DEMO.hosts, demo.DEMO.converge)
-BARE = Shared(demo.BARE.inventory, demo.BARE.hosts, demo.BARE.converge)
+DEMO = Shared(demo.DEMO.inventory, demo.DEMO.hosts, converge_demo)
+BARE = Shared(bare.BARE.inventory, bare.BARE.hosts, bare.converge, bare.NOTES)
 NINE = Shared(support.LAB_INVENTORY, lab_hosts.NINE, converge_nine)

@@ -45,14 +45,12 @@ def new_release(number: int, *names: str) -> dict[str, t.Any]:
 
 
 def harmless(number: int = 0) -> dict[str, t.Any]:
-    """Settings that change the release of each tier, and nothing that a user could notice; other ones for each number."""
+    """Settings that change the release of each tier of bare.py, and nothing that a user could notice."""
     return {
-        "minio_stale_upload_hours": 170 + number,
         "redis_max_clients": 4000 + number,
         "mongodb_slow_ms": 150 + number,
-        "neo4j_tx_log_retention": f"{3 + number} days 1G",
         "edge_haproxy_memory_mib": 220 + number,
-        **new_release(number, *EXAMPLE),
+        **new_release(number, "api", "scheduler"),
     }
 
 

@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from harness import rollouts, support
+from harness import bare, rollouts, support
 
 pytestmark = pytest.mark.bare
 
@@ -17,16 +17,9 @@ KILLS = 5
 SEED = 20261122
 
 
-def ledger() -> dict[str, object]:
-    """What must survive: a gold table as the API serves it, and the objects under the data drives."""
-    code, _headers, body = support.fetch("/api/v1/tables/weather?limit=1000&order_by=date")
-    assert code == 200, body
-    return {"rows": json.loads(body)["rows"], "drives": support.ssh(support.group("minio")[0], "find /srv/platform/minio/data1/gold -name xl.meta | sort")}
-
-
 def settings(number: int) -> list[str]:
     values = {
-        **rollouts.new_release(number, "api", "worker"),
+        **rollouts.new_release(number, "api", "scheduler"),
         "redis_cache_maxmemory": f"{200 + number}mb",
         "host_journal_max_use": f"{800 + number}M",
         "edge_haproxy_memory_mib": 220 + number,
@@ -38,7 +31,9 @@ def settings(number: int) -> list[str]:
 @pytest.mark.parametrize("run_after_each", [pytest.param(False, id="one_run_after_all"), pytest.param(True, id="a_run_after_each")])
 def test_five_kills_at_random_moments_then_a_run_converges(run_after_each: bool):
     pick = random.Random(SEED)
-    before = ledger()
+    with bare.reading_and_writing():
+        time.sleep(3)
+    before = bare.stored()
     for number in range(KILLS):
         # Each round asks for other settings on every host and tier, so that there is work to interrupt; the last one for the inventory's own again.
         changes = settings(number) if number < KILLS - 1 else []
@@ -54,5 +49,5 @@ def test_five_kills_at_random_moments_then_a_run_converges(run_after_each: bool)
     after = support.playbook("interrupted-after")
     assert after.code == 0, after.text[-3000:]
     assert after.changed() == {}
-    support.wait_for("the API answers", lambda: support.fetch("/api/v1/tables")[0] == 200, 60)
-    assert ledger() == before
+    support.wait_for("the API answers", lambda: support.fetch(bare.NOTES)[0] == 200, 60)
+    assert bare.stored() == before

@@ -8,16 +8,16 @@ import time
 
 import pytest
 
-from harness import load, replica_set, rollouts, support
+from harness import bare, replica_set, rollouts, support
 
 pytestmark = [pytest.mark.long, pytest.mark.bare]
 
 SEED = 20261217
-# Steps of the critical section, and a setting that leads through them. A new member of the API is there before the old one is drained.
+# Steps of the critical section. A new member of the API is there before the old one is drained.
 STEPS = {
-    ("edge", "edge_haproxy_memory_mib"): ["gate before", "drain", "switch", "gate after", "undrain"],
-    ("mongodb", "mongodb_slow_ms"): ["gate before", "drain", "switch", "gate after"],
-    ("api", "api_cache_ttl"): ["switch", "gate after", "drain", "canary", "undrain"],
+    "edge": ["gate before", "drain", "switch", "gate after", "undrain"],
+    "mongodb": ["gate before", "drain", "switch", "gate after"],
+    "api": ["switch", "gate after", "drain", "canary", "undrain"],
 }
 
 
@@ -25,11 +25,12 @@ def test_controllers_killed_at_each_step_and_at_thirty_random_tasks_leave_nothin
     """Each run asks for something else than the one before, so that there is work to interrupt. The last one rolls every tier, and nobody notices."""
     pick, tiers = random.Random(SEED), sorted({tier for tier, _host in rollouts.running()})
     wanted = rollouts.harmless(30)
-    with load.Load(load.token(), pause=0.3, read_path=load.WITHOUT_GRAPH) as traffic:
-        for (tier, setting), steps in STEPS.items():
+    with bare.reading_and_writing():
+        for tier, steps in STEPS.items():
             for number, step in enumerate(steps):
                 # What users notice is seen by the load: a probe would go on for a while beside the next run.
-                with rollouts.rolling(f"killed-{tier}-{number}", tier, rollout_probe=False, **{setting: 220 + number}) as rollout:
+                settings = {"rollout_probe": False, **rollouts.harmless(10 + number)}
+                with rollouts.rolling(f"killed-{tier}-{number}", tier, **settings) as rollout:
                     print(f"{tier} killed at {step} of {rollout.reach(step).member}")
         for number in range(30):
             tier, task = tiers[number % len(tiers)], pick.randint(1, 50)
@@ -38,8 +39,6 @@ def test_controllers_killed_at_each_step_and_at_thirty_random_tasks_leave_nothin
         before = rollouts.running()
         run = rollouts.converge("every-tier-after-kills", **wanted)
         assert run.code == 0, run.text[-4000:]
-    print(f"{traffic.written} insights written, {traffic.reads} reads, the slowest request took {traffic.slowest:.1f} s")
-    assert traffic.failures == [], traffic.failures[:5]
     assert set(rollouts.restarted_since(before)) == set(rollouts.running())
     rollouts.assert_unnoticed()
     rollouts.assert_nothing_left_open()
@@ -50,13 +49,12 @@ def test_controllers_killed_at_each_step_and_at_thirty_random_tasks_leave_nothin
 
 def test_a_controller_killed_in_the_hand_over_of_the_primary_leaves_that_member_to_the_next_run():
     setting, leader = {"mongodb_slow_ms": 300 + int(time.time()) % 1000}, replica_set.primary()
-    with load.Load(load.token(), pause=0.3) as traffic, replica_set.client() as client:
+    with bare.reading_and_writing(), replica_set.client() as client:
         with rollouts.rolling("killed-hand-over", "mongodb", rollout_probe=False, **setting) as rollout:
             assert rollout.reach("drain", turn=3).member == leader
             support.wait_for("the step-down", lambda: client.primary != (support.address(leader), 27017), 60, 0.02)
         before = rollouts.running()
         rollouts.finish("killed-hand-over-next", "mongodb", **setting)
-    assert traffic.failures == [], traffic.failures[:5]
     assert set(rollouts.restarted_since(before)) <= {("mongodb", leader)}
     assert replica_set.healthy(support.group("mongodb"))
     rollouts.assert_nothing_left_open()

@@ -8,13 +8,16 @@ import os
 
 import pytest
 
-from harness import support
+from harness import rollouts, support
 
 pytestmark = [pytest.mark.long, pytest.mark.bare]
 
 TIER = "scheduler"
-# The process is killed for want of memory as soon as it starts.
-BAD = {"scheduler_memory_mib": 6}
+
+
+def bad() -> dict[str, object]:
+    """The process is killed for want of memory as soon as it starts."""
+    return rollouts.entries(scheduler={"memory_mib": 8})
 
 
 def converge(name: str, **variables: object) -> support.Run:
@@ -37,7 +40,7 @@ def switching(host: str) -> bool:
 
 def test_a_release_that_never_gets_healthy_is_taken_back():
     before = state()
-    run = converge("bad", **BAD)
+    run = converge("bad", **bad())
     assert run.code != 0
     assert "was rolled back to release" in run.text
     assert state() == before
@@ -45,10 +48,10 @@ def test_a_release_that_never_gets_healthy_is_taken_back():
 
 def test_a_run_killed_in_the_middle_of_a_bad_switch_is_taken_back_by_the_next():
     before = state()
-    process = support.start_playbook("taken-back-killed", "-e", json.dumps({"tier": TIER, **BAD}), playbook="playbooks/tier.yml")
+    process = support.start_playbook("taken-back-killed", "-e", json.dumps({"tier": TIER, **bad()}), playbook="playbooks/tier.yml")
     support.wait_for("the switch", lambda: any(switching(host) for host in support.group(TIER)), 90, 0.2)
     support.kill(process)
-    run = converge("killed-again", **BAD)
+    run = converge("killed-again", **bad())
     assert run.code != 0
     assert "was rolled back to release" in run.text
     assert state() == before

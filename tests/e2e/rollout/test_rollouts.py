@@ -5,11 +5,10 @@ from __future__ import annotations
 
 import json
 import pathlib
-import time
 
 import pytest
 
-from harness import app_images, load, replica_set, rollouts, support
+from harness import app_images, bare, replica_set, rollouts, support
 
 pytestmark = pytest.mark.bare
 
@@ -18,29 +17,29 @@ pytestmark = pytest.mark.bare
 def test_a_config_change_rolls_the_leader_last_and_a_rollback_brings_it_back():
     leader = replica_set.primary()
     before = rollouts.running()
-    with load.without_failure():
+    with bare.reading_and_writing():
         run = rollouts.converge("rollout-forward", tier="mongodb", mongodb_slow_ms=150)
     order = [host for tier, host in rollouts.restarted_since(before) if tier == "mongodb"]
     assert (sorted(order), order[-1:]) == (sorted(support.group("mongodb")), [leader]), run.text[-4000:]
     assert replica_set.primary() != leader
-    with load.without_failure():
+    with bare.reading_and_writing():
         rollouts.assert_forward_and_back({"mongodb"}, run, before, lambda: rollouts.back("rollout-back", "mongodb"))
 
 
 @pytest.mark.long
 def test_every_tier_is_rolled_and_no_request_fails():
     before = rollouts.running()
-    with load.without_failure(read_path=load.WITHOUT_GRAPH):
+    with bare.reading_and_writing():
         run = rollouts.converge("every-tier", **rollouts.harmless())
         rollouts.assert_forward_and_back({tier for tier, _host in before}, run, before, lambda: rollouts.back("every-tier-back"))
 
 
 def test_a_bad_image_stops_in_prepare():
     before = rollouts.running()
-    image = f"{app_images.registry()}/scheduler@sha256:{'0' * 64}"
-    run = rollouts.converge("bad-image", tier="scheduler", scheduler_image=image)
+    image = f"{app_images.registry()}/notes@sha256:{'0' * 64}"
+    run = rollouts.converge("bad-image", tier="scheduler", **rollouts.entries(scheduler={"image": image}))
     assert run.code != 0
-    assert ("cannot pull" if support.on_roles() else "cannot be had") in run.text
+    assert "cannot be had" in run.text, run.text[-4000:]
     assert rollouts.running() == before
 
 
@@ -87,8 +86,7 @@ def test_of_two_runs_at_once_the_second_is_refused_and_told_why():
 
 @pytest.mark.long
 def test_a_run_that_was_killed_with_a_member_drained_is_finished_by_the_next():
-    # Another one each time, so that there is a change also where this failed before.
-    setting = {"api_cache_ttl": 200 + int(time.time()) % 90}
+    setting = rollouts.new_release(200, "api")
     killed = support.start_playbook("killed-while-drained", "-e", rollouts.extra(tier="api", **setting), playbook="playbooks/tier.yml")
     edge = support.group("edge")[0]
     support.wait_for("a drained member", lambda: bool(rollouts.left_open(edge) and rollouts.drained(edge)), 240, 0.1)
@@ -103,7 +101,7 @@ def test_a_run_that_was_killed_with_a_member_drained_is_finished_by_the_next():
 
 @pytest.mark.long
 def test_a_leftover_drain_is_repaired_without_a_rollout():
-    with rollouts.rolling("killed-for-repair", "api", api_cache_ttl=199, rollout_probe=False) as rollout:
+    with rollouts.rolling("killed-for-repair", "api", rollout_probe=False, **rollouts.new_release(199, "api")) as rollout:
         rollout.reach("canary")
     assert all(rollouts.drained(host) for host in support.group("edge"))
     before = rollouts.running()
@@ -127,16 +125,6 @@ def test_a_plan_touches_nothing_and_the_restart_goes_as_it_says(tmp_path: pathli
     assert run.code == 0, run.text[-4000:]
     assert rollouts.restarted_since(before) == [("redis", host) for host in plan["roll"]]
     rollouts.assert_unnoticed()
-
-
-@pytest.mark.long
-def test_a_new_image_of_the_api_restarts_no_database(tmp_path: pathlib.Path):
-    images, file = support.hostvars(support.hosts()[0])["platform_images"], tmp_path / "plan.json"
-    # A plan starts nothing, so any other image will do.
-    asked = rollouts.extra(platform_images={**images, "api": images["pipeline"]}, plan_file=str(file))
-    support.succeed("plan-new-api", "-e", asked, playbook="playbooks/plan.yml")
-    rolled = {tier for tier, plan in json.loads(file.read_text())["tiers"].items() if plan["roll"]}
-    assert "api" in rolled and not rolled & {"minio", "mongodb", "neo4j", "redis"}
 
 
 @pytest.mark.long

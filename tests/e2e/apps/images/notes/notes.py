@@ -2,12 +2,14 @@
 """An application that knows nothing of the platform: one URL a store, the stock drivers with their defaults, and no retry of its own.
 
 POST /notes/STORE/NAME stores a name, GET /notes/STORE lists the names, and DELETE /notes/STORE removes them all.
+Each of these answers takes DELAY_SECONDS longer.
 """
 
 import http.server
 import io
 import json
 import os
+import time
 import traceback
 
 import minio
@@ -43,6 +45,8 @@ CLEAR = {
 
 
 def act(method, path):
+    if path != "/health":
+        time.sleep(float(os.environ.get("DELAY_SECONDS", "0")))
     match method, path.strip("/").split("/"):
         case "GET", ["health"] | ["notes"]:
             return 200, list(LIST)
