@@ -15,3 +15,6 @@ bugfixes:
   - >-
     example - the API gave a slow member of Neo4j 7 s for a read, and 2 s for a new connection, even when no other member
     was left. It now has 14 s.
+  - >-
+    redis - a hand-over of the master within ten seconds of the previous one could fail, and lose acknowledged writes.
+    It now waits until each Sentinel has seen the former master as a replica.

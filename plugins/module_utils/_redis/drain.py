@@ -11,7 +11,17 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.addresses import split
 from ansible_collections.novacorrente.platform.plugins.module_utils._redis import fetch
-from ansible_collections.novacorrente.platform.plugins.module_utils._redis.gate import MASTER, Limits, Snapshot, View, is_candidate, is_fit, trouble, view_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._redis.gate import (
+    MASTER,
+    Known,
+    Limits,
+    Snapshot,
+    View,
+    is_candidate,
+    is_fit,
+    trouble,
+    view_of,
+)
 
 if not fetch.REDIS_ERROR:
     from redis.exceptions import RedisError, ResponseError
@@ -147,6 +157,12 @@ class Failover:
         known = [sentinel for sentinel in snapshot.sentinels if is_fit(sentinel, view)]
         if not all(any(is_candidate(sentinel.replicas.get(server.name)) for server in replicas) for sentinel in known):
             return "the Sentinels have no replica that they would make the master"
+        # A Sentinel asks for roles every 10 s. One that has missed a former master's time as a replica would undo
+        # its promotion, and the failover that follows can lose writes.
+        for sentinel in known:
+            for server in replicas:
+                if sentinel.replicas.get(server.name, Known()).seen_as_master:
+                    return f"the Sentinel of {sentinel.name} still takes {server.name} for a master"
         return ""
 
     def behind(self) -> str:

@@ -199,7 +199,10 @@ def read_sentinel(name: str, master: t.Any, named: t.Any, replicas: t.Any, other
     for each in filter(is_server, map(pairs, replicas)):
         address = join(each["ip"], each["port"])
         known[names.get(address, address)] = Known(
-            flags=tuple(each["flags"].split(",")), link_ok=each["master-link-status"] == "ok", priority=int(each["slave-priority"])
+            flags=tuple(each["flags"].split(",")),
+            link_ok=each["master-link-status"] == "ok",
+            priority=int(each["slave-priority"]),
+            seen_as_master=each.get("role-reported") == "master",
         )
     address = join(*named)
     return Sentinel(

@@ -90,6 +90,7 @@ class Known:
     flags: tuple[str, ...] = ()
     link_ok: bool = True
     priority: int = 100
+    seen_as_master: bool = False
 
 
 @dataclasses.dataclass(frozen=True)

@@ -125,7 +125,7 @@ def test_no_acknowledged_write_is_lost(platform: Platform):
     member = "data1"
     for _time in range(3):
         said = platform.failover(member)
-        assert (said["rc"], said["changed"]) == (0, True), said
+        assert (said["rc"], said.get("changed")) == (0, True), said
         for name, result in said["masters"].items():
             assert (result["old"], result["new"]) == (member, platform.master(name))
             assert result["new"] != member and 0 < result["outage"] < 10
