@@ -14,9 +14,6 @@ platform_apps:
     uses: [mongodb, redis]
     env:
       <<: &unused
-        MONGODB_URL: mongodb://localhost
-        MONGODB_DATABASE: unused
-        REDIS_URL: redis://localhost
         NEO4J_URL: bolt://localhost
         NEO4J_USER: unused
         NEO4J_PASSWORD: unused
@@ -31,4 +28,8 @@ platform_apps:
     image: "{{ platform_images.notes }}"
     hosts: scheduler
     health_command: [bash, -c, </dev/tcp/127.0.0.1/8000]
-    env: *unused
+    env:
+      <<: *unused
+      MONGODB_URL: mongodb://localhost
+      MONGODB_DATABASE: unused
+      REDIS_URL: redis://localhost
