@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import pathlib
+import signal
 
 import pytest
 
@@ -76,8 +77,11 @@ def test_of_two_runs_at_once_the_second_is_refused_and_told_why():
     first = support.start_playbook("first-of-two", "-e", "tier=scheduler", playbook="playbooks/tier.yml")
     try:
         support.wait_for("the first run's lock", lambda: rollouts.lock_holder() != "", 60, 0.2)
+        # With nothing to do, it would end before the second one asks for the lock.
+        first.send_signal(signal.SIGSTOP)
         second = rollouts.converge("second-of-two", tier="scheduler")
     finally:
+        first.send_signal(signal.SIGCONT)
         code = first.wait(300)
     assert code == 0
     assert second.code != 0
