@@ -238,12 +238,12 @@ def small_disk(host: str, folder: str) -> t.Iterator[None]:
 
 
 def test_a_disk_that_is_full_stops_the_rollout_and_the_member_serves_on():
-    host, folder = support.group("scheduler")[0], "/srv/platform/scheduler"
+    host, folder = support.group("scheduler")[-1], "/srv/platform/scheduler"
     setting = rollouts.new_release(200, "scheduler")
     before = rollouts.releases()
     with small_disk(host, folder):
         with rollouts.rolling("full-disk", "scheduler", **setting) as rollout:
-            rollout.reach("gate before")
+            assert rollout.reach("switch").member != host
             # More than there is: as much as fits is taken.
             support.ssh(host, f"dd if=/dev/zero of={folder}/e2e bs=64k", check=False)
             run = rollout.end()

@@ -18,6 +18,7 @@ from harness import support
 
 Member = tuple[str, str]
 """Tier and host."""
+Found = t.TypeVar("Found")
 EXAMPLE = ("api", "graph", "worker", "scheduler")
 ALL_TIERS = 2400  # seconds that a rollout of all of them may take on a busy machine
 
@@ -147,26 +148,23 @@ class Rollout:
         lines = self.progress.read_text().splitlines() if self.progress.exists() else []
         return [Step(line["member"], line["step"]) for line in map(json.loads, lines) if line["event"] == "begin"]
 
+    def await_one(self, what: str, found: t.Callable[[], list[Found]]) -> Found:
+        support.wait_for(what, lambda: bool(found()) or self.process.poll() is not None, 300, 0.05)
+        assert self.process.poll() is None, f"ended before {what}: see {self.log}.log"
+        return found()[0]
+
     def reach(self, name: str, turn: int = 1) -> Step:
         """Wait until the member whose turn it is, counted from 1, begins a step."""
 
         def found() -> list[Step]:
-            assert self.process.poll() is None, f"ended before it came to {name}: see {self.log}.log"
             return [step for step in self.begun() if step.name == name][turn - 1 :]
 
-        support.wait_for(f"{name} of member {turn}", lambda: bool(found()), 300, 0.05)
-        return found()[0]
+        return self.await_one(f"{name} of member {turn}", found)
 
     def reach_task(self, number: int) -> str:
         """Wait until the run begins its task of that number, counted from 1; the task's name."""
-        seen = re.compile(r"^TASK \[(.*)\]", re.MULTILINE)
-
-        def begun() -> list[str]:
-            assert self.process.poll() is None, f"ended before its task {number}: see {self.log}.log"
-            return seen.findall((support.OUTPUT / f"{self.log}.log").read_text(errors="replace"))[number - 1 :]
-
-        support.wait_for(f"task {number}", lambda: bool(begun()), 300, 0.05)
-        return begun()[0]
+        seen, log = re.compile(r"^TASK \[(.*)\]", re.MULTILINE), support.OUTPUT / f"{self.log}.log"
+        return self.await_one(f"task {number}", lambda: seen.findall(log.read_text(errors="replace"))[number - 1 :])
 
     def end(self, seconds: int = 600) -> support.Run:
         """Wait for its end."""
