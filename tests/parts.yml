@@ -7,10 +7,15 @@ test: make test
 images: tools/images.py
 integration: make integration
 example: make apps && make servers ONLY=apps
-servers-plugins: make servers ONLY="tests/integration --ignore=tests/integration/roles"
+servers-plugins: make servers ONLY=tests/integration/plugins
+servers-cli: make servers ONLY="tests/integration $(echo --ignore=tests/integration/{plugins,roles})"
+servers-edge: make servers ONLY=tests/integration/roles/edge
+servers-monitoring: make servers ONLY=tests/integration/roles/monitoring
 servers-backup: make servers ONLY=tests/integration/roles/backup
 servers-postgresql: make servers ONLY=tests/integration/roles/postgresql
-servers-roles: make servers ONLY="tests/integration/roles $(echo --ignore=tests/integration/roles/{backup,postgresql})"
+servers-roles: >-
+  make servers ONLY="tests/integration/roles
+  $(echo --ignore=tests/integration/roles/{backup,edge,monitoring,postgresql})"
 properties: pytest -q -n 2 -m "hypothesis and not servers" --hypothesis-profile=search tests/unit tests/integration
 versions: tools/check-matrix
 sanity: tools/check-sanity
@@ -30,31 +35,43 @@ manual: pytest tests/e2e/{manual/test_quick_start.py,manual/test_training.py}
 backups: pytest tests/e2e/backup/test_backups.py
 
 # On the bare platform.
-rollouts: pytest tests/e2e/rollout/test_rollouts.py
+rollouts: pytest tests/e2e/rollout/test_rollouts.py -k "not every_tier"
+rollouts-every-tier: pytest tests/e2e/rollout/test_rollouts.py -k every_tier
 faults: pytest tests/e2e/failures/test_rollouts_under_faults.py
 killed: pytest tests/e2e/killed
-interrupted: pytest tests/e2e/{interrupted,releases}
+interrupted: pytest tests/e2e/interrupted
+releases: pytest tests/e2e/releases
 
 # On hosts of their own.
 deprecated: pytest tests/e2e/deprecated
-one-host: pytest tests/e2e/{rollout/test_one_host.py,hosts/test_small_host.py}
+one-host: pytest tests/e2e/rollout/test_one_host.py
+small-host: pytest tests/e2e/hosts/test_small_host.py
 alerts: pytest tests/e2e/hosts/test_alerts_of_one_host.py
 programs: pytest tests/e2e/apps/test_unchanged_programs.py
-behaviour: pytest tests/e2e/{apps/test_behaviour.py,apps/test_data_services.py}
-recipes: pytest tests/e2e/{apps/test_recipes.py,backup/test_volumes.py}
+behaviour: pytest tests/e2e/apps/test_behaviour.py
+data-services: pytest tests/e2e/apps/test_data_services.py
+recipes: pytest tests/e2e/apps/test_recipes.py
+volumes: pytest tests/e2e/backup/test_volumes.py
 cli: pytest tests/e2e/cli
 copies: pytest tests/e2e/copies
-edge: pytest tests/e2e/edge
-install: >-
-  pytest tests/e2e/{install/test_first_deployment.py,install/test_rented_server.py,install/test_restricted_hosts.py}
-jobs: pytest tests/e2e/{install/test_awx_jobs.py,install/test_workflow_steps.py}
-secrets: pytest tests/e2e/{install/test_managed_services.py,install/test_secret_rotation.py}
-hardening: pytest tests/e2e/{security/test_hardening_and_people.py,security/test_renewal.py}
-runbooks: pytest tests/e2e/{manual/test_runbooks.py,manual/test_last_resorts.py}
-postgresql: pytest tests/e2e/{postgresql/test_availability.py,postgresql/test_postgresql.py}
+load-balancer: pytest tests/e2e/edge/test_load_balancer.py
+standard-profile: pytest tests/e2e/edge/test_standard_profile.py
+install: pytest tests/e2e/install/test_first_deployment.py
+restricted-hosts: pytest tests/e2e/install/{test_rented_server.py,test_restricted_hosts.py}
+awx: pytest tests/e2e/install/test_awx_jobs.py
+workflows: pytest tests/e2e/install/test_workflow_steps.py
+managed-services: pytest tests/e2e/install/test_managed_services.py
+secrets: pytest tests/e2e/install/test_secret_rotation.py
+hardening: pytest tests/e2e/security/test_hardening_and_people.py
+renewal: pytest tests/e2e/security/test_renewal.py
+runbooks: pytest tests/e2e/manual/test_runbooks.py
+last-resorts: pytest tests/e2e/manual/test_last_resorts.py
+postgresql: pytest tests/e2e/postgresql/test_postgresql.py
+postgresql-availability: pytest tests/e2e/postgresql/test_availability.py
 postgresql-upgrade: pytest tests/e2e/postgresql/test_major_upgrade.py
 kubernetes: pytest tests/e2e/kubernetes
-upgrade-projects: pytest tests/e2e/{upgrade/test_monitoring_history.py,upgrade/test_released_project.py}
+upgrade-monitoring: pytest tests/e2e/upgrade/test_monitoring_history.py
+upgrade-project: pytest tests/e2e/upgrade/test_released_project.py
 
 # On nine hosts.
 molecule: make molecule EXAMPLE=apps

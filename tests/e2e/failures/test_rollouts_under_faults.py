@@ -46,7 +46,7 @@ def test_a_power_cut_of_the_member_in_work_stops_the_rollout_and_the_next_finish
     before = rollouts.running()
     lost = ""
     try:
-        with rollouts.rolling("power-cut", "mongodb", **setting) as rollout:
+        with bare.reading_and_writing(), rollouts.rolling("power-cut", "mongodb", **setting) as rollout:
             first = rollout.reach("switch").member
             lost = rollout.reach("switch", turn=2).member
             support.cut_power(lost)
@@ -172,7 +172,7 @@ def partition(host: str) -> t.Iterator[None]:
 
 
 def test_members_that_are_behind_after_their_restart_are_waited_for():
-    with rollouts.rolling("behind", "mongodb", **next(SLOW_MS)) as rollout:
+    with bare.reading_and_writing(), rollouts.rolling("behind", "mongodb", **next(SLOW_MS)) as rollout:
         done = set()
         for turn, trouble in enumerate([hang, partition], 1):
             member = rollout.reach("gate after", turn).member
