@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the API's users notice of lost databases. The host of MongoDB's primary loses its power: no request fails, and every acknowledged write is there.
-The whole graph is away: its own endpoints say so with 503, and no other does. All hosts lose their power, and come back by themselves."""
+The whole graph is away: its own endpoints say so with 503, and no other does.
+All hosts lose their power, and come back by themselves."""
 
 from __future__ import annotations
 

@@ -48,7 +48,8 @@ def test_a_release_that_never_gets_healthy_is_taken_back():
 
 def test_a_run_killed_in_the_middle_of_a_bad_switch_is_taken_back_by_the_next():
     before = state()
-    process = support.start_playbook("taken-back-killed", "-e", json.dumps({"tier": TIER, **bad()}), playbook="playbooks/tier.yml")
+    asked = rollouts.extra(tier=TIER, **bad())
+    process = support.start_playbook("taken-back-killed", "-e", asked, playbook="playbooks/tier.yml")
     support.wait_for("the switch", lambda: any(switching(host) for host in support.group(TIER)), 90, 0.2)
     support.kill(process)
     run = converge("killed-again", **bad())

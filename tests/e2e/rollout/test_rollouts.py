@@ -105,7 +105,8 @@ def test_a_run_that_was_killed_with_a_member_drained_is_finished_by_the_next():
 
 @pytest.mark.long
 def test_a_leftover_drain_is_repaired_without_a_rollout():
-    with rollouts.rolling("killed-for-repair", "api", rollout_probe=False, **rollouts.new_release(199, "api")) as rollout:
+    release = rollouts.new_release(199, "api")
+    with rollouts.rolling("killed-for-repair", "api", rollout_probe=False, **release) as rollout:
         rollout.reach("canary")
     assert all(rollouts.drained(host) for host in support.group("edge"))
     before = rollouts.running()
