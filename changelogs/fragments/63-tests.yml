@@ -18,3 +18,6 @@ bugfixes:
   - >-
     redis - a hand-over of the master within ten seconds of the previous one could fail, and lose acknowledged writes.
     It now waits until each Sentinel has seen the former master as a replica.
+  - >-
+    applications - after a run was killed with two releases running on a host, a rollout of a third release replaced one
+    of them without draining it, and writes got 503. That slot is now drained first.

@@ -336,6 +336,14 @@ slot:
   returned: always
   type: str
   sample: a
+slot_to_drain:
+  description:
+    - The slot whose running containers a switch will replace, while the other slot is healthy. That follows a killed run.
+    - Empty if there is no such slot.
+  returned: when O(state=staged)
+  type: str
+  sample: b
+  version_added: 0.3.0
 starts_first:
   description: Whether a new release is started beside the old one.
   returned: always

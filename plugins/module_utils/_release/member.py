@@ -47,6 +47,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
     project_of,
     same_containers,
     serving,
+    slot_to_drain,
     slot_to_start,
     version_in,
 )
@@ -119,6 +120,7 @@ class Release:
             "renews": renews,
             "serving": serving(self.wanted(release, self.params["services"]), seen),
             "unfinished": seen.switched_from is not None,
+            "slot_to_drain": slot_to_drain(self.wanted(release, self.params["services"]), seen),
             "version": version_in(images, there),
             "current_version": self.version_of(current, there),
             "pulled": missing,

@@ -267,6 +267,20 @@ def slot_to_start(wanted: Wanted, seen: Seen) -> str:
     return next(slot for slot in SLOTS if slot != seen.slot)
 
 
+def slot_to_drain(wanted: Wanted, seen: Seen) -> str:
+    """The slot in which a switch replaces containers that run, while the other one can take their requests.
+
+    A killed run leaves both slots running. Empty if there is no such slot.
+    """
+    slot = slot_to_start(wanted, seen)
+    own = [c for c in seen.containers if c.slot == slot]
+    others = [c for c in seen.containers if c.slot != slot]
+    if not faults(wanted, dataclasses.replace(seen, slot=slot)) and not any(older(c, wanted.since) for c in own):
+        return ""
+    can_take_over = bool(others) and all(c.is_healthy for c in others)
+    return slot if can_take_over and any(c.state == "running" for c in own) else ""
+
+
 def only_renewed(reasons: t.Sequence[str]) -> bool:
     """Whether two releases that differ by this differ in their certificates or authorities only."""
     return bool(reasons) and all(map(RENEWED.fullmatch, reasons))

@@ -190,7 +190,7 @@ class Inputs:
             ipv4(str(self.variables["platform_address"])),
             dict(zip(peers, addresses(peers, self.raw["hostvars"]), strict=True)),
             edges,
-            self.variables["rollout_old_slot"] if beside else "",
+            self.step.slot or (self.variables["rollout_old_slot"] if beside else ""),
             app["drain_seconds"],
             bool(entry["clients"] or app["tcp_ports"]),
         )

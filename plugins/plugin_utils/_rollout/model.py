@@ -84,6 +84,8 @@ class Step:
     unchecked: bool = False
     # Only the old slot is undrained.
     old_only: bool = False
+    # The slot that is drained or undrained in place of the old one.
+    slot: str = ""
     # The tiers whose backups are held, and the applications whose routes are left out.
     of: t.Sequence[str] = ()
     unrouted: t.Sequence[str] = ()

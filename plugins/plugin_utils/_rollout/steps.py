@@ -99,7 +99,11 @@ def member_steps(entry: Values, staged: Values, way: str, together: bool = False
 
     # Start first. The canary is watched with its full load, while the old release can still take over.
     smoke_test = hook(entry, "trial", "gate after", **after) if way == FORWARD else []
-    return [LOCK, start, *gate, *smoke_test, *drain, *watch, retire(entry), *undrain]
+    starting = [start]
+    # A killed run has left a release that serves in the slot which is needed now.
+    if way == FORWARD and entry["role"] == ROLE and (slot := staged.get("slot_to_drain")):
+        starting = [*hook(entry, "drain", slot=slot), start, *hook(entry, "undrain", slot=slot, old_only=True)]
+    return [LOCK, *starting, *gate, *smoke_test, *drain, *watch, retire(entry), *undrain]
 
 
 def cluster_steps(entry: Values, configure: t.Sequence[Step], once: bool) -> list[Step]:

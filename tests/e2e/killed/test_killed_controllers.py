@@ -47,6 +47,16 @@ def test_controllers_killed_at_each_step_and_at_thirty_random_tasks_leave_nothin
     assert (run.code, run.changed()) == (0, {}), run.text[-4000:]
 
 
+def test_a_release_that_a_killed_run_has_left_is_drained_before_the_next_one_replaces_it():
+    with bare.reading_and_writing():
+        for number in range(40, 44):
+            settings = {"rollout_probe": False, **rollouts.new_release(number, "api")}
+            with rollouts.rolling(f"killed-beside-{number}", "api", **settings) as rollout:
+                rollout.reach("canary")
+        rollouts.finish("killed-beside-next", "api")
+    rollouts.assert_nothing_left_open()
+
+
 def test_a_controller_killed_in_the_hand_over_of_the_primary_leaves_that_member_to_the_next_run():
     setting, leader = {"mongodb_slow_ms": 300 + int(time.time()) % 1000}, replica_set.primary()
     with bare.reading_and_writing(), replica_set.client() as client:

@@ -18,6 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
     releases_to_remove,
     repo_digest,
     server_version,
+    slot_to_drain,
     slot_to_start,
 )
 
@@ -132,6 +133,26 @@ def api(slot, release="r2", **more):
 )
 def test_what_serves_goes_on_serving(slot, seen):
     assert slot_to_start(API, seen) == slot
+
+
+def after_a_kill(*containers):
+    """The release in slot b is current, and r0 in slot a was not retired."""
+    return Seen(containers[-1].release, list(containers), switched_from="r0", slot="b")
+
+
+@pytest.mark.parametrize(
+    ("slot", "seen"),
+    {
+        "the free slot is empty": ("", Seen("r1", [api("a", "r1")])),
+        "a third release replaces the unproven one": ("b", after_a_kill(api("a", "r0"), api("b", "r1"))),
+        "the unproven one is the wanted one": ("", after_a_kill(api("a", "r0"), api("b"))),
+        "the unproven one has ended": ("", after_a_kill(api("a", "r0"), api("b", "r1", state="exited"))),
+        "the old one is unhealthy": ("a", after_a_kill(api("a", "r0", unhealthy=True), api("b", "r1"))),
+        "none is well": ("", after_a_kill(api("a", "r0", unhealthy=True), api("b", "r1", unhealthy=True))),
+    }.values(),
+)
+def test_a_slot_that_runs_is_drained_before_it_is_replaced(slot, seen):
+    assert slot_to_drain(API, seen) == slot
 
 
 def test_proven_sets_are_remembered_newest_first():
