@@ -249,6 +249,12 @@ def older(container: Container, since: float) -> bool:
     return container.started is not None and container.started < since
 
 
+def runs_well_in(slot: str, wanted: Wanted, seen: Seen) -> bool:
+    """Whether the slot has the wanted release already, without a fault and without a restart that is due."""
+    is_due = any(older(c, wanted.since) for c in seen.containers if c.slot == slot)
+    return not is_due and not faults(wanted, dataclasses.replace(seen, slot=slot))
+
+
 def slot_to_start(wanted: Wanted, seen: Seen) -> str:
     """Where a tier with slots starts the wanted release, so that what serves goes on serving.
 
@@ -256,7 +262,7 @@ def slot_to_start(wanted: Wanted, seen: Seen) -> str:
     switch has not come to its end, and what ran before it still does: that is the target of a rollback.
     """
     for slot in sorted(SLOTS, key=lambda slot: slot != seen.slot):
-        if not faults(wanted, dataclasses.replace(seen, slot=slot)) and not any(older(c, wanted.since) for c in seen.containers if c.slot == slot):
+        if runs_well_in(slot, wanted, seen):
             return slot
     is_healthy = {c.slot for c in seen.containers if c.is_healthy}
     if not any(c.state == "running" for c in seen.containers) or (is_healthy and seen.slot not in is_healthy):
@@ -275,7 +281,7 @@ def slot_to_drain(wanted: Wanted, seen: Seen) -> str:
     slot = slot_to_start(wanted, seen)
     own = [c for c in seen.containers if c.slot == slot]
     others = [c for c in seen.containers if c.slot != slot]
-    if not faults(wanted, dataclasses.replace(seen, slot=slot)) and not any(older(c, wanted.since) for c in own):
+    if runs_well_in(slot, wanted, seen):
         return ""
     can_take_over = bool(others) and all(c.is_healthy for c in others)
     return slot if can_take_over and any(c.state == "running" for c in own) else ""

@@ -67,7 +67,7 @@ def test_an_edge_that_no_longer_reaches_the_api_is_taken_back_before_anybody_not
     wrong = rollouts.entries(api={"host_port": 8003})
     run = rollouts.converge("edge-without-api", tier="edge", rollout_gate_deadline=30, **wrong)
     assert run.code != 0
-    assert "http gate after of" in run.text and "was rolled back to release" in run.text, run.text[-4000:]
+    assert "http gate after of bare" in run.text and "was rolled back to release" in run.text, run.text[-4000:]
     assert rollouts.releases() == before
     rollouts.assert_no_request_failed()
     rollouts.assert_nothing_left_open()

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import functools
 import pathlib
 import socket
 import ssl
@@ -43,6 +44,7 @@ def issued() -> dict[tuple[str, str], int]:
     return {(file.stem, file.parent.name): x509.load_pem_x509_certificate(file.read_bytes()).serial_number for file in PKI.glob("hosts/*/*.pem")}
 
 
+@functools.cache
 def tls_ports() -> dict[str, list[int]]:
     """The ports that show a certificate, by the tier or agent that owns it."""
     found = {"api": [8001, 8002]}
