@@ -217,11 +217,13 @@ def test_a_hung_member_of_the_api_slows_neither_its_users_nor_a_rollout():
         return answer
 
     with bare.reading(), stopped(host, container):
+        hung_at = time.monotonic()
         # Until the member's health checks have failed, a read waits for the edge's timeout, and is then repeated.
         # A write is not repeated, so the writer begins later.
-        time.sleep(EDGE_TIMEOUT + 10)
+        time.sleep(EDGE_TIMEOUT)
         with bare.reading_and_writing(), visitors.traffic(timed, rate=1) as later:
             rollouts.finish("hung", "redis", **next(CACHE))
+            time.sleep(max(0.0, hung_at + 60 - time.monotonic()))
     support.wait_for("the member is back", lambda: support.all_healthy(host), 60)
     later.assert_none_failed("later reads")
     assert max(times) < EDGE_TIMEOUT / 2
