@@ -21,3 +21,5 @@ bugfixes:
   - >-
     applications - after a run was killed with two releases running on a host, a rollout of a third release replaced one
     of them without draining it, and writes got 503. That slot is now drained first.
+  - >-
+    applications - one with ``files`` or ``secret_files`` was staged again in every run, even if nothing had changed.

@@ -8,6 +8,7 @@ docs/design/releases.md shows the directory. Private to this collection.
 
 from __future__ import annotations
 
+import dataclasses
 import glob
 import json
 import os
@@ -128,7 +129,13 @@ class Releases:
 
     def files(self, release: str) -> list[TreeFile]:
         """The rendered files of a release; none where it is not there."""
-        return [item for item in read_tree(self.path(release)) if item.path.partition("/")[0] not in OWN] if release else []
+        found = read_tree(self.path(release)) if release else []
+        # A mounted file is a secret, although its mode lets the container's user read it.
+        return [
+            dataclasses.replace(item, secret=item.secret or item.path.startswith(f"{MOUNTED}/"))
+            for item in found
+            if item.path.partition("/")[0] not in OWN
+        ]
 
     def recorded(self, release: str) -> Record:
         """What was given with a release when it was staged. Empty where it is not there as a whole."""

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import itertools
 import os
 
@@ -11,6 +12,7 @@ import pytest
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError, TreeFile, encode_payload
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import Converged
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
 from .test_release_slots import Host, Killed
 
@@ -107,6 +109,14 @@ def test_an_idle_run_may_skip_a_reloaded_member_unless_its_files_were_edited(hos
     assert converged.member("api")
     (host.root / "api/loaded/config/server/routes.conf").unlink()
     assert converged.member("api") is None
+
+
+def test_a_mounted_file_is_read_as_the_secret_that_was_staged(host):
+    """A secret has another owner. Read as a plain file, it looks edited, and no run skips its member."""
+    compose, mounted = TreeFile("compose.yml", b"two", "0444"), TreeFile("secrets/mounted/app.ini", b"x", "0444", True)
+    payload = encode_payload(dataclasses.replace(item, path=f"release/{item.path}") for item in (compose, mounted))
+    release = host.call("stage", payload=payload, slots=None)["release"]
+    assert {*Releases(str(host.root), "api").files(release)} == {compose, mounted}
 
 
 @pytest.mark.parametrize("goes_back", [False, True])
