@@ -21,9 +21,8 @@ versions: tools/check-matrix
 sanity: tools/check-sanity
 
 # On the demo. The backups come last, since they replace its hosts, and with them its snapshot.
-demo: >-
-  make demo &&
-  pytest tests/e2e/{demo,operations/test_second_run.py,operations/test_ssh_tunnel.py,operations/test_status.py,operations/test_survey_answers.py}
+demo: make demo && pytest tests/e2e/demo
+operations: pytest tests/e2e/operations/test_{second_run,ssh_tunnel,status,survey_answers}.py
 hosts: pytest tests/e2e/{hosts/test_maintenance.py,hosts/test_membership.py,apps/test_with_a_database.py}
 example-rollouts: pytest tests/e2e/rollout/test_example.py
 example-faults: pytest tests/e2e/failures/test_lost_databases.py

@@ -9,6 +9,8 @@ import pytest
 
 from harness import app_images, deployment, visitors
 
+pytestmark = pytest.mark.tidy
+
 NAME = "visits"
 
 

@@ -9,6 +9,8 @@ import pytest
 
 from harness import observed, support
 
+pytestmark = pytest.mark.tidy
+
 ENTRY_PORT = 9096
 
 

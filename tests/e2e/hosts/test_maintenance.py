@@ -11,6 +11,8 @@ import pytest
 
 from harness import lab_hosts, load, support
 
+pytestmark = pytest.mark.tidy
+
 REPACK = pathlib.Path(__file__).with_name("repack.py").read_text(encoding="utf-8")
 OFFER = "/srv/e2e-packages"
 SOURCE = "/etc/apt/sources.list.d/e2e.list"

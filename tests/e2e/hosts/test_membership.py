@@ -7,7 +7,7 @@ import pytest
 
 from harness import load, observed, rollouts, support
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.tidy]
 PEERS = "/srv/platform/edge/live/keepalived/peers.conf"
 
 

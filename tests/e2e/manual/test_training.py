@@ -9,7 +9,7 @@ import pytest
 
 from harness import pages, rollouts
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.tidy]
 
 
 def exercise(number: int) -> dict[str, str]:

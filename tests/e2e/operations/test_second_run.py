@@ -9,6 +9,8 @@ import pytest
 
 from harness import replica_set, support
 
+pytestmark = pytest.mark.tidy
+
 BUDGET = 25
 
 

@@ -7,7 +7,7 @@ import pytest
 
 from harness import lab_hosts, rollouts, support
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.tidy]
 
 
 def test_a_rollout_needs_only_ssh():

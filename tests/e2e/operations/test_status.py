@@ -11,6 +11,8 @@ import pytest
 from harness import observed, support
 from harness.stores import backed_up
 
+pytestmark = pytest.mark.tidy
+
 
 def status(tmp_path: pathlib.Path) -> tuple[support.Run, dict]:
     file = tmp_path / "status.json"

@@ -5,7 +5,7 @@ import pytest
 
 from harness import surveys
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.tidy]
 
 
 @pytest.mark.parametrize("answers", [{}, {"run_tables": '["weather"]', "run_timeout": 200}])

@@ -10,6 +10,8 @@ import pytest
 
 from harness import lab_hosts, support
 
+pytestmark = pytest.mark.tidy
+
 # Runs on the outsider: tries ports of addresses, at most 400 at a time, and prints those that accept a connection.
 SCANNER = """
 import asyncio, errno, json, socket, sys
