@@ -129,13 +129,13 @@ class Releases:
 
     def files(self, release: str) -> list[TreeFile]:
         """The rendered files of a release; none where it is not there."""
-        found = read_tree(self.path(release)) if release else []
-        # A mounted file is a secret, although its mode lets the container's user read it.
-        return [
-            dataclasses.replace(item, secret=item.secret or item.path.startswith(f"{MOUNTED}/"))
-            for item in found
-            if item.path.partition("/")[0] not in OWN
-        ]
+        found = []
+        for item in read_tree(self.path(release)) if release else []:
+            # A mounted file is a secret, although its mode lets the container's user read it.
+            is_secret = item.secret or item.path.startswith(f"{MOUNTED}/")
+            if item.path.partition("/")[0] not in OWN:
+                found.append(dataclasses.replace(item, secret=is_secret))
+        return found
 
     def recorded(self, release: str) -> Record:
         """What was given with a release when it was staged. Empty where it is not there as a whole."""
