@@ -251,6 +251,10 @@ def started_at() -> dict[str, str]:
     return {f"{host}/{c['Name'].lstrip('/')}": c["State"]["StartedAt"] for host, c in all_containers()}
 
 
+def holds_vip(host: str) -> bool:
+    return bool(ssh(host, f"ip -oneline address show to {vip()}"))
+
+
 def ca_file() -> str:
     return str(INVENTORY / "pki" / "ca.crt")
 

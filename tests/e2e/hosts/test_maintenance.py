@@ -49,7 +49,8 @@ def test_a_dry_run_says_what_would_be_done_and_does_nothing():
 
 @pytest.mark.long
 def test_an_upgrade_of_the_engine_costs_no_container_its_life():
-    host = support.group("mongodb")[1]
+    # The holder of the virtual address restarts its edge when it hands the address over.
+    host = next(host for host in support.group("mongodb") if not support.holds_vip(host))
     before = support.started_at()
     with offered(host, "docker.io") as version, load.Load(load.token(), pause=0.3) as traffic:
         maintain("engine", host, "-e", "maintenance_packages=docker")

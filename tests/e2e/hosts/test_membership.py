@@ -11,11 +11,6 @@ pytestmark = [pytest.mark.long, pytest.mark.tidy]
 PEERS = "/srv/platform/edge/live/keepalived/peers.conf"
 
 
-def holds(host: str) -> bool:
-    """Whether a host has the virtual address."""
-    return bool(support.ssh(host, f"ip -oneline address show to {support.vip()}"))
-
-
 def moves(host: str) -> str:
     """What has happened to the virtual address on a host since it was watched."""
     return support.ssh(host, f"grep -F {support.vip()} /run/watched || true; systemctl stop watched", check=False)
@@ -23,8 +18,8 @@ def moves(host: str) -> str:
 
 def test_a_new_edge_host_leaves_the_virtual_address_where_it_is():
     """One that the holder has never heard of, as in a platform that had one edge host."""
-    holder, new = sorted(support.group("edge"), key=holds, reverse=True)
-    assert (holds(holder), holds(new)) == (True, False)
+    holder, new = sorted(support.group("edge"), key=support.holds_vip, reverse=True)
+    assert (support.holds_vip(holder), support.holds_vip(new)) == (True, False)
     support.ssh(new, "docker ps --all --quiet --filter label=novacorrente.tier=edge | xargs docker rm --force; rm -rf /srv/platform/edge")
     support.ssh(holder, f"sed -i '/unicast_peer/,$d' {PEERS} && docker exec edge-keepalived-1 bash -c 'kill -HUP 1'")
     before = rollouts.running()
@@ -40,7 +35,7 @@ def test_a_new_edge_host_leaves_the_virtual_address_where_it_is():
 
 def test_tiers_that_share_a_host_reach_each_other():
     """The API runs beside the edge. HAProxy reaches it on its own host, and it reaches the virtual address that its host holds."""
-    holder = next(filter(holds, support.group("edge")))
+    holder = next(filter(support.holds_vip, support.group("edge")))
     port = " || ".join(f"bash -c '</dev/tcp/{support.address(holder)}/{number}'" for number in (8001, 8002))
     haproxy = f'docker exec edge-haproxy-1 timeout 6 sh -c "{port}"'
     connect = f"import socket; socket.create_connection(('{support.vip()}', 9000), 3)"
