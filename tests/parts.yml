@@ -23,7 +23,8 @@ sanity: tools/check-sanity
 # On the demo. The backups come last, since they replace its hosts, and with them its snapshot.
 demo: make demo && pytest tests/e2e/demo
 operations: pytest tests/e2e/operations/test_{second_run,ssh_tunnel,status,survey_answers}.py
-hosts: pytest tests/e2e/{hosts/test_maintenance.py,hosts/test_membership.py,apps/test_with_a_database.py}
+maintenance: pytest tests/e2e/hosts/test_maintenance.py
+hosts: pytest tests/e2e/{hosts/test_membership.py,apps/test_with_a_database.py}
 example-rollouts: pytest tests/e2e/rollout/test_example.py
 example-faults: pytest tests/e2e/failures/test_lost_databases.py
 monitoring: pytest tests/e2e/monitoring

@@ -9,7 +9,7 @@ import pytest
 
 from harness import pages, rollouts
 
-pytestmark = [pytest.mark.long, pytest.mark.tidy]
+pytestmark = pytest.mark.long
 
 
 def exercise(number: int) -> dict[str, str]:

@@ -10,7 +10,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from harness import app_images, rollouts
 
-pytestmark = [pytest.mark.long, pytest.mark.tidy]
+pytestmark = pytest.mark.long
 
 KEY = ec.generate_private_key(ec.SECP256R1()).public_key().public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo).decode()
 EXPIRED = [{"id": "TEST-1", "reason": "Not reachable.", "expires": "2020-01-01"}]
