@@ -62,8 +62,8 @@ def test_a_graph_that_is_down_fails_its_own_endpoints_only():
         for member in members:
             support.ssh(member, "docker kill neo4j-neo4j-1")
         headers = {"Authorization": f"Bearer {token}"}
-        # The proxy holds the API's connection. The API gives up after 14 s, and the edge then asks its other member.
-        code, answered, body = support.fetch(f"{name}/neighbours?depth=1", headers, timeout=2 * 14 + 5)
+        # The proxy holds the API's connection. The API gives up after 14 s, and the edge repeats the read twice.
+        code, answered, body = support.fetch(f"{name}/neighbours?depth=1", headers, timeout=3 * 14 + 5)
         waits = {name.lower(): value for name, value in answered.items()}.get("retry-after", "0")
         assert (code, int(waits) > 0) == (503, True), body
         assert load.ask(token, "PUT", f"{name}-2", {"title": "meanwhile"})[0] == 201
