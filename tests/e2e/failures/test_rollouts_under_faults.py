@@ -19,6 +19,7 @@ from harness import bare, observed, replica_set, rollouts, support, visitors
 pytestmark = [pytest.mark.long, pytest.mark.bare]
 
 EDGE_TIMEOUT = 15  # timeout_seconds of the API
+NOTICED_AFTER = 25  # two checks of 10 s by the member's proxy, their intervals, and two checks by the edge
 # Settings that no earlier test, nor the run before this one, has asked for.
 SLOW_MS = ({"mongodb_slow_ms": number} for number in itertools.count(300 + int(time.time()) % 1000))
 CACHE = ({"redis_cache_maxmemory": f"{number}mb"} for number in itertools.count(100 + int(time.time()) % 80))
@@ -220,7 +221,7 @@ def test_a_hung_member_of_the_api_slows_neither_its_users_nor_a_rollout():
         hung_at = time.monotonic()
         # Until the member's health checks have failed, a read waits for the edge's timeout, and is then repeated.
         # A write is not repeated, so the writer begins later.
-        time.sleep(EDGE_TIMEOUT)
+        time.sleep(NOTICED_AFTER)
         with bare.reading_and_writing(), visitors.traffic(timed, rate=1) as later:
             rollouts.finish("hung", "redis", **next(CACHE))
             time.sleep(max(0.0, hung_at + 60 - time.monotonic()))
