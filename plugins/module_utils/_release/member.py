@@ -79,7 +79,8 @@ class Release:
         release = release_name(content, self.params["owner"], self.params.get("reloadable") or [])
         seen, renews = self.seen(self.live.differ(live, owner)), self.live.renewed_by(live)
         self.check_owner(seen)
-        state, reasons = compare(self.wanted(release, self.params["services"]), seen)
+        wanted = self.wanted(release, self.params["services"])
+        state, reasons = compare(wanted, seen)
         # What nobody has seen healthy is nothing to compare with, nor to roll back to.
         current = (seen.current or "") if seen.switched_from is None else seen.switched_from
         diff = []
@@ -118,9 +119,9 @@ class Release:
             "release": release,
             "current": current,
             "renews": renews,
-            "serving": serving(self.wanted(release, self.params["services"]), seen),
+            "serving": serving(wanted, seen),
             "unfinished": seen.switched_from is not None,
-            "slot_to_drain": slot_to_drain(self.wanted(release, self.params["services"]), seen),
+            "slot_to_drain": slot_to_drain(wanted, seen),
             "version": version_in(images, there),
             "current_version": self.version_of(current, there),
             "pulled": missing,
