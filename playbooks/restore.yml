@@ -16,6 +16,7 @@
 #   For volumes: `app`, `app/volume` or `app/volume/host`, separated by commas.
 # - `restore_safety_copy`: `false` skips the backup of the data to be replaced.
 # - `restore_accept_damage`: `true` restores even if the check finds damage.
+# - `restore_json`: `true` prints the report as JSON instead of sentences.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
 
@@ -68,6 +69,8 @@
              + ([] if restore_safety_copy | default(true) | bool else ['--no-safety-copy']) + (['--recovery'] if restore_recovers | default(false) else []) }}
         # Who may write. The backup host itself has only what it needs to read.
         stdin: "{{ lookup('novacorrente.platform.backups', 'logins', tiers=restore_tiers) | to_json }}"
+      environment:
+        PLATFORM_BACKUP_OUTPUT: "{{ 'json' if restore_json | default(false) | bool else 'text' }}"
       register: restore_done
       changed_when: true
       failed_when: false
@@ -76,11 +79,6 @@
       ignore_unreachable: true
       # Of a host that was silent before, nobody has to ask whether a restore goes on there.
       when: restore_drill is not unreachable
-
-    - name: Say how it went
-      ansible.builtin.debug:
-        msg: "{{ restore_done.stdout }}"
-      when: restore_done.rc | default(1) == 0
 
     # playbooks/internal/close.yml ends the run with it, once the lock is released.
     - name: Keep what went wrong for the end
@@ -114,6 +112,15 @@
     # A hook's task with run_once fails every host of the play, the lock host too. The host that ran it has noted the problem.
     - name: Keep the other hosts for the end of the run
       ansible.builtin.meta: clear_host_errors
+
+- name: Report the restore
+  hosts: backup[0]
+  gather_facts: false
+  tasks:
+    - name: Say what was restored, what is lost, and how to undo it
+      ansible.builtin.debug:
+        msg: "{{ restore_done.stdout }}"
+      when: restore_done.rc | default(1) == 0
 
 - name: Release the lock of the platform
   import_playbook: internal/close.yml

@@ -5,7 +5,7 @@
 #   tools/setup.sh [test|servers|vm]
 #
 # Can be repeated and interrupted; says nothing and takes a second where there is nothing to do.
-# `test` adds what only tests need, `servers` rsyslog and strace, and `vm` QEMU.
+# `test` adds what only tests need, `servers` rsyslog, strace and libfaketime, and `vm` QEMU.
 # An engine that answers on DOCKER_HOST or the machine's socket is used as it is, otherwise (or with LAB_ENGINE=own) one is
 # started for the lab alone. What other tools need to know is written to .cache/env.
 set -euo pipefail
@@ -61,7 +61,7 @@ packages() {
     command -v mvn >/dev/null || want+=(maven)
     command -v java >/dev/null || want+=(default-jre-headless)
   fi
-  [ "$purpose" != servers ] || want+=(rsyslog rsyslog-relp strace)
+  [ "$purpose" != servers ] || want+=(rsyslog rsyslog-relp strace libfaketime)
   [ "$purpose" != vm ] || want+=(qemu-system-x86 e2fsprogs)
   for name in "${want[@]}"; do installed "$name" || missing+=("$name"); done
   [ ${#missing[@]} -gt 0 ] || return 0

@@ -155,7 +155,8 @@ def is_dead(holder: Record, params: Record, now: float) -> bool:
     # A lock host that has just been booted could not hear him: the monotonic clock counts from there.
     if not lease or time.monotonic() < lease:
         lease = params["lease"]
-    return bool(holder["run"] == params["dead"] or (not here and now - holder["renewed"] > lease))
+    # A heartbeat in the future is from before the clock was set back.
+    return bool(holder["run"] == params["dead"] or (not here and abs(now - holder["renewed"]) > lease))
 
 
 def taken(found: Record | None, params: Record, now: float) -> Record:

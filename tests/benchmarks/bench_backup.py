@@ -68,7 +68,7 @@ def back_up():
 
 def way_back():
     # As far as restic alone goes: to files, which are checked. Loading them into a server is not in it.
-    restore.fetch(restore.find(bench, "minio", None), home / "restored")
+    restore.fetch(restore.find(bench, "minio", None).copies, home / "restored")
     minio.check(home / "restored", settings.read(home / "restored" / "manifest.json"))
 
 server = subprocess.Popen(["restic-rest-server", "--no-auth", "--path", str(home / "served"), "--listen", "{SERVED}"], stdout=subprocess.DEVNULL)

@@ -18,7 +18,7 @@ import typing as t
 import backup_runner
 from backup_program import settings_in
 from platform_backup.containers import docker, wait
-from platform_backup.repository import iso
+from platform_backup.order import iso
 from store_servers import REPOSITORY, MongoDB, Server
 
 RELEASE = "4380a3c6"

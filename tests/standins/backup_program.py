@@ -27,7 +27,7 @@ def code(work: t.Callable[[], object]) -> str:
 
 
 def snapshots(*spans: tuple[float, float]) -> list[t.Any]:
-    return [part("repository").Snapshot(f"{begin}-{end}", NOW, begin, end) for begin, end in spans]
+    return [part("order").Snapshot(f"{begin}-{end}", NOW, begin, end) for begin, end in spans]
 
 
 def settings_in(home: pathlib.Path, **changes: t.Any) -> t.Any:

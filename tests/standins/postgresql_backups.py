@@ -21,7 +21,8 @@ from plays import REPOSITORY
 PROGRAM = os.environ.get("BACKUP_TEST_COMMIT", "")
 # Gives the containers names of their own. With STOP_AT=module.function:N[:word], it stops before the Nth call that has this word in its arguments.
 LAUNCHER = """
-import functools, importlib, os, runpy, signal, sys
+import functools, importlib, os, runpy, signal, sys, time
+time.time = lambda true=time.time: true() + float(os.environ.get("CLOCK_OFFSET", 0))
 from platform_backup import containers, settings
 containers.LABEL = containers.NETWORK = os.environ["PREFIX"]
 containers.Scratch.__init__.__defaults__ = (containers.NETWORK,)
@@ -52,8 +53,9 @@ def ask(url: str, *statements: str) -> list[tuple[t.Any, ...]]:
 
 
 @contextlib.contextmanager
-def cluster(home: pathlib.Path, members: int) -> t.Iterator[servers.Platform]:
+def cluster(home: pathlib.Path, members: int, **more: t.Any) -> t.Iterator[servers.Platform]:
     platform = servers.Platform(home)
+    platform.more = more
     platform.members = dict(list(servers.MEMBERS.items())[:members])
     try:
         platform.converge()

@@ -99,6 +99,8 @@ class Platform:
     def __init__(self, home: pathlib.Path) -> None:
         self.home, self.members = home, dict(MEMBERS)
         self.authority = Authority(home)
+        # More keys of Compose for the container `server`.
+        self.more: dict[str, t.Any] = {}
         uses = {mode: {"postgresql": {"database": "shop", "pooling": mode, "extensions": ["pg_trgm", "vector"]}} for mode in PROXIES}
         self.variables: dict[str, t.Any] = {
             "platform_postgresql": True,
@@ -129,7 +131,10 @@ class Platform:
         groups = {"postgresql": {"hosts": hosts}, "backup": {"hosts": {"keeper": {"ansible_host": f"{NETWORK}.9"}}}}
         # Engines before version 25 do not know start_interval.
         service = f"{{cgroup_parent: {json.dumps(CGROUP)}, healthcheck: {{start_interval: !reset null, interval: 10s}}}}"
-        files: dict[str, t.Any] = {"override.yml": "services:\n" + "".join(f"  {name}: {service}\n" for name in SERVICES)}
+        own = dict.fromkeys(SERVICES, service)
+        more = "".join(f", {key}: {json.dumps(value)}" for key, value in self.more.items())
+        own["server"] = f"{service[:-1]}{more}}}"
+        files: dict[str, t.Any] = {"override.yml": "services:\n" + "".join(f"  {name}: {own[name]}\n" for name in own)}
         for name in MEMBERS:
             files[f"{name}/bin/docker"] = DOCKER.format(
                 project=f"{PREFIX}-{name}", override=self.home / "override.yml", docker=shutil.which("docker"), image=IMAGE

@@ -62,6 +62,7 @@ def backups_command(project: Project, tiers: tuple[str, ...], now: bool, everyth
 @click.option("--only", metavar="NAMES", help="Databases, database.collection, a bucket, a key pattern or app/volume.")
 @click.option("--no-safety-copy", is_flag=True, help="Do not back up the data that is replaced.")
 @click.option("--accept-damage", is_flag=True, help="Restore even if the check finds damage in the backup.")
+@click.option("--json", "as_json", is_flag=True, help="Print the report as JSON instead of sentences.")
 @click.option("-y", "--yes", is_flag=True, help="Do not ask.")
 @pass_project
 def restore_command(project: Project, tiers: tuple[str, ...], to: str, only: str | None, **flags: bool) -> None:
@@ -95,5 +96,6 @@ def restore_command(project: Project, tiers: tuple[str, ...], to: str, only: str
         restore_only=only or "",
         restore_safety_copy=not flags["no_safety_copy"],
         restore_accept_damage=flags["accept_damage"],
+        restore_json=flags["as_json"],
         restore_confirm=platform,
     )

@@ -17,6 +17,8 @@ import os
 import typing as t
 
 STATE = "/var/lib/platform-certificates"
+# Seconds for which a leaf is valid before it is due.
+BACKDATED = 3600
 
 
 @dataclasses.dataclass(frozen=True)
@@ -44,8 +46,17 @@ class Series:
         return cls(**{**stored, "leaves": [Leaf(**leaf) for leaf in stored["leaves"]]})
 
     def due(self, now: float) -> int:
-        """Index of the leaf to use now. A clock that was set back brings no older one."""
-        return max([self.current, *(index for index, leaf in enumerate(self.leaves) if leaf.due <= now)])
+        """Index of the leaf to use now. An older one comes back only if the current one is not valid yet and it is."""
+        latest = max([0, *(index for index, leaf in enumerate(self.leaves) if leaf.due <= now)])
+        current = self.leaves[self.current]
+        if latest >= self.current:
+            return latest
+        # The first leaf has no time at which it is due, and lives about as long as the others.
+        has_begun = latest > 0 or now >= self.leaves[0].expires - self.lifetime() - BACKDATED
+        return latest if has_begun and now < current.due - BACKDATED else self.current
+
+    def lifetime(self) -> float:
+        return max(leaf.expires - leaf.due for leaf in self.leaves[1:])
 
     def occurs_in(self, content: bytes) -> bool:
         return any(leaf.certificate.encode() in content for leaf in self.leaves)

@@ -40,6 +40,7 @@ COPIES = v.record(
     secrets=(v.dict_of(v.file_name, v.text), {}),
     keep=(v.list_of(v.text), []),
     outgoing=(v.list_of(destination), []),
+    outgoing_unmasked=(v.list_of(destination), []),
     mask=(mask, None),
     drill=(v.boolean, None),
 )

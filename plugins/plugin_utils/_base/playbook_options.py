@@ -45,7 +45,7 @@ WITH_DEFAULT = (
     "mongodb_finalize_burn_in", "neo4j_rebuild_outage", "postgresql_upgrade_backup", "postgresql_upgrade_timeout",
     "repair_lock", "restore_accept_damage", "restore_end", "restore_hours", "restore_to", "rollback_failed_only",
     "rollback_reminder", "run_tables", "run_timeout", "scan_only_with_gate", "secrets_singly", "validate_online",
-    "preview_action", "preview_hours", "test_release_skip",
+    "preview_action", "preview_hours", "restore_json", "test_release_skip",
 )  # fmt: skip
 ALL = frozenset({*TEXTS, *WITH_DEFAULT, *CHOICES, *NEVER_EMPTY})
 

@@ -121,10 +121,15 @@ def recipe_of(member: compose.Member, site: Site, host_name: str = "") -> dict[s
     """The fields of platform_copy.recipe.Recipe. A preview has a ``host_name`` of its own."""
     copy = copy_of(member, site.vault, host_name)
     app, stores, service = copy.app, stores_of(copy), service_of(copy)
+    is_masked = bool(host_name and app["copies"]["mask"]) or not (stores or copy.volumes)
+    allowed = {*app["copies"]["outgoing_unmasked"], *(app["copies"]["outgoing"] if is_masked else ())}
     outgoing: dict[str, list[int]] = {}
-    for host, port in sorted(set(app["copies"]["outgoing"])):
+    for host, port in sorted(allowed):
         outgoing.setdefault(host, []).append(port)
     absent = sorted({*app["uses"], *app["external"]} - {store["service"] for store in stores})
+    notes = [f"The copy has no {name}, and cannot reach that of production." for name in absent]
+    for host, port in sorted(set(app["copies"]["outgoing"]) - allowed):
+        notes.append(f"The copy cannot reach {host}:{port}, as its data are not masked. See copies.outgoing_unmasked.")
     return {
         "app": app["name"],
         "root": site.root,
@@ -146,5 +151,5 @@ def recipe_of(member: compose.Member, site: Site, host_name: str = "") -> dict[s
         "outgoing": outgoing,
         "closed": site.ports if outgoing else {},
         "proxy_image": site.proxy_image,
-        "notes": [f"The copy has no {name}, and cannot reach that of production." for name in absent],
+        "notes": notes,
     }

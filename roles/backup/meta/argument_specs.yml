@@ -15,7 +15,7 @@ argument_specs:
         default: "{{ platform_root }}/backup"
         description:
           - Directory for the repository and, on the first host, for the sets that backups are made of.
-          - It takes about twice the size of the platform's data, and what a drill restores as well.
+          - It takes at least twice the size of the platform's data, and what a drill restores as well.
       backup_programs_image:
         type: str
         default: "{{ platform_images.restic | default('') }}"

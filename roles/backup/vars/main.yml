@@ -111,7 +111,7 @@ __backup_schedules: "{{ dict(__backup_scheduled | map(attribute='key') | zip(__b
 
 # Old snapshots are removed by each host, as nobody else may.
 __backup_timers: >-
-  {{ [] if backup_paused | bool else ['platform-backup-prune.timer']
+  {{ [] if backup_paused | bool else ['platform-backup-prune.timer', 'platform-backup-room.timer']
      + (['platform-backup-copies.timer'] if __backup_copies else [])
      + ((__backup_scheduled | map(attribute='key') | map('regex_replace', '^(.*)$', 'platform-backup@\1.timer') | list)
         + (['platform-backup-base.timer'] if 'mongodb' in __backup_tiers else [])

@@ -113,9 +113,9 @@ def test_a_copy_gets_the_servers_and_secrets_that_are_listed(site, mail):
 assert socket.create_connection(('mail.lab.test', 25), 5).recv(3) == b'220' and not reaches({site.address!r}, 27017)
 assert os.environ['MAIL_PASSWORD'] == {MAIL_PASSWORD!r}
 """
-    copies = {"outgoing": ["mail.lab.test:25"], "keep": ["MAIL_PASSWORD"]}
+    copies = {"outgoing_unmasked": ["mail.lab.test:25"], "keep": ["MAIL_PASSWORD"]}
     assert site.test_release("notes", before_deploy=python(code), copies=copies)["findings"] == {}
-    site.describe(notes={"copies": {"outgoing": ["db.lab.test:27017"]}})
+    site.describe(notes={"copies": {"outgoing_unmasked": ["db.lab.test:27017"]}})
     status, shown = site.play("test_release", test_release_app="notes")
     assert status and "Accepted is a server outside the platform" in shown
 

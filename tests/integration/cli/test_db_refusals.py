@@ -49,5 +49,6 @@ def test_restore_passes_on_all_options(site):
         "restore_only": "a:*",
         "restore_safety_copy": False,
         "restore_accept_damage": True,
+        "restore_json": False,
         "restore_confirm": "trial",
     }

@@ -7,6 +7,7 @@
     platform-backup status                       what there is, and what can be restored
     platform-backup reach [TIER ...] --to TIME   check that a recovery would find a backup for that time
     platform-backup prune                        remove old snapshots of this host's repositories, read a part of the rest, and spread the escrow
+    platform-backup make-room                    thin out this host's repositories if their disk is nearly full
     platform-backup drill [--to TIME]            restore all beside the platform, compare, start the applications; then see that damage is noticed
     platform-backup beside [TIER ...] [--to TIME] [--hours N]    restore into servers on this host that stay for some hours, to copy from them by hand
     platform-backup try-upgrade --version N      upgrade a restored copy of PostgreSQL to that major version, and remove it
@@ -14,6 +15,7 @@
     platform-backup restore TIER ... [--to TIME] [--only NAME] --into-place < logins.json
 
 TIME is UTC, as 2026-12-17T14:30:00Z; what was written before that second is there. Ends with 1, and a word for the cause, where anything is wrong.
+A restore answers in JSON, or in sentences if PLATFORM_BACKUP_OUTPUT is `text`.
 """
 
 from __future__ import annotations
@@ -21,20 +23,24 @@ from __future__ import annotations
 import argparse
 import datetime
 import json
+import os
 import sys
 import typing as t
 
 from platform_copy.drill import start_applications
 
-from . import escrow, postgresql_upgrade
+from . import escrow, outcome, postgresql_upgrade
 from .beside import beside, end, tidy
 from .drill import drill
 from .jobs import SYSTEMS, back_up, backed_up, enter, renew, state_of
+from .order import iso
 from .replacement import into_place, out_of_reach
-from .repository import iso
 from .restore import everywhere
-from .retention import prune
+from .retention import make_room, prune
 from .settings import FILE, Failure, Json, Settings
+
+COMMANDS = ["run", "base", "ledger", "status", "reach", "prune", "make-room", "drill", "beside", "end", "restore"]
+COMMANDS += ["try-upgrade"]
 
 
 def moment(text: str) -> float:
@@ -60,7 +66,7 @@ def status(settings: Settings, tiers: t.Sequence[str]) -> Json:
 
 def main(arguments: t.Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="platform-backup", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("command", choices=["run", "base", "ledger", "status", "reach", "prune", "drill", "beside", "end", "restore", "try-upgrade"])
+    parser.add_argument("command", choices=COMMANDS)
     parser.add_argument("tiers", nargs="*", metavar="TIER", help=f"{', '.join(SYSTEMS)}; all of the platform where none is named")
     parser.add_argument("--to", type=moment, metavar="TIME")
     parser.add_argument("--hours", type=float, default=8, help="how long the servers of `beside` stay, the time of the restore included; 8 by default")
@@ -71,7 +77,7 @@ def main(arguments: t.Sequence[str]) -> int:
     parser.add_argument("--no-safety-copy", action="store_true", help="do not back up first what is replaced")
     parser.add_argument("--accept-damage", action="store_true", help="restore even if the check of the restored data finds damage")
     parser.add_argument("--recovery", action="store_true", help="leave alone what the recovery has brought back (recovery.json)")
-    parser.add_argument("--sure", action="store_true", help="remove old snapshots also where these are most of all")
+    parser.add_argument("--sure", action="store_true", help="remove all old snapshots at once, not over several nights")
     parser.add_argument("--repair", action="store_true", help="first take out of all snapshots what their repository has lost (docs/runbooks.md)")
     parser.add_argument("--version", type=int, metavar="N", help="the major version for `try-upgrade`")
     parser.add_argument("--settings", default=FILE, metavar="FILE", help="another description of the platform, such as one with another repository")
@@ -108,6 +114,8 @@ def main(arguments: t.Sequence[str]) -> int:
             except Failure as exc:
                 problems.append(f"{tier}: {exc}")
         problems += escrow.spread(settings)
+    elif given.command == "make-room":
+        answer, problems = make_room(settings, tiers)
     elif given.command == "drill":
         answer = drill(settings, tiers, given.to, start_applications)
         problems = answer["wrong"]
@@ -121,7 +129,10 @@ def main(arguments: t.Sequence[str]) -> int:
         if not given.into_place:
             raise Failure("UNSURE", "This replaces data of the platform: say --into-place. `platform-backup beside` restores beside it.")
         answer = into_place(settings, tiers, given.to, json.load(sys.stdin), given.only, not given.no_safety_copy, given.recovery, given.accept_damage)
-    if answer:
+    # A variable, because a host that still has an older version would refuse an option.
+    if given.command == "restore" and os.environ.get("PLATFORM_BACKUP_OUTPUT") == "text":
+        print("\n".join(outcome.sentences(answer, given.only)))
+    elif answer:
         print(json.dumps(answer, indent=1))
     for problem in problems:
         print(problem, file=sys.stderr)

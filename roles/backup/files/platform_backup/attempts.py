@@ -7,8 +7,8 @@ import json
 import time
 import typing as t
 
-from .repository import iso
-from .restore import Copies
+from .order import iso
+from .restore import Found
 from .settings import Failure, Json, Settings, read, write
 
 REPEATED = 86400.0  # seconds for which a restore that was interrupted is taken up where somebody asks for the newest backup
@@ -19,15 +19,15 @@ class Attempt:
 
     def __init__(self, settings: Settings, only: str, named: bool) -> None:
         self.file, self.asked = settings.directory / "restoring.json", {"only": only, "named": named}
-        self.before = {tier: one for tier, one in (read(self.file) or {}).items() if time.time() - one["time"] < REPEATED}
+        self.before = {tier: one for tier, one in (read(self.file) or {}).items() if abs(time.time() - one["time"]) < REPEATED}
         self.chosen: Json = {}
 
     def save(self) -> None:
         write(self.file, json.dumps({**self.before, **self.chosen}))
 
-    def choose(self, found: t.Mapping[str, Copies]) -> None:
+    def choose(self, found: t.Mapping[str, Found]) -> None:
         self.chosen = {}
-        for tier, copies in found.items():
+        for tier, (copies, _unread) in found.items():
             self.chosen[tier] = {"moment": copies[0][1].end, "time": time.time(), **self.asked}
             self.chosen[tier]["partial"] = self.is_partial(tier)
         self.save()

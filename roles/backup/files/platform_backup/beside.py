@@ -14,7 +14,7 @@ from . import restore
 from .attempts import REPEATED
 from .containers import Scratch
 from .jobs import recovery, system_of
-from .repository import iso
+from .order import iso
 from .restore import damage_of, room, scratch_in
 from .settings import Failure, Json, Settings, locked
 
@@ -39,13 +39,15 @@ def beside(settings: Settings, tiers: t.Sequence[str], moment: float | None, hou
         with contextlib.ExitStack() as stack:
             scratch = stack.enter_context(Scratch(KEY, STAYING))
             for tier in tiers:
-                one = restore.bring_back(settings, tier, restore.find(settings, tier, moment), moment, scratch)
+                found = restore.find(settings, tier, moment)
+                one = restore.bring_back(settings, tier, found, moment, scratch)
                 system, address = system_of(settings, tier), one.revived.address
                 if getattr(system, "STAYS_AS_FILES", False):
                     (settings.directory / STAYING).mkdir(mode=0o700, exist_ok=True)
                     address = str(one.home.rename(settings.directory / STAYING / tier))
                 reached, moment_reached = system.REACHED.format(address=address), iso(one.report["moment"])
                 answer[tier] = {"reached": reached, "password": str(KEY), "until": until, "moment": moment_reached, "wrong": damage_of(one, "")}
+                answer[tier]["notes"] = list(found.unread)
             stack.pop_all()  # they stay
         return answer
 

@@ -101,8 +101,9 @@ def drill(settings: Settings, tiers: t.Sequence[str], moment: float | None, star
             source = restored.get(source_of(settings, tier))
             until = source.report["moment"] if source else moment
             try:
-                copies = in_turn(restore.find(settings, tier, until), datetime.datetime.now(datetime.UTC).date())
-                restored[tier] = restore.bring_back(settings, tier, copies, until, scratch)
+                copies, unread = restore.find(settings, tier, until)
+                chosen = restore.Found(in_turn(copies, datetime.datetime.now(datetime.UTC).date()), unread)
+                restored[tier] = restore.bring_back(settings, tier, chosen, until, scratch)
                 systems[tier] = restored[tier].report
             except Exception as exc:  # whatever a client raises is a restore that was not proven
                 systems[tier] = {"wrong": [said(exc)], "lost": [], "seconds": 0}

@@ -3,12 +3,13 @@
 
 Every driver has REPLAYS, REACHED, clock, collect, tidy, check, revive and bring. These are optional:
 
-    enter(config, ca_file, number, entry)                  write the ledger's entry
+    enter(config, ca_file, number, entry, oldest)          write the ledger's entry; those below `oldest` may go
     dry_run(scratch, config, ca_file, home, revived)       in a drill: do what `bring` does, without changing the platform; raises Failure
     after_backup(config, ca_file, manifest)                a backup has succeeded, so data that a restore has replaced before it may go
     collect_rest(config, ca_file, home, previous)          the last manifest of a log that cannot be continued, or None
     BACKS_UP_DURING_RESTORE = True                         `bring` runs without the set's lock, because no backup can see half of it
     MAY_HAVE_NO_BACKUP = True                              a disaster recovery goes on if no repository has a backup of it
+    MERGES = True                                          a restore leaves keys alone that the backup does not have
     STAYS_AS_FILES = True                                  a restore beside the platform leaves a directory, and no server
 
 `bring` and `dry_run` may return notes for the report. The `config` of `bring` also has "recovery", which is true in a disaster recovery, "began", the time

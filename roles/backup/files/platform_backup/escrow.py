@@ -8,8 +8,10 @@ repositories is no secret.
 from __future__ import annotations
 
 import json
+import os
 import time
 
+from .order import TOLERANCE
 from .repository import Repository
 from .settings import Failure, Settings, locked, read, write
 
@@ -22,7 +24,12 @@ def spread(settings: Settings, only_changes: bool = False) -> list[str]:
     problems = []
     with locked(record.with_suffix(".lock")):
         # A file is renamed into the directory, or touched to mark it as the newest.
-        changed = max(path.stat().st_mtime_ns for path in [home, *home.glob("escrow-*.age")])
+        files = [home, *home.glob("escrow-*.age")]
+        for file in files:
+            # A date from a clock that was ahead would hide every later file.
+            if file.stat().st_mtime > time.time() + TOLERANCE:
+                os.utime(file)
+        changed = max(file.stat().st_mtime_ns for file in files)
         taken = read(record) or {}
         for path in settings.repositories:
             if only_changes and taken.get(path) == changed:

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
 import os
 import resource
@@ -13,7 +14,8 @@ import typing as t
 
 from . import ledger, minio, mongodb, neo4j_community, neo4j_enterprise, postgresql, redis, volumes
 from .drivers import optional
-from .repository import Repository, iso
+from .order import iso, next_number
+from .repository import Repository
 from .settings import Failure, Json, Settings, locked, read, write
 
 CLOCK = 60.0  # seconds by which this host's clock may differ from a system's
@@ -49,7 +51,8 @@ def rolled_until(settings: Settings, tier: str) -> float:
         until = settings.set_of(tier).with_suffix(".rollout").stat().st_mtime
     except FileNotFoundError:
         return 0
-    return until if until > time.time() else 0
+    # A mark is ten minutes ahead. One that is further ahead was made by a wrong clock.
+    return until if 0 < until - time.time() < 3600 else 0
 
 
 def recovery(settings: Settings) -> Json:
@@ -101,6 +104,7 @@ def back_up(settings: Settings, tier: str, defers: bool = False) -> Json:
             state.update({key: manifest[key] for key in ("oplog", "dumped", "gap", "pause") if key in manifest})
             problems += store(settings, tier, manifest, state)
             if state["kept"]:
+                state["end"] = manifest["to"]
                 state.update(success=now, recovery_point=manifest["to"], notes=manifest.get("notes", []))
                 # A set can have parts that are older than its snapshot.
                 state.update({key: manifest[key] for key in ("recovery_point", "applications") if key in manifest})
@@ -115,12 +119,32 @@ def back_up(settings: Settings, tier: str, defers: bool = False) -> Json:
         return state
 
 
+def take_number(settings: Settings, tier: str) -> int:
+    """The number of the next snapshot. Each repository is listed once, since it may have those of a former host."""
+    file = settings.set_of(tier).with_suffix(".order.json")
+    known = read(file) or {"number": 0, "listed": []}
+    for path in settings.repositories:
+        if path in known["listed"]:
+            continue
+        try:
+            positions = [one.position[0] for one in Repository(settings, tier, path).snapshots()]
+        except Failure as exc:
+            if exc.code != "NO_REPOSITORY":
+                continue
+            positions = []
+        known.update(number=max([known["number"], *positions]), listed=[*known["listed"], path])
+    number = next_number(known["number"], time.time())
+    write(file, json.dumps({**known, "number": number}))
+    return number
+
+
 def store(settings: Settings, tier: str, manifest: Json, state: Json) -> list[str]:
     """Give the set to every repository, and count in `state` those that took it. Returns what went wrong."""
-    problems = []
+    problems, number = [], take_number(settings, tier)
     for path in settings.repositories:
         try:
-            summary = Repository(settings, tier, path).add(settings.set_of(tier), manifest["from"], manifest["to"])
+            repository = Repository(settings, tier, path)
+            summary = repository.add(settings.set_of(tier), manifest["from"], manifest["to"], number)
         except Failure as exc:
             problems.append(str(exc))
         else:
@@ -137,7 +161,7 @@ def store_rest(settings: Settings, tier: str, state: Json) -> None:
     if previous is None:
         return
     manifest = optional(system_of(settings, tier), "collect_rest", settings.tiers[tier], settings.ca_file, home, previous)
-    if manifest is None or manifest["to"] <= state.get("recovery_point", 0):
+    if manifest is None or manifest["to"] == state.get("recovery_point"):
         return
     write(home / "manifest.json", json.dumps(manifest))
     outcome = {"kept": 0}
@@ -195,7 +219,7 @@ def enter(settings: Settings) -> dict[str, str]:
     """The ledger's entry of this minute."""
 
     def writer(tier: str) -> ledger.Write:
-        return lambda number, entry: SYSTEMS[tier].enter(settings.tiers[tier], settings.ca_file, number, entry)
+        return functools.partial(SYSTEMS[tier].enter, settings.tiers[tier], settings.ca_file)
 
     return ledger.enter(settings, {tier: writer(tier) for tier in backed_up(settings) if has_ledger(tier)})
 

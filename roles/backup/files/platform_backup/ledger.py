@@ -14,7 +14,7 @@ import json
 import time
 import typing as t
 
-from .repository import iso
+from .order import TOLERANCE, iso
 from .settings import Json, Settings, lock_if_free, locked, write
 
 DATABASE, COLLECTION = "ledger", "entries"
@@ -22,7 +22,8 @@ KEY = "platform:ledger"
 KEPT = 4320  # entries, three days
 SILENT = 900  # seconds without an entry, after which the ledger says nothing about a backup
 
-Write = t.Callable[[int, str], None]
+# Takes the number, the entry, and the oldest number that the store has to keep.
+Write = t.Callable[[int, str, int], None]
 
 
 def sign(secret: str, number: int) -> str:
@@ -33,6 +34,11 @@ def numbers(secret: str, entries: t.Iterable[str]) -> list[int]:
     """The numbers of the entries that this platform has signed."""
     pairs = ((entry.partition(":")[0], entry) for entry in entries)
     return sorted(int(number) for number, entry in pairs if number.isdecimal() and entry == sign(secret, int(number)))
+
+
+def until(found: t.Iterable[int], end: float) -> list[int]:
+    """Without the numbers that a clock has written while it was ahead."""
+    return [number for number in found if number * 60 <= end + TOLERANCE]
 
 
 def missing(acknowledged: t.Iterable[t.Sequence[float]], found: t.Collection[int], begin: float, end: float) -> list[int]:
@@ -85,8 +91,15 @@ class Journal:
             self.forget(tier, moment, time.time() + 1)
             yield
 
+    def trim(self, tier: str) -> None:
+        """Keep the last entries of a store, whatever their dates are."""
+        lines = self._lines()
+        own = [line for line in lines if line["tier"] == tier]
+        kept = [line for line in lines if line["tier"] != tier] + own[-KEPT:]
+        write(self.path, "".join(json.dumps(line) + "\n" for line in kept))
+
     def forget(self, tier: str, begin: float, end: float) -> None:
-        """What the store acknowledged in between is no longer there: it went back to an earlier time, or was long ago."""
+        """What the store acknowledged in between is no longer there: it went back to an earlier time."""
         kept = [line for line in self._lines() if not (line["tier"] == tier and begin <= line["time"] < end)]
         write(self.path, "".join(json.dumps(line) + "\n" for line in kept))
 
@@ -96,12 +109,14 @@ def enter(settings: Settings, writers: t.Mapping[str, Write]) -> dict[str, str]:
     journal, failed = Journal(settings), {}
     number = int(time.time() // 60)
     for tier, write_to in writers.items():
+        # Counted in entries, so that one from a clock that is ahead does not remove all others.
+        oldest = min([number - KEPT, *(int(each) for each, _time in journal.entries(tier)[-KEPT:])])
         try:
-            write_to(number, sign(settings.secret("ledger"), number))
+            write_to(number, sign(settings.secret("ledger"), number), oldest)
         except Exception as exc:  # whatever a client raises: the other stores still get their entry
             failed[tier] = f"{type(exc).__name__}: {exc}"
         else:
             journal.add(tier, number)
         if number % 60 == 0:
-            journal.forget(tier, 0, (number - KEPT) * 60)
+            journal.trim(tier)
     return failed

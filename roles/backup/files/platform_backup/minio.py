@@ -89,7 +89,7 @@ def connect(config: Json, ca_file: str) -> s3.Client:
     return s3.Client(reach(config, ca_file)[0], ca_file)
 
 
-def enter(config: Json, ca_file: str, number: int, entry: str) -> None:
+def enter(config: Json, ca_file: str, number: int, entry: str, _oldest: int) -> None:
     headers, body = {"content-length": str(len(entry))}, io.BytesIO(entry.encode())
     connect(config, ca_file).read(s3.Request("PUT", f"{config['ledger']}/{number}", headers=headers, body=body))
 

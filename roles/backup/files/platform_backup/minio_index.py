@@ -14,6 +14,7 @@ import itertools
 import math
 import pathlib
 import sqlite3
+import time
 import typing as t
 
 from .s3 import Client, Version
@@ -22,6 +23,8 @@ T = t.TypeVar("T")
 R = t.TypeVar("R")
 TRANSFERS = 4
 BATCH = 500
+# Seconds after the moment from which a date is wrong. The buckets before this one have taken some of them.
+MISDATED = 3600
 
 
 class Stored(t.NamedTuple):
@@ -73,12 +76,15 @@ class Index:
         return f".other/{self.bucket}/{hashlib.sha256(key.encode()).hexdigest()}"
 
     def read_listing(self, server: Client, moment: float = math.inf) -> None:
-        """List the bucket as it was at that moment."""
+        """List the bucket as it was at that moment, which is about now."""
         self.db.execute("DELETE FROM listed")
+        began = time.monotonic()
         for version in server.versions(self.bucket):
             known = self.listed(version.key)
+            # One that is dated after the present was written before, by a clock that was ahead.
+            is_newer = moment < version.modified <= moment + time.monotonic() - began + MISDATED
             # Of two versions with the same time, the newer one comes first.
-            if version.modified <= moment and not (known and known.modified >= version.modified):
+            if not is_newer and not (known and known.modified >= version.modified):
                 self.db.execute("INSERT OR REPLACE INTO listed VALUES (?, ?, ?, ?, ?, ?)", version)
         self.db.execute("DELETE FROM listed WHERE deleted")
 

@@ -26,13 +26,14 @@ import typing as t
 import pymongo
 from bson.timestamp import Timestamp
 
-from . import ledger, mongodb_copy
-from .containers import Revived, Scratch, client
+from . import ledger, mongodb_copy, order
+from .containers import Revived, Scratch, client, remove_client
 from .mongodb_copy import RAW
 from .mongodb_files import documents, position
 from .mongodb_restore import SYSTEM, revive
-from .repository import iso
+from .order import TOLERANCE, iso
 from .settings import Failure, Json, read, secret_file, size, write
+from .space import guarded
 
 __all__ = ["bring", "check", "clock", "collect", "collect_rest", "dry_run", "enter", "revive", "tidy"]
 
@@ -129,7 +130,8 @@ def dump(config: Json, ca_file: str, member: str, folder: pathlib.Path) -> None:
     home = folder.parent
     uri = f"mongodb://{config['username']}@{member}/?directConnection=true&tls=true&tlsCAFile=/ca.crt&authSource=admin"
     command = ["mongodump", "--config=/secret.yml", f"--out=/set/{folder.name}", "--numParallelCollections=1"]
-    with secret_file(home.with_name(f"{home.name}-dump.yml"), json.dumps({"uri": uri, "password": config["password"]})) as secret:  # JSON is YAML
+    guard = guarded(home, "The dump of MongoDB", lambda: remove_client(f"mongodump-{home.name}"))
+    with guard, secret_file(home.with_name(f"{home.name}-dump.yml"), json.dumps({"uri": uri, "password": config["password"]})) as secret:  # JSON is YAML
         # Two may run at a time, beside the set and in it.
         client(f"mongodump-{home.name}", config["image"], command, {str(home): "/set", str(secret): "/secret.yml:ro", ca_file: "/ca.crt:ro"})
 
@@ -140,7 +142,7 @@ def new_base(config: Json, ca_file: str, home: pathlib.Path) -> Json:
     mongodump --oplog would read the oplog only at its end, and fail if it has rolled over by then.
     """
     name, chosen, began = f"base-{time.time_ns() // 1000000}", source(config, ca_file), time.monotonic()
-    log = home / f"{name}-oplog"
+    now, log = clock(config, ca_file), home / f"{name}-oplog"
     log.mkdir()
     pieces: list[Json] = []
     with connect(config, ca_file, chosen) as member:
@@ -158,7 +160,9 @@ def new_base(config: Json, ca_file: str, home: pathlib.Path) -> Json:
     shutil.rmtree(log)
     seconds, end = round(time.monotonic() - began, 1), end_of(start, pieces)
     counts = {str(path.relative_to(home / name).with_suffix("")): documents(path) for path in sorted((home / name).rglob("*/*.bson"))}
-    return {"name": name, "to": end, "counts": counts, "bytes": size(home / name), "version": version, "seconds": seconds}
+    # The oplog's time stays ahead after a clock was, and then says nothing about the base's age.
+    facts = {"bytes": size(home / name), "version": version, "seconds": seconds, "made": now + seconds}
+    return {"name": name, "to": end, "counts": counts, **facts}
 
 
 def coming(home: pathlib.Path) -> pathlib.Path:
@@ -209,11 +213,11 @@ def clock(config: Json, ca_file: str) -> float:
         return float(cluster.admin.command("hello")["localTime"].timestamp())
 
 
-def enter(config: Json, ca_file: str, number: int, entry: str) -> None:
+def enter(config: Json, ca_file: str, number: int, entry: str, oldest: int) -> None:
     with connect(config, ca_file, w="majority", wTimeoutMS=20000) as cluster:
         entries = cluster[ledger.DATABASE][ledger.COLLECTION]
         entries.update_one({"_id": number}, {"$set": {"entry": entry}}, upsert=True)
-        entries.delete_many({"_id": {"$lt": number - ledger.KEPT}})
+        entries.delete_many({"_id": {"$lt": oldest}})
 
 
 def whole(home: pathlib.Path, manifest: Json) -> bool:
@@ -231,9 +235,23 @@ def is_cut_off(bases: list[Json], slices: list[Json]) -> bool:
     return not bases or any(piece["breaking"] for piece in slices if position(piece["to"]) > position(bases[-1]["to"]))
 
 
+def made_at(base: Json) -> float:
+    return float(base.get("made", base["to"][0]))
+
+
+def span_of(bases: list[Json], slices: list[Json], now: float) -> Json:
+    """The period that a set can restore. While the oplog's time is ahead, that is only its end."""
+    end = end_of(bases, slices)[0]
+    if end > now + TOLERANCE:
+        return {"from": int(now), "to": int(now), "end_only": True}
+    return {"from": bases[0]["to"][0] + 1, "to": end, "end_only": False}
+
+
 def is_due(bases: list[Json], slices: list[Json], hours: float, now: float, version: str = "") -> bool:
     """A new base each `hours`, after what cannot be replayed, and of a server of another version, which is not bound to replay the oplog of the last one."""
-    return is_cut_off(bases, slices) or now - bases[-1]["to"][0] > hours * 3600 or bases[-1].get("version", version) != version
+    if is_cut_off(bases, slices):
+        return True
+    return order.is_due(made_at(bases[-1]), now, hours) or bases[-1].get("version", version) != version
 
 
 def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | None, now: float) -> Json:
@@ -245,6 +263,7 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
     if previous and not whole(home, previous):
         bases, slices = [], []
         notes.append("TRUNCATED: files of the set are not as they were written. All starts again.")
+    began = time.monotonic()
     with connect(config, ca_file, source(config, ca_file, end_of(bases, slices) if bases else None)) as member:
 
         def read_oplog() -> None:
@@ -276,12 +295,16 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
         oldest: t.Any = member["local"]["oplog.rs"].find_one({}, ["ts"], sort=[("$natural", 1)])
     bases = bases[-2:]
     slices = [piece for piece in slices if position(piece["to"]) > position(bases[0]["to"])]
+    now += time.monotonic() - began
     due = not failed and is_due(bases, slices, config["base_hours"], now, version)
     if due:
-        overdue = now - bases[-1]["to"][0] > 2 * config["base_hours"] * 3600
+        overdue = now - made_at(bases[-1]) > 2 * config["base_hours"] * 3600
         failed = made.get("failed", "") or ("No new base: it is overdue. See platform-backup-base.service." if overdue else "")
-    span = {"from": bases[0]["to"][0] + 1, "to": end_of(bases, slices)[0]}
-    measured = {"oplog": span["to"] - oldest["ts"].time, "dumped": bases[-1].get("seconds", 0)}
+    span = span_of(bases, slices, now)
+    if span["end_only"]:
+        ahead = iso(end_of(bases, slices)[0])
+        notes.append(f"A clock was ahead, and the oplog is at {ahead}. Until then only whole backups can be restored.")
+    measured = {"oplog": end_of(bases, slices)[0] - oldest["ts"].time, "dumped": bases[-1].get("seconds", 0)}
     if reached and position(bases[0]["to"]) > reached:
         measured["gap"] = bases[0]["to"][0]
         notes.append(f"What was between {iso(reached[0])} and {iso(measured['gap'])} can never be restored.")
@@ -295,7 +318,7 @@ def extend(config: Json, ca_file: str, home: pathlib.Path) -> None:
         end = end_of(manifest["bases"], manifest["slices"])
         with connect(config, ca_file, source(config, ca_file, end)) as member:
             manifest["slices"] += new_slice(member, home, end, committed(member))
-        manifest.update(to=end_of(manifest["bases"], manifest["slices"])[0], extended=True)
+        manifest.update(span_of(manifest["bases"], manifest["slices"], time.time()), extended=True)
         write(home / "manifest.json", json.dumps(manifest))
 
 

@@ -88,6 +88,8 @@ def skip_documents(home: pathlib.Path, base: Json, changes: mongodb_counts.Chang
 def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, moment: float | None) -> Revived:
     """A server of its own that holds the set as it was just before `moment` (seconds since the epoch), or at the set's end."""
     uri, server = start_server(scratch, config)
+    if manifest.get("end_only"):
+        moment = None
     base, slices = parts(manifest, moment)
     folder = home / base["name"]
     unreadable = {mongodb_counts.described(folder, file)[0]: why for file, why in damaged_files(home, base).items()}

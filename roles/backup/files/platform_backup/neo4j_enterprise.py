@@ -20,9 +20,11 @@ import typing as t
 from platform_neo4j.replace import SEED
 
 from . import neo4j, neo4j_member
-from .containers import Revived, Scratch, client, wait
+from .containers import Revived, Scratch, client, remove_client, wait
 from .neo4j_member import CLIENT
+from .order import TOLERANCE
 from .settings import Failure, Json
+from .space import guarded
 
 NEEDED = {"neo4j", "system"}
 PATIENCE = 7200.0  # seconds for a restore, which replays the transactions
@@ -86,13 +88,16 @@ def collect(config: Json, _ca_file: str, home: pathlib.Path, previous: Json | No
     members = [member for member in random.sample(config["members"], len(config["members"])) if listens(member)]
     if not members:
         raise Failure("GONE", f"None of {', '.join(config['members'])} serves backups; the next one tries again.")
-    if previous and sizes(home) != previous.get("sizes"):
+    # Artifacts are sorted by their dates, so none may stay from a clock that was ahead.
+    if previous and (sizes(home) != previous.get("sizes") or previous["from"] > now + TOLERANCE):
         tidy(home, None)
         previous = None
     before = sizes(home)
     full = previous["full"] if previous and now - previous["full"] < config["base_hours"] * 3600 else now
     kind = "FULL" if full == now else "AUTO"
-    admin(config, home, "database", "backup", f"--from={','.join(members)}", "--to-path=/set", f"--type={kind}", "--pagecache=64m", "*")
+    options = [f"--from={','.join(members)}", "--to-path=/set", f"--type={kind}", "--pagecache=64m"]
+    with guarded(home, "The backup of Neo4j", lambda: remove_client(f"neo4j-admin-{home.parent.name}")):
+        admin(config, home, "database", "backup", *options, "*")
     found = artifacts(admin(config, home, "backup", "inspect", "/set", "--show-metadata", "--empty"))
     databases, there = chains(found, sizes(home).keys() - before.keys()), sizes(home)
     kept = {name: there[name] for chain in databases.values() for name in chain["files"]}

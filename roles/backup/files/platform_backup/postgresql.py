@@ -8,23 +8,23 @@ that the snapshots reach every moment. If the log cannot be continued, the set b
 from __future__ import annotations
 
 import dataclasses
-import datetime
 import pathlib
 import re
 import secrets
 import shutil
 import threading
 import time
+import typing as t
 
-from . import ledger
+from . import ledger, order
 from . import postgresql_collector as collector
 from . import postgresql_wal as wal
-from .containers import client
-from .postgresql_client import DATABASES, TIMEOUT, Endpoint, Server, primary, programs_of, run, space_of
+from .order import iso
+from .postgresql_client import DATABASES, TIMEOUT, Endpoint, Server, primary, run, space_of
 from .postgresql_replace import after_backup, bring, dry_run
 from .postgresql_restore import major_in, revive
 from .postgresql_spool import Chain, Spool, take
-from .repository import iso
+from .postgresql_target import Reader
 from .settings import Failure, Json, demand_space, read, size
 
 __all__ = ["after_backup", "bring", "check", "clock", "collect", "collect_rest", "dry_run", "enter", "revive", "tidy"]
@@ -34,11 +34,6 @@ REPLAYS = True
 REACHED = "psql --host={address} --username=postgres"
 STALLED = 120  # seconds without a new segment, after which a backup no longer waits for the collector
 LEAST_LOG = 2**30  # bytes of log below which no base is made before its time
-# Prints the last commit of the log in /set. pg_waldump does not know the suffix .partial, and has no other form of output.
-LAST_COMMIT = """
-cd /tmp && for file in /set/0*; do name=${file##*/}; ln -sf "$file" "${name%.partial}"; done
-TZ=UTC "$@" --path=/tmp --rmgr=Transaction 2>/dev/null | grep 'desc: COMMIT' | tail -n 1
-"""
 TABLES = f"""
 CREATE TABLE IF NOT EXISTS {ledger.COLLECTION} (number bigint PRIMARY KEY, entry text NOT NULL);
 CREATE TABLE IF NOT EXISTS marks (id int PRIMARY KEY, made timestamptz NOT NULL)
@@ -54,7 +49,7 @@ def clock(config: Json, ca_file: str) -> float:
         return time_of(server)
 
 
-def enter(config: Json, ca_file: str, number: int, entry: str) -> None:
+def enter(config: Json, ca_file: str, number: int, entry: str, oldest: int) -> None:
     with primary(config, ca_file) as server:
         # No timeout of the server ends the wait for a replica, and a commit that is cancelled there reports success.
         late = threading.Event()
@@ -67,7 +62,7 @@ def enter(config: Json, ca_file: str, number: int, entry: str) -> None:
         timer.start()
         try:
             insert = f"INSERT INTO {ledger.COLLECTION} VALUES (%s, %s) ON CONFLICT DO NOTHING; DELETE FROM {ledger.COLLECTION} WHERE number < %s"
-            server.rows(f"SET client_min_messages = warning; {TABLES}; {insert}", number, entry, number - ledger.KEPT)
+            server.rows(f"SET client_min_messages = warning; {TABLES}; {insert}", number, entry, oldest)
         finally:
             timer.cancel()
         if late.is_set():
@@ -86,16 +81,23 @@ def new_base(server: Server, config: Json, ca_file: str, home: pathlib.Path) -> 
     return {"name": name, "position": begin, "began": began, "ended": time_of(server), "bytes": size(home / name)}
 
 
-def mark(server: Server) -> tuple[float, int]:
-    """A moment, and the position after a commit that follows it. A recovery knows that it has reached a moment only by a later commit."""
-    moment = time_of(server)
+class Mark(t.NamedTuple):
+    """A moment, and the position of the log at it."""
+
+    time: float
+    position: int
+
+
+def mark(server: Server) -> tuple[Mark, int]:
+    """A mark, and the position after a commit that follows it. A recovery knows its end only by a later record."""
+    moment = Mark(time_of(server), wal.position(server.value("SELECT pg_current_wal_insert_lsn()::text")))
     upsert = "INSERT INTO marks VALUES (1, now()) ON CONFLICT (id) DO UPDATE SET made = excluded.made"
     server.rows(f"SET synchronous_commit = local; SET client_min_messages = warning; {TABLES}; {upsert}")
     return moment, wal.position(server.value("SELECT pg_current_wal_flush_lsn()::text"))
 
 
-def catch_up(server: Server, config: Json, ca_file: str, spool: Spool) -> tuple[float, wal.Log, Chain]:
-    """Set a mark, and wait until the spool has the same bytes as the server there. Returns the mark's moment, the log up to it, and its chain."""
+def catch_up(server: Server, config: Json, ca_file: str, spool: Spool) -> tuple[Mark, wal.Log, Chain]:
+    """Set a mark, and wait until the spool has the same bytes as the server there. Returns the mark, the log up to it, and its chain."""
     newest, deadline = None, time.monotonic() + STALLED
     while True:
         moment, position = mark(server)
@@ -142,7 +144,7 @@ def break_after(home: pathlib.Path, previous: Json, chain: Chain, log: wal.Log) 
 
 def is_due(base: Json, position: int, now: float, hours: float) -> bool:
     """Whether a new base is due: by its age, or because the log since it has grown larger."""
-    return bool(now - base["began"] > hours * 3600 or position - base["position"] > max(LEAST_LOG, base["bytes"]))
+    return bool(order.is_due(base["began"], now, hours) or position - base["position"] > max(LEAST_LOG, base["bytes"]))
 
 
 def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | None, now: float) -> Json:
@@ -166,8 +168,9 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
         databases = server.column(DATABASES)
     if previous and broken:
         found.update(gap=bases[0]["ended"], notes=[f"What was between {iso(previous['to'])} and {iso(bases[0]['ended'])} cannot be restored: {broken}."])
+    span = {"from": min(base["ended"] for base in bases), "to": moment.time, "mark": moment.position}
     return {
-        **found, **extended(home, chain, bases, log), "from": bases[0]["ended"], "to": moment, "databases": databases, "replaced": replaced,
+        **found, **extended(home, chain, bases, log), **span, "databases": databases, "replaced": replaced,
         "image": config["image"], "dumped": round(bases[-1]["ended"] - bases[-1]["began"]), "data_bytes": bases[-1]["bytes"],
     }  # fmt: skip
 
@@ -187,11 +190,9 @@ def has_ended(config: Json, ca_file: str, spool: Spool, previous: Json) -> bool:
 def last_commit(home: pathlib.Path, previous: Json, chain: Chain, log: wal.Log) -> Json | None:
     """Time and position of the chain's last commit, if it came after the previous backup."""
     begin = max([previous["position"], *(ended for _timeline, ended in wal.history_of(log.history))])
-    program = f"{programs_of(major_in(home / previous['bases'][-1]['name']))}/pg_waldump"
-    command = ["sh", "-c", LAST_COMMIT, "sh", program, f"--timeline={log.timeline}", f"--start={wal.spelled(begin)}"]
-    said = client("postgresql-waldump", previous["image"], command, {str(chain.folder): "/set:ro"}, "none")
-    found = re.search(r"lsn: (\w+/\w+), .*? (\d{4}-[\d-]+ [\d:.]+) UTC", said)
-    return {"time": datetime.datetime.fromisoformat(f"{found[2]}+00:00").timestamp(), "position": wal.position(found[1])} if found else None
+    reader = Reader(previous["image"], major_in(home / previous["bases"][-1]["name"]), chain.folder)
+    commit = reader.last(log.timeline, begin)
+    return commit._asdict() if commit else None
 
 
 def collect_rest(config: Json, ca_file: str, home: pathlib.Path, previous: Json) -> Json | None:

@@ -5,17 +5,17 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import datetime
 import os
 import pathlib
 import re
 import shutil
 import time
+import typing as t
 
 from . import ledger
-from . import postgresql_wal as wal
 from .containers import Revived, Scratch, client, docker, wait
 from .postgresql_client import DATABASES, NEUTRAL, Endpoint, programs_of, quoted
+from .postgresql_target import Reader, target_of
 from .settings import Failure, Json, demand_space, write
 
 UID = 10050  # the image's user; the server refuses to run as root
@@ -44,8 +44,8 @@ class Copy:
         self.execute("psql", "--quiet", "--set=ON_ERROR_STOP=1", "--set=VERBOSITY=terse", f"--file=/set/{name}")
 
 
-def recovery_settings(config: Json, manifest: Json, moment: float) -> str:
-    """The throw-away server accepts connections only once it has reached the moment, and ends if the log ends before."""
+def recovery_settings(config: Json, manifest: Json, target: t.Mapping[str, str]) -> str:
+    """The throw-away server accepts connections only once it has reached the target, and ends if the log ends before."""
     values = {
         "listen_addresses": "*", "port": config["port"], "unix_socket_directories": "/tmp", "hba_file": "/set/pg_hba.conf", "hot_standby": "off",
         "shared_preload_libraries": config["libraries"], "shared_buffers": "128MB", "max_locks_per_transaction": 1024, "fsync": "off", "autovacuum": "off",
@@ -53,11 +53,7 @@ def recovery_settings(config: Json, manifest: Json, moment: float) -> str:
         "restore_command": f"cp /set/{manifest['wal']}/%f %p 2>/dev/null || cp /set/{manifest['wal']}/%f.partial %p 2>/dev/null",
         "recovery_target_timeline": manifest["timeline"], "recovery_target_action": "promote",
     }  # fmt: skip
-    # A time is known to be reached only by a later commit, which the log of a lost server does not have.
-    if "last_commit" in manifest and moment > manifest["last_commit"]["time"]:
-        values.update(recovery_target_lsn=wal.spelled(manifest["last_commit"]["position"]))
-    else:
-        values.update(recovery_target_time=datetime.datetime.fromtimestamp(moment, datetime.UTC).isoformat(" "), recovery_target_inclusive="off")
+    values.update(target)
     return "".join(f"{name} = '{str(value).replace(chr(39), chr(39) * 2)}'\n" for name, value in values.items())
 
 
@@ -83,8 +79,17 @@ def server_options(home: pathlib.Path) -> list[str]:
     return [f"--volume={home}:/set", f"--user={UID}:{UID}", "--memory=1g", "--shm-size=256m"]
 
 
-def start(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, until: float) -> Copy:
-    base = [each for each in manifest["bases"] if each["ended"] <= until][-1]
+def base_for(manifest: Json, moment: float | None) -> Json:
+    """The last base that was complete at that moment."""
+    bases: list[Json] = manifest["bases"]
+    if moment is None or moment >= manifest["to"]:
+        return bases[-1]
+    return next((each for each in reversed(bases) if each["ended"] <= moment), bases[0])
+
+
+def start(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, moment: float | None) -> Copy:
+    """Without a moment, the server replays the whole backup."""
+    base = base_for(manifest, moment)
     name, major = base["name"], major_in(home / base["name"])
     image, programs = image_for(major, config, manifest), programs_of(major)
     try:
@@ -96,7 +101,8 @@ def start(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, un
             shutil.rmtree(home / other["name"])
     # The data may have grown by as much as the log.
     demand_space(home, manifest["position"] - base["position"] + (base["bytes"] if scratch.stays else 0), "The replay of the log")
-    write(home / "postgresql.conf", recovery_settings(config, manifest, until))
+    target = target_of(Reader(image, major, home / manifest["wal"]), manifest, base, moment)
+    write(home / "postgresql.conf", recovery_settings(config, manifest, target))
     write(home / "pg_hba.conf", "local all postgres trust\nhost all postgres all scram-sha-256\n")
     write(home / "password.sql", f"ALTER ROLE postgres PASSWORD '{scratch.password}'")
     for file in ("postgresql.auto.conf", "recovery.signal"):
@@ -126,7 +132,7 @@ def await_replay(copy: Copy) -> None:
 
 
 def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, moment: float | None) -> Revived:
-    copy = start(scratch, config, home, manifest, manifest["to"] if moment is None else max(moment, manifest["from"]))
+    copy = start(scratch, config, home, manifest, None if moment is None else max(moment, manifest["from"]))
     await_replay(copy)
     with copy.endpoint.connect() as server:
         databases = server.column(DATABASES)

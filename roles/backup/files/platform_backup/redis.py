@@ -13,15 +13,17 @@ from redis import Redis, RedisError
 from redis.sentinel import Sentinel
 
 from . import ledger, redis_copy
-from .containers import Revived, Scratch, client, wait
+from .containers import Revived, Scratch, client, remove_client, wait
 from .resources import demand_memory
 from .settings import Failure, Json, secret_file, write
+from .space import guarded
 
 FILE = "dump.rdb"
 DATABASES = 1000  # as the role redis has them
 PATIENCE = 10.0  # seconds for a replica to catch up
 SLOW = 3600.0  # seconds to load a dump, or to copy one large key
 REPLAYS = False
+MERGES = True
 REACHED = "redis-cli -h {address} --askpass"
 
 
@@ -69,7 +71,7 @@ def clock(config: Json, ca_file: str) -> float:
     return int(found["server_time_usec"]) / 1e6
 
 
-def enter(config: Json, ca_file: str, _number: int, entry: str) -> None:
+def enter(config: Json, ca_file: str, _number: int, entry: str, _oldest: int) -> None:
     master = connect(config, ca_file, members(config, ca_file)[0])
     master.rpush(ledger.KEY, entry)
     if master.wait(1, 5000) < 1 and len(config["sentinels"]) > 1:
@@ -81,7 +83,8 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, _previous: Json | No
     member = source(config, ca_file)
     login = f"--tls --cacert /ca.crt --user {config['username']} --no-auth-warning"
     call = f"REDISCLI_AUTH=$(cat /password) exec redis-cli -h {member[0]} -p {member[1]} {login} --rdb /set/{FILE}.new"
-    with secret_file(home.with_name("redis.password"), config["password"]) as secret:
+    guard = guarded(home, "The dump of Redis", lambda: remove_client("redis-cli"))
+    with guard, secret_file(home.with_name("redis.password"), config["password"]) as secret:
         client("redis-cli", config["image"], ["/bin/sh", "-c", call], {str(home): "/set", str(secret): "/password:ro", ca_file: "/ca.crt:ro"})
     keys = examine(config, home, f"{FILE}.new")
     (home / f"{FILE}.new").replace(home / FILE)

@@ -12,8 +12,9 @@ import typing as t
 from . import ledger, restore
 from .attempts import Attempt, repeated
 from .jobs import back_up, backed_up, recovery, source_of, store_rest, system_of
-from .repository import Repository, iso
-from .restore import Copies, Restored, damage_of, room, scratch_in, timed
+from .order import iso
+from .repository import Repository
+from .restore import Found, Restored, damage_of, room, scratch_in, timed
 from .settings import Failure, Json, Settings, locked, read, write
 
 WITHOUT = "Where it is lost anyway, do without: -e restore_safety_copy=false, or --no-safety-copy."
@@ -106,12 +107,23 @@ def refuse_damage(restored: t.Mapping[str, Restored], only: str) -> None:
         raise Failure("WRONG", f"Nothing was changed in the platform. {'; '.join(findings)}. {DAMAGE}")
 
 
-def how_to_repeat(settings: Settings, found: t.Mapping[str, Copies]) -> str:
+def second_of(settings: Settings, tier: str, end: float) -> int:
+    """The second by which a backup with that end is chosen."""
+    return math.floor(end) if getattr(system_of(settings, tier), "REPLAYS", True) else math.ceil(end)
+
+
+def add_undo(settings: Settings, tier: str, report: Json, safety: bool) -> None:
+    """Add to a report which backup has the data that are about to be replaced."""
+    state = read(settings.set_of(tier).with_suffix(".json")) or {}
+    undo_to = second_of(settings, tier, state["end"]) if safety and "end" in state else None
+    report.update(undo_to=undo_to, merged=getattr(system_of(settings, tier), "MERGES", False))
+
+
+def how_to_repeat(settings: Settings, found: t.Mapping[str, Found]) -> str:
     """The times by which the backups that were the newest can be chosen again."""
     times = []
-    for tier, copies in found.items():
-        rounded = math.floor if getattr(system_of(settings, tier), "REPLAYS", True) else math.ceil
-        times.append(f"restore_to={iso(rounded(copies[0][1].end))} for {tier}")
+    for tier, (copies, _unread) in found.items():
+        times.append(f"restore_to={iso(second_of(settings, tier, copies[0][1].end))} for {tier}")
     return f"A safety copy of the live data may now be the newest backup. To repeat this restore, use {', '.join(times)}." if times else ""
 
 
@@ -140,7 +152,7 @@ def into_place(
             attempt.complete([tier for tier in tiers if not attempt.is_partial(tier)])
         moments = {tier: moment if moment is not None else repeated(tier, attempt.before, only) for tier in tiers}
 
-        def find_all() -> dict[str, Copies]:
+        def find_all() -> dict[str, Found]:
             return {tier: restore.find(settings, tier, moments[tier], all_answer=moments[tier] is None) for tier in tiers}
 
         # The safety copy would be the newest. It may also be what reaches to a moment that was named.
@@ -164,9 +176,11 @@ def into_place(
                 # Without a log, what was written since the first copy would be in no backup.
                 if safety and not getattr(system_of(settings, tier), "REPLAYS", True):
                     safety_copy(settings, tier)
+                add_undo(settings, tier, one.report, safety)
                 if not is_atomic(settings, tier):
                     attempt.begin_replacing(tier)
                 replace(settings, tier, one, logins[tier], only, context)
+                one.report["replaced"] = time.time()
             except Failure as exc:
                 if exc.code in UNCHANGED:
                     attempt.withdraw(tiers[number:])

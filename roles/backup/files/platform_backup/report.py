@@ -8,7 +8,7 @@ import json
 import pathlib
 import typing as t
 
-from .repository import iso
+from .order import iso
 from .settings import Json, write
 
 WIDTH, HEIGHT = 640, 120
@@ -95,5 +95,6 @@ def publish(folder: pathlib.Path, report: Json) -> None:
     """Write the report beside the earlier ones: TIME.json, latest.md, index.html."""
     write(folder / f"{int(report['time'])}.json", json.dumps(report), 0o644)
     found = [json.loads(path.read_text(encoding="utf-8")) for path in sorted(folder.glob("*.json"))]
+    found = [each for each in found if each["time"] <= report["time"]]  # without those of a clock that was ahead
     write(folder / "latest.md", markdown(report), 0o644)
     write(folder / "index.html", page(found), 0o644)

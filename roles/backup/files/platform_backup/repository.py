@@ -3,8 +3,6 @@
 
 from __future__ import annotations
 
-import dataclasses
-import datetime
 import json
 import os
 import pathlib
@@ -14,7 +12,9 @@ import tempfile
 import time
 import typing as t
 
+from .order import Snapshot
 from .settings import Failure, Json, Settings
+from .space import demand_repository_space
 
 AHEAD = "ahead"  # host of a snapshot that is no backup: it brings data of which one will be made
 PATIENCE = 60.0  # seconds that a server may be gone in the middle of a command; restic alone would go on for 15 minutes
@@ -35,55 +35,13 @@ WORDS = {
     "GONE": re.compile(
         r"connection refused|no route to host|timeout|connection reset|no such host|broken pipe|\bEOF\b|bad gateway|service unavailable", re.IGNORECASE
     ),
-    # restic asks that also where the server does not answer.
-    "NO_REPOSITORY": re.compile(r"is there a repository|repository does not exist", re.IGNORECASE),
+    "REFUSED": re.compile(r"(?i)access denied|access key id|signature we|security token|unauthorized|forbidden"),
+    # restic asks "Is there a repository" after every failure to read one, so that question says nothing.
+    "NO_REPOSITORY": re.compile(r"bucket does not exist|repository does not exist", re.IGNORECASE),
 }
+KEYS = {"s3": "backup_s3_access_key and backup_s3_secret_key", "rest": "backup_server_password"}
 # What restic says about one request, such as Load(<data/5f2e>, 0, 0): it tries again, it has succeeded after all, or it gives up.
 REQUEST = re.compile(r"(?P<request>\w+\(.*?\)) (?:(?P<retrying>returned error, retrying)|(?P<recovered>operation successful after)|failed:)")
-
-
-@dataclasses.dataclass(frozen=True)
-class Snapshot:
-    """Any second from `begin` to `end` (seconds since the epoch) can be restored from it."""
-
-    id: str
-    time: float
-    begin: float
-    end: float
-    host: str = ""
-    size: int = 0
-
-    @classmethod
-    def of(cls, found: Json) -> Snapshot:
-        time_made = datetime.datetime.fromisoformat(re.sub(r"(\.\d{6})\d+", r"\1", found["time"])).timestamp()
-        tags = dict(tag.partition("=")[::2] for tag in found.get("tags") or [])
-        size = (found.get("summary") or {}).get("total_bytes_processed", 0)
-        return cls(found["id"], time_made, float(tags.get("from", time_made)), float(tags.get("to", time_made)), found.get("hostname", ""), size)
-
-
-def choose(snapshots: t.Iterable[Snapshot], moment: float | None, replays: bool = True) -> Snapshot:
-    """The newest snapshot; for a moment, the one that has the least to replay up to it, or the last one before it where the system does not replay.
-
-    Of those that end alike it is the one made last, and of equal ones the first.
-    """
-
-    def end(snapshot: Snapshot) -> tuple[float, float]:
-        return snapshot.end, snapshot.time
-
-    found = list(snapshots)
-    if not found:
-        raise Failure("NO_SNAPSHOT", "The repository holds no snapshot yet.")
-    if moment is None:
-        return max(found, key=end)
-    fitting = [snapshot for snapshot in found if (snapshot.begin <= moment <= snapshot.end if replays else snapshot.end <= moment)]
-    if not fitting:
-        spans = ", ".join(f"{iso(s.begin)} to {iso(s.end)}" for s in sorted(found, key=end)[-5:])
-        raise Failure("OUT_OF_REACH", f"No snapshot reaches {iso(moment)}. The newest ones: {spans}.")
-    return min(fitting, key=lambda snapshot: (snapshot.end, -snapshot.time)) if replays else max(fitting, key=end)
-
-
-def iso(moment: float) -> str:
-    return datetime.datetime.fromtimestamp(moment, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
 def retried(said: str) -> set[str]:
@@ -105,7 +63,8 @@ def name_of(code: int, said: str, where: str) -> Failure:
     last = " ".join(said.strip().splitlines()[-3:])[-600:]
     for name, words in WORDS.items():
         if words.search(said) and code not in CODES:
-            return Failure(name, f"{where}: {last}")
+            keys = KEYS.get(where.partition(":")[0]) if name == "REFUSED" else ""
+            return Failure(name, f"{where} does not accept {keys}: {last}" if keys else f"{where}: {last}")
     name, meaning = CODES.get(code, ("FAILED", f"restic ended with {code}."))
     return Failure(name, f"{where}: {meaning} {last}")
 
@@ -116,6 +75,8 @@ class Repository:
     def __init__(self, settings: Settings, tier: str, path: str, key: str = "") -> None:
         self.where = f"{path.rstrip('/')}/{tier}"
         self.host = settings.platform
+        # The folder whose disk a backup must not fill. The first repository is this host's own.
+        self.disk = settings.directory if path in settings.repositories[:1] and not path.startswith("s3:") else None
         # The files of a repository on this host stay its server's.
         self.owner = os.stat(self.where).st_uid if os.path.isdir(self.where) else None
         # Each place learns its own secrets only. In S3 the private CA counts beside those that the host trusts.
@@ -143,6 +104,8 @@ class Repository:
 
     def run(self, *arguments: str, directory: pathlib.Path | None = None) -> str:
         """What restic prints. Ends it where the server stays away; raises Failure."""
+        if self.disk and "backup" in arguments:
+            demand_repository_space(self.disk)
         command = ["restic", *arguments, *([] if self.owner is None else ["--no-cache"])]
         # restic goes on writing at the end, wherever this reads.
         with tempfile.TemporaryFile("w+") as output, tempfile.TemporaryFile("a+") as errors:
@@ -154,6 +117,8 @@ class Repository:
                         code = process.wait(timeout=1)
                         break
                     except subprocess.TimeoutExpired:
+                        if self.disk and "backup" in arguments:
+                            demand_repository_space(self.disk)
                         errors.seek(0)
                         now = time.monotonic()
                         since = {request: since.get(request, now) for request in retried(errors.read())}
@@ -172,9 +137,9 @@ class Repository:
                 raise name_of(code, errors.read(), self.where)
             return output.read()
 
-    def add(self, directory: pathlib.Path, begin: float, end: float) -> Json:
+    def add(self, directory: pathlib.Path, begin: float, end: float, number: int = 0) -> Json:
         """Take the directory as a snapshot. The answer is restic's summary: snapshot_id, total_bytes_processed, data_added_packed (bytes)."""
-        tags = f"from={begin:.3f},to={end:.3f}"
+        tags = f"from={begin:.3f},to={end:.3f},number={number}"
         # Without --force restic reads only files whose size, time or inode changed since the last snapshot.
         command = ["backup", ".", "--json", "--no-scan", "--host", self.host, "--tag", tags]
         try:
@@ -195,13 +160,9 @@ class Repository:
         found = map(Snapshot.of, json.loads(self.restic("snapshots", "--json", "--no-lock")) or [])
         return [one for one in found if one.host != AHEAD]
 
-    def outdated(self, *rules: str) -> list[str]:
-        """Names of the backups that are not to be kept by restic's rules. Waits for one that is being made. What was brought ahead has no say in it."""
-        # The next one brings the same data or newer ones, and no backup may hold the last one's yet.
+    def forget_ahead(self) -> None:
+        """Keeps only the last data that were brought ahead. It also waits for a backup that is being made."""
         self.restic("forget", f"--host={AHEAD}", "--group-by=", "--keep-last=1")
-        hosts = sorted({f"--host={one.host}" for one in self.snapshots()})
-        plan = self.restic("forget", "--dry-run", "--json", "--group-by=", *rules, *hosts) if hosts else ""
-        return [one["id"] for group in json.loads(plan or "[]") for one in group["remove"] or []]
 
     def restore(self, snapshot: Snapshot, target: pathlib.Path) -> None:
         """Each part is decrypted and compared with its hash on the way: a flipped byte is DAMAGED."""

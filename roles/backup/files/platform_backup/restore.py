@@ -13,7 +13,8 @@ from . import ledger
 from .containers import Revived, Scratch
 from .drivers import is_selected
 from .jobs import has_ledger, system_of
-from .repository import Repository, Snapshot, choose, iso
+from .order import Snapshot, choose, iso
+from .repository import Repository
 from .settings import Failure, Json, Settings, demand_space, read, size
 
 
@@ -50,6 +51,13 @@ def scratch_in(settings: Settings) -> Scratch:
 Copies = list[tuple[Repository, Snapshot]]
 
 
+class Found(t.NamedTuple):
+    """The `copies` of one backup. `unread` has a sentence for each repository that has not listed its snapshots."""
+
+    copies: Copies
+    unread: t.Sequence[str] = ()
+
+
 def everywhere(settings: Settings, tier: str) -> tuple[Copies, list[Failure]]:
     """All snapshots of the system, and what is wrong with repositories that do not tell theirs. Raises Failure where none tells any."""
     copies: Copies = []
@@ -61,11 +69,12 @@ def everywhere(settings: Settings, tier: str) -> tuple[Copies, list[Failure]]:
         except Failure as exc:
             problems.append(exc)
     if problems and not copies:
-        raise problems[0]
+        code = next((problem.code for problem in problems if problem.code != "NO_REPOSITORY"), "NO_REPOSITORY")
+        raise Failure(code, " ".join([f"No repository has shown a backup of {tier}.", *map(str, problems)]))
     return copies, problems
 
 
-def find(settings: Settings, tier: str, moment: float | None, all_answer: bool = False) -> Copies:
+def find(settings: Settings, tier: str, moment: float | None, all_answer: bool = False) -> Found:
     """The system's newest snapshot, or the one by which it comes to the given moment, in each repository that has it. This host's own is the first.
 
     Where it is the newest of all that is wanted, all repositories have to answer: one that is silent may have a newer one. Raises Failure.
@@ -73,16 +82,19 @@ def find(settings: Settings, tier: str, moment: float | None, all_answer: bool =
     copies, problems = everywhere(settings, tier)
     silent = [problem for problem in problems if problem.code != "NO_REPOSITORY"]
     if silent and all_answer:
-        newest = iso(max(snapshot.end for _repository, snapshot in copies))
-        raise Failure(
-            "UNSURE", f"{silent[0]} There may be a newer backup of {tier} than {newest}. Bring the repository back, or restore {tier} by itself to that time."
-        )
-    chosen = choose([snapshot for _repository, snapshot in copies], moment, system_of(settings, tier).REPLAYS)
-    alike = [(repository, snapshot) for repository, snapshot in copies if (snapshot.begin, snapshot.end) == (chosen.begin, chosen.end)]
+        newest = iso(max((snapshot for _repository, snapshot in copies), key=lambda one: one.position).end)
+        advice = f"Correct that, or restore {tier} by itself to that time."
+        causes = " ".join(map(str, silent))
+        raise Failure("UNSURE", f"{causes} There may be a newer backup of {tier} than {newest}. {advice}")
+    replays = system_of(settings, tier).REPLAYS
+    chosen = choose([snapshot for _repository, snapshot in copies], moment, replays, time.time())
+    same = (chosen.begin, chosen.end, chosen.number)
+    alike = [(repository, one) for repository, one in copies if (one.begin, one.end, one.number) == same]
     # After MongoDB's clock was ahead, all backups end at the same second until it is that late. Copies of the last one are younger than the one before it.
     source = next(repository for repository, snapshot in alike if snapshot is chosen)
     before = max((snapshot.time for repository, snapshot in alike if repository is source and snapshot.time < chosen.time), default=0.0)
-    return [(repository, snapshot) for repository, snapshot in alike if snapshot.time > before]
+    unread = [f"a repository could not be listed, and may have a better backup: {problem}" for problem in problems]
+    return Found([(repository, snapshot) for repository, snapshot in alike if snapshot.time > before], unread)
 
 
 def fetch(copies: Copies, home: pathlib.Path) -> tuple[Snapshot, list[str]]:
@@ -105,12 +117,12 @@ def fetch(copies: Copies, home: pathlib.Path) -> tuple[Snapshot, list[str]]:
     return snapshot, []
 
 
-def bring_back(settings: Settings, tier: str, copies: Copies, moment: float | None, scratch: Scratch) -> Restored:
+def bring_back(settings: Settings, tier: str, found: Found, moment: float | None, scratch: Scratch) -> Restored:
     """Restore one system into a throw-away server and compare it with its manifest and the ledger."""
     system, home = system_of(settings, tier), settings.directory / "restored" / tier
     phases: dict[str, float] = {}
     with timed(phases, "fetch"):
-        snapshot, damaged = fetch(copies, home)
+        snapshot, damaged = fetch(found.copies, home)
         manifest = read(home / "manifest.json")
         if manifest is None:
             raise Failure("TRUNCATED", f"Snapshot {snapshot.id[:8]} of {tier} has no manifest.")
@@ -120,11 +132,13 @@ def bring_back(settings: Settings, tier: str, copies: Copies, moment: float | No
     until = min(moment, manifest["to"]) if moment is not None else manifest["to"]
     with timed(phases, "load"):
         revived = system.revive(scratch, settings.tiers[tier], home, manifest, moment if moment is not None and moment <= manifest["to"] else None)
-    numbers = ledger.numbers(settings.secret("ledger"), revived.ledger)
+    numbers = ledger.until(ledger.numbers(settings.secret("ledger"), revived.ledger), until)
     report = {
+        "repository": found.copies[len(damaged)][0].where,
         "snapshot": snapshot.id[:8], "moment": until, "phases": phases, "seconds": round(sum(phases.values()), 1), "wrong": revived.wrong,
         # What a drill complains of, and no restore has to stop for.
-        "lost": [*damaged, *revived.repaired] + (ledger.findings(manifest["ledger"], numbers, until) if has_ledger(tier) else []),
+        "lost": [*found.unread, *damaged, *revived.repaired]
+        + (ledger.findings(manifest["ledger"], numbers, until) if has_ledger(tier) else []),
         "newest": numbers[-1] * 60 if numbers else None if has_ledger(tier) else until, "bytes": size(home), "notes": list(revived.notes),
     }  # fmt: skip
     return Restored(home, revived, report)

@@ -3,76 +3,58 @@
 
 from __future__ import annotations
 
+import itertools
 import json
-import math
 import os
 import pathlib
 import re
+import shutil
 import time
 import typing as t
 
 from . import mongodb
 from .jobs import tell
-from .repository import Repository, Snapshot, iso
-from .settings import Failure, Json, Settings, locked, read, write
+from .order import Snapshot, iso
+from .repository import Repository
+from .retention_rules import THINNER, Rules, outdated, portion, rules_of, thinned
+from .settings import Failure, Json, Settings, locked, read, size, write
+from .space import is_crowded
 
-FUTURE = 300.0  # seconds by which a snapshot may lie ahead of now
 FORGED = 3600.0  # seconds by which a snapshot's time may differ from its file's
-MOST_REMOVED = 0.6  # part of all snapshots that one run may remove
 AT_ONCE = 5000  # snapshots in one argument list; a bucket that was never pruned has 100,000 for each year
-KEEP = {"all_hours": 48, "hourly_days": 7, "daily_days": 30, "weekly_days": 90, "monthly_days": 365, "yearly_days": 1095}
 
 
-def rules_of(given: t.Mapping[str, int]) -> list[str]:
-    """restic's options for backup_keep. A limit that the user has set may be a promise to delete: no default extends it."""
-    keep = dict(KEEP)
-    if "weekly_days" in given:
-        keep.update(monthly_days=0, yearly_days=0)
-    if "monthly_days" in given:
-        keep.update(yearly_days=0)
-    keep.update(given)
-    rules = [f"--keep-within={keep['all_hours']}h"]
-    for period in ("hourly", "daily", "weekly", "monthly", "yearly"):
-        rules.append(f"--keep-within-{period}={keep[period + '_days']}d")
-    return rules
-
-
-def may_trust(snapshots: t.Collection[Snapshot], folder: pathlib.Path) -> None:
+def may_trust(snapshots: t.Collection[Snapshot], folder: pathlib.Path) -> list[Snapshot]:
     """A snapshot says itself when it was begun, and its file when it came: one with a false time would have a true one removed. Raises Failure.
 
     A backup may take hours, but no other one of the system comes meanwhile.
+    Returns the snapshots that came before their time.
     """
     arrivals = {one.id: (folder / one.id).stat().st_mtime for one in snapshots}
     for one in snapshots:
         file, came = folder / one.id, arrivals[one.id]
-        if one.time - came > FORGED or (came - one.time > FORGED and any(one.time < other < came for other in arrivals.values())):
+        if came - one.time > FORGED and any(one.time < other < came for other in arrivals.values()):
             raise Failure(
                 "FORGED",
                 f"Snapshot {one.id[:8]} says that it is of {iso(one.time)}, and came at {iso(came)}. Nothing is removed. Did somebody, or a wrong clock, "
                 f"give it a false time? Then remove it by restic forget. Is it true, as after a copy? touch --date={iso(one.time)} {file}",
             )
+    return [one for one in snapshots if one.time - arrivals[one.id] > FORGED]
 
 
-def may_remove(times: t.Sequence[float], removed: int, now: float, sure: bool = False) -> None:
-    """Snapshots with wrong times are how somebody, or a wrong clock, has the good ones removed. Raises Failure."""
-    ahead = [moment for moment in times if moment > now + FUTURE]
-    if ahead:
-        raise Failure("FUTURE", f"{len(ahead)} snapshots are dated in the future, the last at {iso(max(ahead))}. Nothing is removed until you remove these.")
-    if not sure and removed > max(3, math.floor(len(times) * MOST_REMOVED)):
-        raise Failure(
-            "TOO_MANY",
-            f"{removed} of {len(times)} snapshots would go at once. Nothing is removed. After some nights without a removal that is so: then say prune --sure.",
-        )
+def to_remove(found: t.Sequence[Snapshot], rules: Rules, sure: bool, suspect: t.Collection[Snapshot] = ()) -> list[str]:
+    removed = outdated(found, rules, time.time(), suspect)
+    return [one.id for one in (removed if sure else portion(removed, len(found)))]
 
 
 def take_out_lost(repository: Repository, folder: pathlib.Path) -> None:
     """Take out of the snapshots what the repository no longer has. Raises Failure."""
-    may_trust(repository.snapshots(), folder)
+    early = {one.time for one in may_trust(repository.snapshots(), folder)}
     said = repository.restic("repair", "snapshots", "--forget")
     # restic has written these anew with their old times. Their files get them, too, or they would look forged. No others: somebody may add some meanwhile.
     written = tuple(re.findall(r"^saved new snapshot (\w+)", said, re.MULTILINE))
     for one in repository.snapshots():
-        if one.id.startswith(written):
+        if one.id.startswith(written) and one.time not in early:
             os.utime(folder / one.id, (one.time, one.time))
 
 
@@ -87,9 +69,11 @@ def prune(settings: Settings, tier: str, sure: bool = False, repair: bool = Fals
             reading = "--read-data" if before.get("damaged") else "--read-data-subset=5%"
             state = {**remove_old(settings, tier, sure, reading, repair), "damaged": 0}
         except Failure as exc:
-            if exc.code == "DAMAGED":
-                write(file, json.dumps({**before, "damaged": 1}))
-                tell(settings)
+            damaged = {"damaged": 1} if exc.code == "DAMAGED" else {}
+            # A repository is missing only until the first backup, whose own failure is reported.
+            problem = "" if exc.code == "NO_REPOSITORY" else f"Pruning has failed. {exc}"
+            write(file, json.dumps({**before, **damaged, "prune_problem": problem}))
+            tell(settings)
             raise
         failures = prune_s3(settings, tier, sure) if settings.keep.get("in_s3") else []
         state["prune_problem"] = "; ".join(map(str, failures))
@@ -111,8 +95,8 @@ def prune_s3(settings: Settings, tier: str, sure: bool) -> list[Failure]:
             continue
         repository = Repository(settings, tier, path)
         try:
-            removed = repository.outdated(*rules_of(settings.keep))
-            may_remove([snapshot.time for snapshot in repository.snapshots()], len(removed), time.time(), sure)
+            repository.forget_ahead()
+            removed = to_remove(repository.snapshots(), rules_of(settings.keep), sure)
             for first in range(0, len(removed), AT_ONCE):
                 repository.restic("forget", *removed[first : first + AT_ONCE])
             # restic 0.18 ends with 0 even if it could not delete them.
@@ -126,8 +110,8 @@ def prune_s3(settings: Settings, tier: str, sure: bool) -> list[Failure]:
     return failures
 
 
-def remove_old(settings: Settings, tier: str, sure: bool, reading: str, repair: bool) -> Json:
-    """Remove old snapshots, however many where a person is `sure`, then read as much as `reading` says in restic's words. Raises Failure."""
+def own_repository(settings: Settings, tier: str) -> Repository:
+    """This host's repository, without the locks of dead processes. Raises Failure."""
     repository = Repository(settings, tier, str(settings.directory / "repositories" / settings.username))
     if repository.owner is None:
         raise Failure("NO_REPOSITORY", f"{repository.where} does not exist yet.")
@@ -139,14 +123,18 @@ def remove_old(settings: Settings, tier: str, sure: bool, reading: str, repair: 
             pass
         with locked(settings.directory / "restore.lock"), locked(home.with_suffix(".lock")):
             repository.restic("unlock")
+    return repository
+
+
+def remove_old(settings: Settings, tier: str, sure: bool, reading: str, repair: bool) -> Json:
+    """Remove old snapshots, however many where a person is `sure`, then read as much as `reading` says in restic's words. Raises Failure."""
+    repository = own_repository(settings, tier)
     folder = pathlib.Path(repository.where) / "snapshots"
     if repair:
         take_out_lost(repository, folder)
-    # The plan first: it waits for a backup that is at work, whose snapshot is to be judged as the others.
-    removed = repository.outdated(*rules_of(settings.keep))
+    repository.forget_ahead()
     found = repository.snapshots()
-    may_trust(found, folder)
-    may_remove([snapshot.time for snapshot in found], len(removed), time.time(), sure)
+    removed = to_remove(found, rules_of(settings.keep), sure, may_trust(found, folder))
     try:
         # By their names: rules would be applied again to whatever somebody has added by then.
         if removed:
@@ -156,3 +144,44 @@ def remove_old(settings: Settings, tier: str, sure: bool, reading: str, repair: 
         # Nobody else removes anything, so that backups and restores need not wait for this.
         repository.restic("check", reading, "--no-lock")
     return {"snapshots": len(found) - len(removed), "removed": len(removed), "checked": time.time()}
+
+
+def needs_room(settings: Settings) -> bool:
+    """Whether the disk is crowded, and the repositories take enough of it to be a cause."""
+    disk = shutil.disk_usage(settings.directory)
+    return is_crowded(disk.total, disk.free) and size(settings.directory / "repositories") > disk.total // 10
+
+
+def thin_out(settings: Settings, tier: str, limits: Rules) -> int:
+    """Apply shorter limits than backup_keep to this host's repository. Returns the number removed. Raises Failure."""
+    file = settings.set_of(tier).with_suffix(".kept.json")
+    with locked(file.with_suffix(".lock")):
+        repository = own_repository(settings, tier)
+        found = repository.snapshots()
+        suspect = may_trust(found, pathlib.Path(repository.where) / "snapshots")
+        removed = to_remove(found, thinned(rules_of(settings.keep), limits), True, suspect)
+        if removed:
+            # The first pass frees space without taking any.
+            repository.restic("forget", "--prune", "--max-repack-size=0", *removed)
+            repository.restic("prune")
+            problem = f"THINNED: The disk of {settings.directory} is nearly full, so fewer snapshots are kept there."
+            write(file, json.dumps({**(read(file) or {}), "prune_problem": problem}))
+    return len(removed)
+
+
+def make_room(settings: Settings, tiers: t.Sequence[str]) -> tuple[dict[str, int], list[str]]:
+    """Thin out the repositories on a crowded disk, the largest first. Returns the numbers removed, and problems."""
+    if not needs_room(settings):
+        return {}, []
+    removed: dict[str, int] = {}
+    problems = []
+    home = settings.directory / "repositories" / settings.username
+    present = sorted((tier for tier in tiers if (home / tier).is_dir()), key=lambda tier: -size(home / tier))
+    for limits, tier in itertools.product(THINNER, present):
+        try:
+            removed[tier] = removed.get(tier, 0) + thin_out(settings, tier, limits)
+        except Failure as exc:
+            problems.append(f"{tier}: {exc}")
+        if not needs_room(settings):
+            break
+    return removed, problems

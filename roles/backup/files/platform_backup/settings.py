@@ -118,9 +118,14 @@ def size(folder: pathlib.Path) -> int:
     return sum(path.lstat().st_size for path in folder.rglob("*") if path.is_file())
 
 
+def reserve(total: int) -> int:
+    """Bytes of a disk that stay for the servers on it."""
+    return min(total // 10, 2 * 2**30)
+
+
 def usable(total: int, free: int) -> int:
-    """Bytes that a backup or a restore may take. The last 10 % or 2 GiB of a disk, whichever is less, stay for the servers on it."""
-    return max(0, free - min(total // 10, 2 * 2**30))
+    """Bytes that a backup or a restore may take."""
+    return max(0, free - reserve(total))
 
 
 def demand_space(folder: pathlib.Path, needed: int, purpose: str) -> None:

@@ -10,7 +10,7 @@ import typing as t
 from platform_volumes import sqlite_worker
 
 from .containers import Revived, Scratch
-from .repository import iso
+from .order import iso
 from .settings import Failure, Json, read
 from .volumes_client import Agent
 from .volumes_set import Place, destinations, entries_of, measured, selected

@@ -88,7 +88,7 @@ def outgoing_ways(recipe: Recipe, resolve: t.Callable[[str], str] = socket.getho
     """By host name. Raises Failure."""
     found = {}
     for host, ports in recipe.outgoing.items():
-        subject = f"platform_apps.{recipe.app}.copies.outgoing has {host}"
+        subject = f"platform_apps.{recipe.app}.copies allows {host}"
         try:
             address = ipaddress.ip_address(resolve(host))
         except OSError:

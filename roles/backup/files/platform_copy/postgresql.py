@@ -44,7 +44,7 @@ def serve(source: Source, store: Store) -> Served:
         copy = source.drilled["postgresql"].revived.detail
     else:
         home, manifest = source.fetch("postgresql")
-        copy = postgresql_restore.start(source.place.shared, config, home, manifest, manifest["to"])
+        copy = postgresql_restore.start(source.place.shared, config, home, manifest, None)
         postgresql_restore.await_replay(copy)
     add_account(copy.endpoint, store, source.place.password)
     admit(copy, store)

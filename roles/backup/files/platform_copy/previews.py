@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import time
 
-from platform_backup.repository import iso
+from platform_backup.order import iso
 from platform_backup.settings import Failure, Json, Settings, locked
 
 from . import gateway, place, stores

@@ -62,7 +62,7 @@ def reusable(results: list[Result], question: Question, old_image: str, now: flo
     for result in results if question.staged else ():
         if (result.fingerprint, result.measured["old_image"]) == (question.recipe.fingerprint, old_image):
             has_passed = not result.answer(question.limits)["findings"]
-            return result if now - result.time < VALID_SECONDS and (has_passed or question.dry) else None
+            return result if abs(now - result.time) < VALID_SECONDS and (has_passed or question.dry) else None
     return None
 
 

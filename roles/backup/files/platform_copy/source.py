@@ -6,10 +6,11 @@ from __future__ import annotations
 import dataclasses
 import pathlib
 import shutil
+import time
 import typing as t
 
 from platform_backup import jobs, restore
-from platform_backup.repository import iso
+from platform_backup.order import TOLERANCE, iso
 from platform_backup.settings import Failure, Json, read
 
 from .gateway import Way
@@ -40,12 +41,13 @@ class Source:
         """A backup from before the running release would lack its migration, so a new one is made."""
         settings = self.place.settings
         try:
-            copies = restore.find(settings, driver, None)
+            copies, unread = restore.find(settings, driver, None)
         except Failure:
-            copies = []
-        if not copies or copies[0][1].end < released:
+            copies, unread = [], ()
+        if not copies or not released <= copies[0][1].end <= time.time() + TOLERANCE:
             jobs.back_up(settings, driver, defers=True)
-            copies = restore.find(settings, driver, None)
+            copies, unread = restore.find(settings, driver, None)
+        self.notes += [f"Of {driver}, {problem}" for problem in unread]
         if copies[0][1].end < released:
             self.notes.append(f"The backup of {driver} ({iso(copies[0][1].end)}) is older than the running release.")
         self.chosen[driver] = copies

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import datetime
 import gzip
 import io
 import os
@@ -36,6 +37,17 @@ def described(client, bucket, name):
     headers = client.stat_object(bucket, name).metadata
     kept = {key: value for key, value in headers.items() if key.lower().startswith(("c", "etag", "x-amz-meta"))}
     return kept, client.get_object_tags(bucket, name)
+
+
+def test_an_object_from_a_clock_that_was_ahead_is_backed_up(host):
+    ahead = datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=365)
+    # MinIO's own replication sets an object's time by this header.
+    headers = {"x-minio-source-mtime": f"{ahead:%Y-%m-%dT%H:%M:%SZ}"}
+    host.server.client._put_object("shop", "ahead", b"text", headers)
+    assert host.server.client.stat_object("shop", "ahead").last_modified.date() == ahead.date()
+    host.back_up()
+    host.recover()
+    assert host.server.read("shop") == {"ahead": "text"}
 
 
 def test_each_name_comes_back(host):

@@ -12,7 +12,7 @@ import bson
 import pytest
 from backup_host import backed_up
 from platform_backup.mongodb_copy import RAW
-from platform_backup.repository import iso
+from platform_backup.order import iso
 from store_servers import MongoDB
 
 pytestmark = pytest.mark.servers

@@ -7,11 +7,12 @@ import dataclasses
 import datetime
 import os
 import shutil
+import types
 
 import pytest
 import s3_server
 from authority import Authority
-from backup_program import code, part, settings_in
+from backup_program import Failure, code, part, settings_in
 
 pytestmark = [pytest.mark.servers, pytest.mark.skipif(not shutil.which("restic"), reason="needs restic")]
 
@@ -76,10 +77,57 @@ def test_the_copy_in_s3_is_pruned_only_on_request(settings, history, tmp_path):
         blobs = len(copy.restic("list", "blobs").splitlines())
 
         assert (prune(monthly_days=365), days(copy)) == ("", ALL)
-        assert (prune(in_s3=True, weekly_days=90), days(copy)) == ("TOO_MANY", ALL)
-        assert url in part("jobs").state_of(settings, "redis")["prune_problem"]
         assert (prune(in_s3=True), days(copy)) == ("", YEARLY + MONTHLY + RECENT)
         assert part("jobs").state_of(settings, "redis")["prune_problem"] == ""
         assert len(copy.restic("list", "blobs").splitlines()) < blobs
         copy.restore(min(copy.snapshots(), key=lambda snapshot: snapshot.time), tmp_path / "restored")
         assert (tmp_path / "restored/day").read_text() == YEARLY[0]
+        # One night removes a part of what shorter limits no longer keep.
+        assert (prune(in_s3=True, weekly_days=90), len(days(copy))) == ("", 3)
+        assert (prune(in_s3=True, weekly_days=90), days(copy)) == ("", RECENT)
+
+
+@pytest.mark.parametrize("wrong", ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"])
+def test_a_refused_key_is_not_taken_for_a_missing_repository(settings, history, tmp_path, wrong):
+    with s3_server.on_loopback(tmp_path, history[1].leaf("127.0.0.1")) as url:
+        own = f"{settings.directory}/repositories/backup"
+        settings = dataclasses.replace(settings, repositories=(own, f"s3:{url}/copies/shop"))
+        assert code(lambda: part("restore").find(settings, "redis", None, all_answer=True)) == ""
+        settings = dataclasses.replace(settings, s3={**settings.s3, wrong: "mistyped"})
+        with pytest.raises(Failure, match=f"^UNSURE: REFUSED: s3:{url}.* does not accept backup_s3_access_key"):
+            part("restore").find(settings, "redis", None, all_answer=True)
+
+
+def with_free_disk(monkeypatch, free):
+    """A disk of 1 MB, of which the test's repository takes a good part."""
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(total=10**6, free=free()))
+
+
+def test_a_repository_that_would_fill_its_disk_takes_no_backup_and_the_others_do(settings, tmp_path, monkeypatch):
+    places = (f"{settings.directory}/repositories/backup", str(tmp_path / "elsewhere"))
+    settings, state = dataclasses.replace(settings, repositories=places), {"kept": 0}
+    settings.set_of("redis").mkdir(parents=True)
+    (settings.set_of("redis") / "data").write_text("new")
+    with_free_disk(monkeypatch, lambda: 150_000)
+    problems = part("jobs").store(settings, "redis", {"from": 1, "to": 1}, state)
+    assert ([problem[:4] for problem in problems], state["kept"], days(local(settings))) == (["FULL"], 1, ALL)
+    ((copy, _snapshot),) = part("restore").find(settings, "redis", None).copies
+    assert copy.where == f"{places[1]}/redis"
+
+
+def test_a_crowded_disk_loses_the_snapshots_between_the_hours(settings, tmp_path, monkeypatch):
+    repository, data = local(settings), tmp_path / "data"
+    data.mkdir()
+    for clock in ("13:10", "13:20", "13:30", "20:00"):
+        (data / "file").write_bytes(os.urandom(100_000))
+        repository.restic("backup", ".", f"--time=2025-11-20 {clock}:00", directory=data)
+    for snapshot in repository.snapshots():
+        os.utime(f"{repository.where}/snapshots/{snapshot.id}", (snapshot.time, snapshot.time))
+    part("retention").prune(settings, "redis", sure=True)
+    with_free_disk(monkeypatch, lambda: 10**6)
+    assert part("retention").make_room(settings, ["redis"]) == ({}, [])
+    with_free_disk(monkeypatch, lambda: 650_000 - part("settings").size(settings.directory / "repositories"))
+    before = set(days(repository))
+    assert part("retention").make_room(settings, ["redis"]) == ({"redis": 2}, [])
+    assert set(days(repository)) == before and not part("retention").needs_room(settings)
+    assert "THINNED" in part("jobs").state_of(settings, "redis")["prune_problem"]

@@ -266,7 +266,7 @@ def test_a_drill_fails_on_a_missing_or_damaged_segment(platform, backups, url):
     manifest, settings = backups.back_up(), part("settings").Settings.load(backups.home / "platform_backup.json")
 
     def drill(later):
-        part("repository").Repository(settings, "postgresql", settings.repositories[0]).add(backups.set, manifest["from"], manifest["to"] + later)
+        part("jobs").store(settings, "postgresql", {**manifest, "to": manifest["to"] + later}, {"kept": 0})
         return backups.refusal("drill")
 
     name = manifest["slices"][-3]["file"]

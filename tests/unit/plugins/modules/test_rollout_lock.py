@@ -57,6 +57,12 @@ def test_who_is_not_heard_of_is_dead_unless_he_is_known_to_live(lock: Lock, tmp_
     assert lock("taken", "r2", pid=2, machine="other")["taken_over"]["run"] == "r1"
 
 
+def test_a_lock_from_a_clock_that_was_ahead_does_not_last(lock, tmp_path):
+    lock("taken", "r1")
+    os.utime(tmp_path / "journal" / "lock.json", (time.time() + 365 * 86400,) * 2)
+    assert lock("taken", "r2", pid=2, machine="other")["taken_over"]["run"] == "r1"
+
+
 def test_a_lock_can_outlive_its_run(lock: Lock, tmp_path: pathlib.Path):
     lock("taken", "r1")
     assert not lock("left", "r2")["changed"]

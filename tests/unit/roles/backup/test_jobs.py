@@ -18,7 +18,7 @@ def test_the_graph_is_backed_up_once_the_documents_are_back(tmp_path: pathlib.Pa
     assert put_off == {"mongodb": True, "neo4j": True, "redis": False, "minio": False}
 
 
-@pytest.mark.parametrize(("left", "defers", "made"), [(600, True, False), (-1, True, True), (None, True, True), (600, False, True)])
+@pytest.mark.parametrize(("left", "defers", "made"), [(600, True, False), (-1, True, True), (10**7, True, True), (None, True, True), (600, False, True)])
 def test_a_backup_defers_to_a_rollout(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, left: int | None, defers: bool, made: bool) -> None:
     """As long as its mark holds, and not where a restore wants a copy of what it replaces."""
     asked: list[str] = []

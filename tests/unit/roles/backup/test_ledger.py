@@ -3,8 +3,10 @@
 
 from __future__ import annotations
 
+import types
+
 import pytest
-from backup_program import part
+from backup_program import NOW, part, settings_in
 
 
 def test_ledger_tells_what_is_missing() -> None:
@@ -27,3 +29,18 @@ def test_a_ledger_that_nobody_writes_proves_nothing(found: list[int], silent: bo
 def test_the_common_point_is_an_entry_that_all_stores_have(stores: list[list[int]], minute: int | None) -> None:
     ledger = part("ledger")
     assert ledger.shared("secret", [[ledger.sign("secret", number) for number in store] for store in stores]) == minute
+
+
+def test_an_entry_from_a_clock_that_is_ahead_removes_no_other(tmp_path, monkeypatch):
+    ledger, store = part("ledger"), set()
+
+    def write(number, _entry, oldest):
+        store.intersection_update({each for each in store if each >= oldest})
+        store.add(number)
+
+    for moment in (NOW, NOW + 60, NOW + 365 * 86400, NOW + 120):
+        monkeypatch.setattr(ledger, "time", types.SimpleNamespace(time=lambda moment=moment: moment))
+        assert ledger.enter(settings_in(tmp_path), {"redis": write}) == {}
+    found = ledger.until(sorted(store), NOW + 180)
+    assert (len(store), len(found)) == (4, 3)
+    assert ledger.findings(ledger.Journal(settings_in(tmp_path)).entries("redis"), found, NOW + 180) == []

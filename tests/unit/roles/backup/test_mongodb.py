@@ -241,8 +241,24 @@ def test_a_new_base_is_at_the_repositories_before_a_backup_holds_it(cluster: Clu
     assert ([one["holds"] for one in found], own.snapshots()) == ([[name]], [])
     found.append({"id": "true", "time": "2026-12-17T14:30:00Z", "hostname": "p", "tags": ["from=1", "to=2"]})
     assert [one.id for one in own.snapshots()] == ["true"]
-    own.outdated("--keep-within=48h")
-    assert judged == [{"ahead"}, {"p"}]
+    own.forget_ahead()
+    assert judged == [{"ahead"}]
+
+
+def test_backups_go_on_with_true_times_while_the_oplog_is_a_year_ahead(cluster, monkeypatch):
+    """MongoDB never sets the time of its oplog back."""
+    true_time, cluster.settings.tiers["mongodb"]["base_hours"] = cluster.now - 365 * 86400, 24
+
+    def back_up(hours):
+        cluster.now += 1
+        monkeypatch.setattr(part("mongodb"), "clock", lambda *_given: true_time + hours * 3600)
+        assert part("jobs").back_up(cluster.settings, "mongodb")["problem"] == ""
+        return json.loads((cluster.home / "manifest.json").read_text())
+
+    manifest = back_up(0)
+    assert (manifest["due"], manifest["end_only"], abs(manifest["to"] - true_time) < 60) == (True, True, True)
+    part("jobs").renew(cluster.settings)
+    assert [back_up(hours)["due"] for hours in (1, 23, 25)] == [False, False, True]
 
 
 def test_a_base_of_the_release_before_is_renewed_after_an_upgrade_of_mongodb(cluster: Cluster) -> None:
@@ -316,7 +332,7 @@ def test_a_span_of_time_that_no_backup_reaches_is_told(cluster: Cluster) -> None
     told = f'backup_gap_timestamp_seconds{{tier="mongodb"}} {cluster.now}\n'
     assert (problem, manifest["from"], told in metrics.read_text()) == ("", cluster.now + 1, True)
     said = " ".join(manifest["notes"])
-    assert all(words in said for words in ("synchronised", "rolled back", "too small", part("repository").iso(reached)))
+    assert all(words in said for words in ("synchronised", "rolled back", "too small", part("order").iso(reached)))
     assert (cluster.back_up(5)[1]["notes"], told in metrics.read_text()) == ([], True)
 
 

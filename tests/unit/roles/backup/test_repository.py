@@ -6,7 +6,7 @@ from __future__ import annotations
 import pathlib
 
 import pytest
-from backup_program import Failure, code, part, settings_in, snapshots
+from backup_program import NOW, Failure, code, part, settings_in, snapshots
 
 
 @pytest.mark.parametrize(
@@ -23,7 +23,7 @@ from backup_program import Failure, code, part, settings_in, snapshots
 )
 def test_snapshot_for_a_moment(spans: list[tuple[float, float]], moment: float | None, expected: str) -> None:
     try:
-        found = part("repository").choose(snapshots(*spans), moment).id
+        found = part("order").choose(snapshots(*spans), moment, True, NOW).id
     except Failure as exc:
         found = exc.code
     assert found == expected
@@ -42,6 +42,9 @@ def test_snapshot_for_a_moment(spans: list[tuple[float, float]], moment: float |
         (1, "dial tcp 192.0.2.1:8440: connect: connection refused", "GONE"),
         (1, "dial tcp 192.0.2.1:8440: connect: connection refused\nIs there a repository at the following location?\nrest:https://x", "GONE"),
         (1, "The specified bucket does not exist\nIs there a repository at the following location?\ns3:https://x", "NO_REPOSITORY"),
+        (1, "Stat: Access Denied.\nIs there a repository at the following location?", "REFUSED"),
+        (1, "unexpected HTTP response (401): 401 Unauthorized\nIs there a repository at", "REFUSED"),
+        (1, "x509: certificate has expired or is not yet valid\nIs there a repository at", "FAILED"),
         (1, "something new", "FAILED"),
     ],
 )
@@ -67,16 +70,16 @@ def test_the_lock_of_a_killed_process_keeps_nobody_out(tmp_path: pathlib.Path, m
 
 def test_snapshot_for_a_moment_where_nothing_is_replayed() -> None:
     """The last one before."""
-    choose = part("repository").choose
-    assert choose(snapshots((10, 10), (20, 20), (30, 30)), 25, replays=False).id == "20-20"
-    assert code(lambda: choose(snapshots((10, 10)), 5, replays=False)) == "OUT_OF_REACH"
+    choose = part("order").choose
+    assert choose(snapshots((10, 10), (20, 20), (30, 30)), 25, False, NOW).id == "20-20"
+    assert code(lambda: choose(snapshots((10, 10)), 5, False, NOW)) == "OUT_OF_REACH"
 
 
 def test_of_equal_snapshots_the_first_is_taken() -> None:
     """It is this host's own."""
     first, second = snapshots((10, 20), (10, 20))
     for moment, replays in ((None, True), (15, True), (25, False)):
-        assert part("repository").choose([first, second], moment, replays) is first
+        assert part("order").choose([first, second], moment, replays, NOW) is first
 
 
 def test_each_place_learns_its_own_secrets_only(tmp_path: pathlib.Path) -> None:

@@ -80,6 +80,22 @@ def test_the_newest_backup_is_known_only_where_all_repositories_answer(tmp_path:
         assert code(lambda settings=settings, strict=strict: restore.find(settings, "mongodb", None, strict)) == expected
 
 
+def test_each_repository_that_cannot_be_listed_is_named(tmp_path, monkeypatch):
+    restore = part("restore")
+
+    def listed(repository):
+        place = repository.where.partition("/")[0]
+        if place != "here":
+            raise Failure(place, f"Not {place}.")
+        return snapshots((10, 20))
+
+    monkeypatch.setattr(restore.Repository, "snapshots", listed)
+    with pytest.raises(Failure, match="^REFUSED: .*Not NO_REPOSITORY.*Not REFUSED.*Not WRONG_KEY"):
+        restore.find(settings_in(tmp_path, repositories=("NO_REPOSITORY", "REFUSED", "WRONG_KEY")), "redis", None)
+    found = restore.find(settings_in(tmp_path, repositories=("here", "REFUSED")), "redis", 30)
+    assert len(found.copies) == 1 and "Not REFUSED" in found.unread[0]
+
+
 @pytest.mark.parametrize(("other", "expected"), [((2, 4), ["own3", "other4"]), ((2, 4, 6), ["other6"])])
 def test_of_backups_that_end_at_the_same_second_the_last_is_taken(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, other: tuple[int, ...], expected: list[str]
@@ -92,12 +108,12 @@ def test_of_backups_that_end_at_the_same_second_the_last_is_taken(
             self.path = path
 
         def snapshots(self) -> list[t.Any]:
-            return [part("repository").Snapshot(f"{self.path}{when}", NOW + when, 10, 20) for when in made[self.path]]
+            return [part("order").Snapshot(f"{self.path}{when}", NOW + when, 10, 20) for when in made[self.path]]
 
     monkeypatch.setattr(restore, "Repository", Repository)
     for moment in (None, 15):
         found = restore.find(settings_in(tmp_path, repositories=tuple(made)), "mongodb", moment)
-        assert [snapshot.id for _repository, snapshot in found] == expected
+        assert [snapshot.id for _repository, snapshot in found.copies] == expected
 
 
 def test_a_restore_that_was_interrupted_is_repeated_from_the_same_backup(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -106,7 +122,7 @@ def test_a_restore_that_was_interrupted_is_repeated_from_the_same_backup(engine:
 
     def find(_settings: object, _tier: str, moment: float | None, all_answer: bool) -> t.Any:
         asked.append((moment, all_answer))
-        return [(None, snapshots((10, 20 if moment is None else moment))[0])]
+        return restore.Found([(None, snapshots((10, 20 if moment is None else moment))[0])])
 
     def bring(*_given: object) -> None:
         brought.append(None)
@@ -136,7 +152,7 @@ def placed(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPat
 
     def find(_settings: object, tier: str, moment: float | None, all_answer: bool) -> t.Any:
         done.append(f"find {tier} {moment or 'newest'}")
-        return [(None, snapshots((10, 20))[0])]
+        return restore.Found([(None, snapshots((10, 20))[0])])
 
     def back_up(_settings: object, tier: str) -> t.Any:
         done.append(f"back up {tier}")
@@ -269,7 +285,7 @@ def test_a_drill_waits_for_a_rollout(tmp_path: pathlib.Path, monkeypatch: pytest
 
 def test_a_drill_restores_a_graph_that_is_no_newer_than_its_outbox(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     restore, asked = part("restore"), {}
-    monkeypatch.setattr(restore, "find", lambda _settings, tier, moment: asked.update({tier: moment}) or [()])
+    monkeypatch.setattr(restore, "find", lambda _settings, tier, moment: asked.update({tier: moment}) or restore.Found([()]))
     monkeypatch.setattr(part("drill"), "build_graph", lambda *_arguments: 1 / 0)
     with pytest.raises(ZeroDivisionError):
         part("drill").drill(platform(tmp_path), ["mongodb", "minio", "neo4j"], None)
@@ -295,7 +311,7 @@ def test_a_drill_without_a_copy_to_damage_or_an_api_has_failed(engine: Engine, t
     found = {"moment": NOW, "newest": NOW, "phases": {}, "seconds": 1, "wrong": [], "lost": []}
     monkeypatch.setattr(part("containers"), "docker", run)
     monkeypatch.setattr(part("drill"), "Repository", Silent)
-    monkeypatch.setattr(restore, "find", lambda *_given: [()])
+    monkeypatch.setattr(restore, "find", lambda *_given: restore.Found([()]))
     monkeypatch.setattr(restore, "bring_back", lambda *_given: restore.Restored(tmp_path, part("containers").Revived("", [], []), dict(found)))
     (tmp_path / "sets").mkdir()
     (tmp_path / "sets/minio.drill.json").write_text('{"drill_result": 1}')
@@ -357,7 +373,7 @@ def engine(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> Engine:
 
     monkeypatch.setattr(part("containers"), "docker", found)
     monkeypatch.setattr(restore, "bring_back", bring_back)
-    monkeypatch.setattr(restore, "find", lambda *_arguments: [])
+    monkeypatch.setattr(restore, "find", lambda *_arguments: restore.Found([]))
     monkeypatch.setattr(part("beside"), "KEY", tmp_path / "key")
     monkeypatch.setattr(part("beside").subprocess, "run", lambda command, **_options: subprocess.CompletedProcess(command, 0, "", ""))
     return found

@@ -5,33 +5,21 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import json
 import os
 import pathlib
 import time
 import typing as t
 
 import pytest
-from backup_program import NOW, Failure, code, part, settings_in
+from backup_program import Failure, code, part, settings_in
 
-
-@pytest.mark.parametrize(
-    ("times", "removed", "expected"),
-    [
-        ([NOW - 60 * n for n in range(100)], 40, ""),
-        ([NOW - 60 * n for n in range(100)], 61, "TOO_MANY"),
-        ([NOW, NOW + 3600], 0, "FUTURE"),
-        ([NOW, NOW - 5], 2, ""),
-    ],
-)
-def test_what_may_be_removed(times: list[float], removed: int, expected: str) -> None:
-    assert code(lambda: part("retention").may_remove(times, removed, NOW)) == expected
+AGES = {"newest": 0, "doubtful": 1, "older": 2.5, "oldest": 200}
 
 
 @pytest.mark.parametrize(
     ("late", "expected"),
     # A backup of hours comes late, but not later than the one after it.
-    [(0, ""), (3000, ""), (-4000, "FORGED"), (40000, ""), (90000, "FORGED")],
+    [(0, ""), (3000, ""), (40000, ""), (90000, "FORGED")],
 )
 def test_a_snapshot_with_another_time_than_its_file_keeps_everything(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, late: float, expected: str
@@ -40,14 +28,14 @@ def test_a_snapshot_with_another_time_than_its_file_keeps_everything(
     retention, asked, now = part("retention"), [], time.time()
     folder = tmp_path / "repositories/backup/redis/snapshots"
     folder.mkdir(parents=True)
-    found = [part("repository").Snapshot(name, now - 86400 * age, 0, 0) for age, name in enumerate(["newest", "doubtful", "oldest"])]
+    found = [part("order").Snapshot(name, now - 86400 * age, 0, 0) for name, age in AGES.items()]
     for one in found:
         (folder / one.id).touch()
         os.utime(folder / one.id, (one.time + (late if one.id == "doubtful" else 0),) * 2)
 
     def restic(_repository: object, *arguments: str) -> str:
         asked.append(arguments)
-        return json.dumps([{"keep": [], "remove": [{"id": "oldest"}]}]) if "--dry-run" in arguments else ""
+        return ""
 
     monkeypatch.setattr(retention.Repository, "restic", restic)
     monkeypatch.setattr(retention.Repository, "snapshots", lambda _repository: found)
@@ -57,6 +45,7 @@ def test_a_snapshot_with_another_time_than_its_file_keeps_everything(
     except Failure as exc:
         said = str(exc)
     assert said.partition(":")[0] == expected
+    assert expected in part("jobs").state_of(settings_in(tmp_path), "redis")["prune_problem"]
     # By its name: rules would be applied again to whatever somebody has added by then.
     assert ("doubtful" in said, ("forget", "--prune", "oldest") in asked) == (bool(expected), not expected)
 
@@ -87,7 +76,7 @@ def test_a_lost_pack_that_ends_the_removal_is_damage(tmp_path: pathlib.Path, mon
     (tmp_path / "repositories/backup/redis/snapshots").mkdir(parents=True)
 
     def restic(_repository: object, verb: str, *_options: str) -> str:
-        if verb == "forget":
+        if verb == "forget" and "--prune" in _options:
             raise Failure("FAILED", "Fatal: packs from index missing in repo")
         if verb == "check":
             raise Failure("DAMAGED", "")
@@ -95,7 +84,7 @@ def test_a_lost_pack_that_ends_the_removal_is_damage(tmp_path: pathlib.Path, mon
 
     monkeypatch.setattr(retention.Repository, "restic", restic)
     monkeypatch.setattr(retention.Repository, "snapshots", lambda _repository: [])
-    monkeypatch.setattr(retention.Repository, "outdated", lambda *_given: ["old"])
+    monkeypatch.setattr(retention, "to_remove", lambda *_given: ["old"])
     assert code(lambda: retention.prune(settings_in(tmp_path), "redis")) == "DAMAGED"
     assert 'backup_repository_damaged{tier="redis"} 1' in (tmp_path / "backup.prom").read_text()
 
@@ -127,7 +116,7 @@ def test_snapshots_without_what_was_lost_are_no_forged_ones(tmp_path: pathlib.Pa
     """restic writes them anew with their old times. One that had a false time before does not become a true one by that."""
     retention, now, folder = part("retention"), time.time(), tmp_path / "repositories/backup/redis/snapshots"
     folder.mkdir(parents=True)
-    found = {name: part("repository").Snapshot(name, now - 86400 * age, 0, 0) for age, name in enumerate(["newest", "broken", "oldest"], 1)}
+    found = {name: part("order").Snapshot(name, now - 86400 * age, 0, 0) for age, name in enumerate(["newest", "broken", "oldest"], 1)}
     for one in found.values():
         (folder / one.id).touch()
         os.utime(folder / one.id, (now if forged and one.id == "broken" else one.time,) * 2)
@@ -143,7 +132,6 @@ def test_snapshots_without_what_was_lost_are_no_forged_ones(tmp_path: pathlib.Pa
 
     monkeypatch.setattr(retention.Repository, "restic", restic)
     monkeypatch.setattr(retention.Repository, "snapshots", lambda _repository: list(found.values()))
-    monkeypatch.setattr(retention.Repository, "outdated", lambda *_given: [])
     assert code(lambda: retention.prune(settings_in(tmp_path), "redis", repair=True)) == "FORGED"
     assert ("repaired" in found) != forged
     if not forged:
@@ -152,9 +140,9 @@ def test_snapshots_without_what_was_lost_are_no_forged_ones(tmp_path: pathlib.Pa
 
 
 def test_a_key_that_cannot_delete_is_reported_for_each_bucket(tmp_path, monkeypatch):
-    retention, old = part("retention"), part("repository").Snapshot("old", 0, 0, 0)
+    retention, old = part("retention"), part("order").Snapshot("old", 0, 0, 0)
     monkeypatch.setattr(retention.Repository, "restic", lambda *_given: "")
     monkeypatch.setattr(retention.Repository, "snapshots", lambda _repository: [old])
-    monkeypatch.setattr(retention.Repository, "outdated", lambda *_given: ["old"])
+    monkeypatch.setattr(retention, "to_remove", lambda *_given: ["old"])
     settings = settings_in(tmp_path, repositories=("rest:own", "s3:first", "s3:second"))
     assert [failure.code for failure in retention.prune_s3(settings, "redis", False)] == ["NOT_REMOVED"] * 2

@@ -89,10 +89,22 @@ def test_the_controller_sees_no_change_and_brings_no_older_certificate(host):
     assert decode_payload(encode_payload([host.rendered]))[0].content == host.file.read_bytes()
 
 
-def test_a_clock_that_is_set_back_brings_no_older_certificate(host):
-    host.on_day(200)
+@pytest.mark.parametrize("today", [0, 1, 100])
+def test_a_valid_certificate_comes_back_after_the_clock_was_a_year_ahead(host, today):
+    host.on_day(today)
+    valid = host.file.read_bytes()
+    host.on_day(today + 365)
+    assert host.file.read_bytes() != valid
+    assert host.on_day(today).renewed == ["registry"]
+    assert host.file.read_bytes() == valid
+
+
+@pytest.mark.parametrize("day", [59.99, -30, -20000])
+def test_a_clock_that_is_set_back_brings_no_older_certificate_without_need(host, day):
+    """The current one is valid already, or none of them is."""
+    host.on_day(61)
     renewed = host.file.read_bytes()
-    host.on_day(1)
+    host.on_day(day)
     assert host.file.read_bytes() == renewed
 
 

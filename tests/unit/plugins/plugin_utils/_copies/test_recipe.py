@@ -30,13 +30,13 @@ ENTRY = {
 }
 
 
-def recipe_of(seed="seed", login="", **keys):
+def recipe_of(seed="seed", login="", preview="", **keys):
     app, problems = spec.parse("shop", ENTRY | keys)
     assert not problems
     settings = {"set_name": "platform", "addresses": {"data1": "192.0.2.1"}}
     uses = {"mongodb": services.fields_of("shop", {}, PROVIDERS["mongodb"]["offers"], settings, seed, login)}
     member = compose.Member(app, ImageConfig("r/shop:2", (), (), ""), "app1", "192.0.2.2", "shop.example", PROVIDERS, uses, "haproxy")
-    return on_host.read(json.loads(json.dumps(recipe.recipe_of(member, SITE))))
+    return on_host.read(json.loads(json.dumps(recipe.recipe_of(member, SITE, preview))))
 
 
 def test_a_copy_has_no_secret_or_address_of_production():
@@ -53,6 +53,20 @@ def test_listed_secrets_are_given():
     made = recipe_of(copies={"keep": ["KEY", "HOOK"], "secrets": {"key.pem": "sandbox"}, "env": {"DSN": "none"}})
     assert (made.files["secrets/shared/env/KEY"], made.files["secrets/shared/files/key.pem"]) == ("SECRET-key", "sandbox")
     assert made.service["environment"]["HOOK"] == ENTRY["env"]["HOOK"] and "secrets/shared/env/DSN" not in made.files
+
+
+@pytest.mark.parametrize(
+    ("preview", "mask", "is_open"),
+    [("", "scrub", False), ("a.preview.example", False, False), ("a.preview.example", "scrub", True)],
+    ids=["a release test or drill", "an unmasked preview", "a masked preview"],
+)
+def test_unmasked_data_have_no_way_out_but_their_own_key(preview, mask, is_open):
+    copies = {"mask": mask, "outgoing": ["mail.example:25"]}
+    made = recipe_of(preview=preview, copies=copies)
+    assert made.outgoing == ({"mail.example": [25]} if is_open else {})
+    assert any("outgoing_unmasked" in note for note in made.notes) != is_open
+    made = recipe_of(preview=preview, copies={**copies, "outgoing_unmasked": ["login.example:443"]})
+    assert made.outgoing["login.example"] == [443]
 
 
 def test_the_running_release_keeps_its_variables_except_those_that_a_copy_replaces():

@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps backups from filling a disk that they may share with databases.
+
+As the disk fills, the repository on it is thinned out first. Next it takes no more snapshots, while the other
+repositories still do. The sets stop last, at the reserve that stays for the servers.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import pathlib
+import shutil
+import threading
+import typing as t
+
+from .settings import Failure, demand_space, reserve
+
+POLL_SECONDS = 0.5
+
+
+def is_crowded(total: int, free: int) -> bool:
+    return free < max(3 * reserve(total), total // 10)
+
+
+def demand_repository_space(folder: pathlib.Path) -> None:
+    """Raises Failure unless this host's repository may still grow."""
+    disk = shutil.disk_usage(folder)
+    if disk.free < (kept := 2 * reserve(disk.total)):
+        raise Failure(
+            "FULL",
+            f"The repository in {folder} takes no backup: its disk has {disk.free >> 20} MiB free, and keeps "
+            f"{kept >> 20} MiB for the databases. Enlarge the disk, lower backup_keep, or move backup_directory.",
+        )
+
+
+@contextlib.contextmanager
+def guarded(folder: pathlib.Path, purpose: str, stop: t.Callable[[], None]) -> t.Iterator[None]:
+    """Calls `stop` and raises Failure once a program that writes an unknown amount reaches the reserve."""
+    demand_space(folder, 1, purpose)
+    ended = threading.Event()
+    failures: list[Failure] = []
+
+    def watch() -> None:
+        while not ended.wait(POLL_SECONDS):
+            try:
+                demand_space(folder, 1, purpose)
+            except Failure:
+                failures.append(Failure("FULL", f"{purpose} was stopped before it filled the disk of {folder}."))
+                with contextlib.suppress(Failure):
+                    stop()
+
+    thread = threading.Thread(target=watch)
+    thread.start()
+    try:
+        yield
+    finally:
+        ended.set()
+        thread.join()
+        if failures:
+            raise failures[0]

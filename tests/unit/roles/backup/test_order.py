@@ -1,0 +1,144 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which snapshot is restored and which are kept, when clocks jump and hosts are off."""
+
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+from backup_program import NOW, code, part, settings_in
+from platform_backup import order, postgresql_restore, postgresql_target, retention_rules
+
+MINUTE, HOUR, DAY, YEAR = 60, 3600, 86400, 365 * 86400
+RULES = retention_rules.rules_of({})
+
+
+def made(*times):
+    """Backups in this order, each by a clock that showed so many seconds after NOW."""
+    found, number = [], 0
+    for index, offset in enumerate(times):
+        number = order.next_number(number, NOW + offset)
+        found.append(order.Snapshot(str(index), NOW + offset, NOW + offset, NOW + offset, number=number))
+    return found
+
+
+@pytest.mark.parametrize(
+    ("times", "now", "wrong"),
+    [
+        ([-900, -600, -300], 0, []),
+        ([-900, -600, -620, -300], 0, []),
+        ([-900, YEAR, -300], 0, [1]),
+        ([-900, YEAR, YEAR + 300, YEAR + 600, -300], 0, [1, 2, 3]),
+        ([-900, YEAR, -300, 0, YEAR + 600], YEAR + 900, [1]),
+        ([-900, -600, -YEAR, -300], 0, [2]),
+        ([-900, -600, -300], -YEAR, []),
+    ],
+    ids=["in order", "two hosts", "ahead once", "ahead for long", "a year later", "behind once", "behind now"],
+)
+def test_dates_that_contradict_the_order(times, now, wrong):
+    found = made(*times)
+    assert sorted(int(one.id) for one in order.misdated(found, NOW + now)) == wrong
+    assert order.choose(found, None, False, NOW + now) is found[-1]
+
+
+@pytest.mark.parametrize(
+    ("times", "moment", "expected"),
+    [([-900, -600, -YEAR, -300], -450, "1"), ([-900, -600, -YEAR, -300], -DAY, ""), ([-900, YEAR, -300], YEAR, "1")],
+)
+def test_a_moment_never_leads_to_a_misdated_backup_unless_it_is_named(times, moment, expected):
+    def choose():
+        return order.choose(made(*times), NOW + moment, False, NOW).id
+
+    assert (choose() if expected else code(choose)) == (expected or "OUT_OF_REACH")
+
+
+def test_a_log_that_ends_in_the_future_does_not_reach_the_present():
+    found = [dataclasses.replace(one, begin=NOW - DAY) for one in made(-900, YEAR, -300)]
+    assert code(lambda: order.choose(found, NOW - 100, True, NOW)) == "OUT_OF_REACH"
+
+
+def test_a_new_backup_host_outranks_a_future_snapshot_of_the_release_before(tmp_path, monkeypatch):
+    old, asked = order.Snapshot("old", 4e9, 4e9, 4e9), []
+    monkeypatch.setattr(part("jobs").Repository, "snapshots", lambda _repository: asked.append(1) or [old])
+    settings = settings_in(tmp_path, repositories=("s3:elsewhere",))
+    assert [part("jobs").take_number(settings, "redis") for _again in range(2)] == [4e9 + 1, 4e9 + 2]
+    assert len(asked) == 1
+
+
+def history():
+    """Sixty days of backups, every quarter of an hour, as pruning has left them."""
+    found = made(*range(-60 * DAY, 1, 15 * MINUTE))
+    removed = set(retention_rules.outdated(found, RULES, NOW))
+    return [one for one in found if one not in removed]
+
+
+def continued(found, *times):
+    later = [dataclasses.replace(one, id=f"later {one.id}") for one in made(*times)]
+    return found + [dataclasses.replace(one, number=found[-1].number + 1 + n) for n, one in enumerate(later)]
+
+
+def test_the_rules_keep_each_period():
+    ages = [(NOW - one.time) / DAY for one in history()]
+    assert sum(age <= 2 for age in ages) == 193
+    assert sum(2 < age <= 7 for age in ages) in (119, 120, 121)
+    assert sum(7 < age <= 30 for age in ages) in (23, 24)
+    assert 5 <= sum(age > 30 for age in ages) <= 8
+
+
+@pytest.mark.parametrize(("times", "now"), [([YEAR], YEAR), ([YEAR, 60], 60), ([-YEAR], -YEAR)])
+def test_a_jump_of_the_clock_removes_no_history(times, now):
+    found = history()
+    removed = retention_rules.outdated(continued(found, *times), RULES, NOW + now)
+    assert len(set(removed) & set(found)) <= 1
+
+
+def test_a_misdated_snapshot_goes_once_later_ones_cover_the_daily_period():
+    for days, gone in ((20, False), (40, True)):
+        found = continued(made(0), YEAR, *range(HOUR, days * DAY, 6 * HOUR))
+        assert (found[1] in retention_rules.outdated(found, RULES, NOW + days * DAY)) == gone
+
+
+@pytest.mark.parametrize("days_off", [5, 30, 400])
+def test_pruning_goes_on_after_the_host_was_off(days_off):
+    found, sizes = history(), []
+    for night in range(days_off, days_off + 6):
+        found = continued(found, *range(night * DAY, (night + 1) * DAY, 15 * MINUTE))
+        due = retention_rules.outdated(found, RULES, NOW + (night + 1) * DAY)
+        removed = set(retention_rules.portion(due, len(found)))
+        sizes.append((len(due), len(removed)))
+        found = [one for one in found if one not in removed]
+    assert sizes[0] == (0, 0) and sizes[-1][0] == sizes[-1][1] > 0
+    assert len(found) < 350
+
+
+@pytest.mark.parametrize("limits", retention_rules.THINNER)
+@pytest.mark.parametrize("keep", [{}, {"daily_days": 0, "weekly_days": 0}])
+def test_a_crowded_disk_keeps_a_snapshot_of_every_day(limits, keep):
+    found, rules = history(), retention_rules.rules_of(keep)
+    usual, thin = (retention_rules.kept(found[::-1], each) for each in (rules, retention_rules.thinned(rules, limits)))
+    assert len(thin) < len(usual) * 0.65
+    assert len({int(one.time // DAY) for one in thin}) >= len({int(one.time // DAY) for one in usual}) - 1
+
+
+@pytest.mark.parametrize(
+    ("times", "expected"),
+    [
+        ([10, 20, 60, 70], 2),
+        ([10, 7200, 20, 60], 3),
+        ([10, 90, 20, 30, 60], 4),
+        ([10, 60, -7200, 70], 1),
+        ([10, 60, 70, 20, 80], 1),
+        ([10, 7200, 20], None),
+    ],
+)
+def test_the_commit_at_which_the_log_passes_a_moment(times, expected):
+    commits = [postgresql_target.Commit(time, position) for position, time in enumerate(times)]
+    found = postgresql_target.first_after(commits, 50, (0, 100))
+    assert (found.position if found else None) == expected
+
+
+@pytest.mark.parametrize("moment", [None, 50, 100])
+def test_a_base_that_is_dated_in_the_future_hides_no_later_one(moment):
+    bases = [{"ended": YEAR}, {"ended": 40}]
+    assert postgresql_restore.base_for({"bases": bases, "to": 100}, moment) is bases[1]
+    assert part("postgresql").is_due({"began": YEAR, "position": 0, "bytes": 0}, 0, 100, 24)

@@ -1,0 +1,31 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The sentences with which a restore ends."""
+
+from __future__ import annotations
+
+import pytest
+from platform_backup import outcome
+
+REPORT = {"snapshot": "5f2e", "repository": "s3:b/redis", "moment": 0, "replaced": 600, "undo_to": 540, "merged": False}
+
+
+@pytest.mark.parametrize(
+    ("changes", "expected"),
+    [
+        ({}, "Restored shop in redis to 1970-01-01T00:00:00Z, from snapshot 5f2e in s3:b/redis."),
+        ({}, "Set aside: whatever was written between 1970-01-01T00:00:00Z and 1970-01-01T00:10:00Z."),
+        ({}, "To undo it: corrente restore redis --only 'shop' --to 1970-01-01T00:09:00Z"),
+        ({}, "That backup ends 60 s before the restore did."),
+        ({"undo_to": None}, "Lost: whatever was written"),
+        ({"undo_to": None}, "This cannot be undone"),
+        ({"merged": True}, "Newer keys stay."),
+        ({"wrong": ["a has 2 rows"], "lost": ["a copy cannot be used"]}, "Damaged: a has 2 rows.\n  A copy cannot"),
+    ],
+)
+def test_what_a_restore_says(changes, expected):
+    assert expected in "\n".join(outcome.sentences({"redis": REPORT | changes}, "shop"))
+
+
+def test_a_store_that_was_skipped_is_not_called_restored():
+    lines = outcome.sentences({"volumes": {"notes": ["no repository has a backup"]}}, "")
+    assert lines == ["volumes was not restored.", "  No repository has a backup."]
