@@ -6,6 +6,7 @@
 # - If the controller is lost too, restore its secrets from the escrow with `secrets.yml`.
 # - If no backup host has a repository, copy one into `<backup_directory>/repositories` on the first backup host, or name one in `backup_extra_repositories`.
 #
+# Applications start only once all their data are back. Until then, their visitors get the maintenance page.
 # You can run it again: tiers that are already restored are left alone. A tier is not backed up until its data is restored, so that an empty backup never
 # becomes the newest. To abandon a recovery, remove `<backup_directory>/recovery.json`.
 #
@@ -79,6 +80,27 @@
         recovery_hosts: "{{ lookup('novacorrente.platform.hosts', 'names') }}"
         recovery_running: "{{ dict(recovery_hosts | zip(recovery_hosts | map('extract', hostvars, 'recovery_tiers') | map('default', []))) }}"
 
+    - &missing
+      name: Read which tiers have no data
+      ansible.builtin.slurp:
+        src: "{{ backup_home }}/recovery.json"
+      register: recovery_now
+
+- name: Hold the applications whose data are missing
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  vars: &waiting
+    recovery_notes: "{{ hostvars[groups['backup'] | first].recovery_now.content | b64decode | from_json }}"
+    recovery_empty: "{{ recovery_notes | dict2items | selectattr('value', 'none') | map(attribute='key') }}"
+    recovery_waiting: "{{ lookup('novacorrente.platform.backups', 'users', tiers=recovery_empty) }}"
+  roles: [novacorrente.platform.platform]
+  tasks:
+    - name: Hold them
+      ansible.builtin.import_tasks: internal/tasks/hold.yml
+      vars: {hold_apps: "{{ recovery_waiting }}"}
+
 - name: Build the platform, empty
   import_playbook: site.yml
   vars:
@@ -136,6 +158,42 @@
         quiet: true
       run_once: true
 
+- name: Find out which data are back
+  hosts: backup[0]
+  gather_facts: false
+  become: true
+  vars_files: [backup.yml]
+  tasks:
+    - *missing
+
+- name: Release the applications whose data are back
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  vars: *waiting
+  roles: [novacorrente.platform.platform]
+  tasks:
+    - name: Remove their marks
+      ansible.builtin.raw: "{{ lookup('novacorrente.platform.backups', 'hold', apps=recovery_free).unmarking }}"
+      vars: {recovery_free: "{{ platform_apps | difference(recovery_waiting) }}"}
+      changed_when: true
+
+    # The roles compare with this what has to be started.
+    - name: Read the host's own facts again
+      ansible.builtin.setup:
+        gather_subset: ["!all", "!min", local]
+
+- name: Start the applications and the backups
+  import_playbook: site.yml
+  vars:
+    image_scan_gate: false
+    # No release runs that a test could compare with.
+    test_release_skip: true
+
+- name: End the run after a failure
+  import_playbook: internal/go_on.yml
+
 - name: End the recovery
   hosts: backup
   gather_facts: false
@@ -143,15 +201,15 @@
   vars_files: [backup.yml]
   tasks:
     # Not where other data are still missing, after a recovery of some systems.
-    - name: Allow backups
+    - name: Remove the record of the recovery
       ansible.builtin.shell:
         cmd: "if ! grep -qs null {{ (backup_home ~ '/recovery.json') | quote }}; then rm -f {{ (backup_home ~ '/recovery.json') | quote }}; fi"
       changed_when: true
 
-    # The role compares with this what has to be started.
-    - name: Look again at what runs on the backup hosts
-      ansible.builtin.setup:
-        gather_subset: ["!all", "!min", local]
-
-- name: Go on with the backups
-  import_playbook: backup_host.yml
+- name: Report the recovery
+  hosts: backup[0]
+  gather_facts: false
+  tasks:
+    - name: Say what was restored, and what is lost
+      ansible.builtin.debug:
+        msg: "{{ restore_done.stdout }}"

@@ -73,6 +73,17 @@
 - name: Take the lock of the platform
   import_playbook: internal/open.yml
 
+- name: Hold the applications that use the data
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  vars_files: [backup.yml]
+  roles: [novacorrente.platform.platform]
+  tasks:
+    - name: Hold them
+      ansible.builtin.import_tasks: internal/tasks/hold.yml
+      vars: {hold_apps: "{{ lookup('novacorrente.platform.backups', 'users', tiers=restore_tiers) }}"}
+
 - name: Set the old members aside
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false

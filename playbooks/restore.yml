@@ -3,6 +3,7 @@
 # Replaces live data with the data of a backup.
 #   ansible-playbook playbooks/restore.yml -i inventories/prod -e restore_tier=mongodb -e restore_to=2026-12-17T14:30:00Z -e restore_confirm=<platform_name>
 # The backup is first restored into temporary servers and checked. If the check fails, nothing is changed. The data to be replaced is backed up first.
+# Meanwhile the applications that use the data are stopped, and their visitors get the maintenance page.
 # A collection is replaced at once; keys and objects are replaced one at a time. Neo4j is unavailable while its graph is replaced.
 # PostgreSQL restarts once if all of it is restored. Containers that mount a restored volume are stopped for the exchange.
 # If you repeat an interrupted restore within a day, it uses the same backup. To copy single items by hand, use `restore_beside.yml`.
@@ -16,6 +17,7 @@
 #   For volumes: `app`, `app/volume` or `app/volume/host`, separated by commas.
 # - `restore_safety_copy`: `false` skips the backup of the data to be replaced.
 # - `restore_accept_damage`: `true` restores even if the check finds damage.
+# - `restore_online`: `true` lets the applications run. What they write during the restore may be replaced.
 # - `restore_json`: `true` prints the report as JSON instead of sentences.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
@@ -42,6 +44,35 @@
   import_playbook: internal/open.yml
   # A restore goes on when its controller dies.
   vars: {options_whole: true, lock_heartbeat: 0}
+
+- name: Hold the applications that use the data
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  # The play would end the run with its last host, before the lock is released.
+  ignore_unreachable: true
+  vars_files: [backup.yml]
+  roles: [novacorrente.platform.platform]
+  tasks:
+    # A recovery holds them itself.
+    - name: Go on if the applications may run
+      ansible.builtin.meta: end_play
+      when: restore_recovers | default(false) or restore_online | default(false) | bool or not platform_apps
+
+    - name: Read which data the applications have
+      ansible.builtin.setup:
+        gather_subset: ["!all", "!min", local]
+
+    - name: Find the applications that use the data
+      ansible.builtin.set_fact:
+        restore_held: >-
+          {{ lookup('novacorrente.platform.backups', 'users', tiers=restore_tiers,
+                    only=restore_only | default('', true)) }}
+      run_once: true
+
+    - name: Hold them
+      ansible.builtin.import_tasks: internal/tasks/hold.yml
+      vars: {hold_apps: "{{ restore_held }}"}
 
 - name: Restore
   hosts: backup[0]
@@ -80,6 +111,28 @@
       # Of a host that was silent before, nobody has to ask whether a restore goes on there.
       when: restore_drill is not unreachable
 
+    # platform_backup/attempts.py leaves an entry for each store that may be half replaced.
+    - name: Read whether a failed restore has changed anything
+      ansible.builtin.slurp:
+        src: "{{ backup_home }}/restoring.json"
+      register: restore_attempt
+      failed_when: false
+      ignore_unreachable: true
+      when: restore_done.rc | default(0) != 0
+
+    - name: Decide whether the applications may start
+      ansible.builtin.set_fact:
+        restore_whole: >-
+          {{ restore_done is not unreachable
+             and not restore_tiers | intersect(restore_attempt.content | default('e30=') | b64decode | from_json) }}
+
+    - name: Say that the applications stay held
+      ansible.builtin.debug:
+        msg: >-
+          {{ restore_held | join(', ') }} stay stopped, because their data may be half replaced. Run the restore again.
+          To start them on the data as they are, run site.yml -e resume_apps=all.
+      when: restore_held | default([]) | length > 0 and not restore_whole
+
     # playbooks/internal/close.yml ends the run with it, once the lock is released.
     - name: Keep what went wrong for the end
       ansible.builtin.set_fact:
@@ -101,17 +154,29 @@
   # The play would end the run with its last host, before the lock is released.
   ignore_unreachable: true
   vars_files: [backup.yml, ../roles/rollout/vars/main.yml]
+  vars:
+    restore_host: "{{ hostvars[groups['backup'] | first] }}"
+    restore_resumed: "{{ restore_held | default([]) if restore_host.restore_whole | default(false) else [] }}"
   roles: [novacorrente.platform.platform]
   tasks:
     - name: Run the hooks of the tiers
       ansible.builtin.include_tasks: ../roles/backup/tasks/after_restore.yml
-      loop: "{{ restore_plan.after if hostvars[groups['backup'] | first].restore_done.rc | default(1) == 0 else [] }}"
+      loop: "{{ (restore_after | reject('in', restore_started) | list) + restore_started }}"
       loop_control:
         loop_var: tier
+      vars:
+        restore_after: "{{ restore_plan.after if restore_host.restore_done.rc | default(1) == 0 else [] }}"
+        restore_started: >-
+          {{ restore_resumed | map('extract', __platform_catalog) | rejectattr('remote')
+             | selectattr('hooks', 'contains', 'restored') | map(attribute='name') | list }}
 
     # A hook's task with run_once fails every host of the play, the lock host too. The host that ran it has noted the problem.
     - name: Keep the other hosts for the end of the run
       ansible.builtin.meta: clear_host_errors
+
+    - name: Let visitors reach the applications again
+      ansible.builtin.import_tasks: internal/tasks/open.yml
+      vars: {hold_apps: "{{ restore_resumed }}"}
 
 - name: Report the restore
   hosts: backup[0]
@@ -120,7 +185,7 @@
     - name: Say what was restored, what is lost, and how to undo it
       ansible.builtin.debug:
         msg: "{{ restore_done.stdout }}"
-      when: restore_done.rc | default(1) == 0
+      when: restore_done.rc | default(1) == 0 and not restore_recovers | default(false)
 
 - name: Release the lock of the platform
   import_playbook: internal/close.yml

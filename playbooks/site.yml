@@ -1,7 +1,10 @@
 ---
 # Converge the whole platform. Safe to run at any time: what is as it should be is left alone.
 # Options:
-# - `deploy_app`: other applications keep their releases, unless they have drifted or something that all share has changed.
+# - `deploy_app`: other applications keep their releases. The plan says why if one cannot.
+# - `leave_data`: applications that may go on without data that they have now, separated by commas. Nothing is deleted.
+# - `forget_data`: former applications whose data you have removed. They leave `status.yml` and the backups.
+# - `resume_apps`: applications to start although a restore of their data has not ended, or `all`.
 # - `test_release_skip`: `true` deploys a release without the test that its application requires.
 - name: Validate the inventory and the hosts
   import_playbook: validate.yml
@@ -16,6 +19,9 @@
   import_playbook: internal/open.yml
   vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one"}
 
+- name: Record the data that lose their application
+  import_playbook: internal/former.yml
+
 - name: Provide certificates, the operating system, Docker, the registry and monitoring
   import_playbook: internal/hosts.yml
 
@@ -27,6 +33,9 @@
 
 - name: Roll the tiers
   import_playbook: internal/roll.yml
+
+- name: End the maintenance page of a restore
+  import_playbook: internal/resume.yml
 
 - name: Restrict pods to the edge
   import_playbook: internal/restrict_pods.yml

@@ -63,6 +63,7 @@
           catalog=lookup('novacorrente.platform.catalog'),
           alerting=hostvars[groups['prometheus'] | default(status_hosts, true) | first | default('localhost')],
           repositories=hostvars[status_backup_host].backup_extra_repositories | default([], true),
+          former=status_hosts | map('extract', hostvars, ['platform_members', 'former']) | select('defined') | combine,
           backup_problems=hostvars[status_backup_host].platform_members.backup_problems | default([])) }}"
       vars:
         status_backup_host: "{{ groups['backup'][0] | default('localhost') }}"

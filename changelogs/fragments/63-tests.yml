@@ -23,3 +23,6 @@ bugfixes:
     of them without draining it, and writes got 503. That slot is now drained first.
   - >-
     applications - one with ``files`` or ``secret_files`` was staged again in every run, even if nothing had changed.
+  - >-
+    image gate - the images of the log search and the trace store counted as new in every run, so a new advisory about
+    them stopped all rollouts. ``scan_images.yml`` left them out.

@@ -13,12 +13,22 @@ from corrente.edits import Entries
 from corrente.project import Project
 
 
-def apply(project: Project, entries: Entries, app: str, **variables: t.Any) -> None:
+def apply(
+    project: Project,
+    entries: Entries,
+    app: str,
+    prepare: t.Callable[[], None] | None = None,
+    **variables: t.Any,
+) -> None:
     """An edit that validation refuses is undone. After that it stays, since some hosts may have it."""
     file = os.path.relpath(entries.path, project.root)
     entries.save()
     try:
-        playbooks.play(project, "validate", quiet=True, advice=f"Nothing was changed, and {file} is as it was.")
+        if prepare:
+            prepare()
+        allowed = {name: value for name, value in variables.items() if name == "leave_data"}
+        advice = f"Nothing was changed, and {file} is as it was."
+        playbooks.play(project, "validate", quiet=True, advice=advice, **allowed)
     except BaseException:
         entries.restore()
         raise

@@ -74,6 +74,13 @@ class Entries:
     def unset(self, app: str, keys: t.Sequence[str]) -> None:
         self._change([app, *keys], None)
 
+    def rename(self, app: str, name: str) -> None:
+        try:
+            self.document = Document(self.document.renamed([*self.prefix, app], name))
+        except CannotEdit as reason:
+            cause = f"{VARIABLE}.{app} in {self.path} cannot be renamed: {reason}."
+            raise Failure(cause, f"Change its name by hand, and add data_name: {app} to the entry.") from None
+
     def save(self) -> None:
         content = self.document.text.encode(self.encoding)
         if content != (self.stored or b""):

@@ -37,6 +37,7 @@ VERBS = {
     "rollback": Verb("rollback", "Return an application to its last known good release."),
     "restart": Verb("deploy", "Restart an application or a tier, one member at a time."),
     "scale": Verb("deploy", "Set the number of an application's containers."),
+    "rename": Verb("rename", "Give an application another name. It keeps its data."),
     "maintenance": Verb("maintenance", "Show visitors a maintenance page."),
     "db": Verb("db", "Open, dump or import an application's database."),
     "secrets": Verb("secrets", "Set, remove and list secrets."),

@@ -56,6 +56,16 @@ class Document:
                     return text
         raise CannotEdit("the file would not have the intended values afterwards")
 
+    def renamed(self, keys: Keys, name: str) -> str:
+        """The last key becomes ``name``. Raises CannotEdit."""
+        nodes = self.along(keys)
+        if len(nodes) <= len(keys):
+            raise CannotEdit("the file does not have it by itself")
+        key = nodes[-2].pairs()[keys[-1]][0]
+        # YAML would take a name such as `on` or `no` for a boolean.
+        written = name if yaml.safe_load(name) == name else f'"{name}"'
+        return self.text[: key.start] + written + self.text[key.end :]
+
     def along(self, keys: Keys) -> list[Node]:
         """The root, and the value of each key as far as the text has it in that place."""
         nodes = [self.root] if self.root else []

@@ -53,7 +53,8 @@ class ActionModule(RolloutAction):
         if answer.get("failed"):
             return {"failed": True, "msg": answer["msg"]}
         record.clear()
-        record.add(self.host, locked=time.time())
+        deployed = self.inputs.deployed
+        record.add(self.host, locked=time.time(), former=deployed.former(), to_resume=deployed.to_resume())
         named = {"run": answer["run"], "started": answer.get("since") or time.time()}
         return {**named, "keeper": keeper, "keeper_root": root, "taken_over": bool(answer.get("taken_over"))}
 
@@ -86,7 +87,8 @@ class ActionModule(RolloutAction):
         self.inputs.run.record.rollout = rollout
         present = [host for host in self.inputs.managed if host in self.variables["ansible_play_hosts"]]
         prober = turns.prober(self.inputs.run, present) if self.inputs.flag("rollout_probe", True) else ""
-        record.add(self.host, rollout=rollout, prober=prober)
+        groups = self.inputs.deployed.groups() if rollout["plan"]["changes"] else {}
+        record.add(self.host, rollout=rollout, prober=prober, **groups)
         self._display.display("\n".join(rollout["plan"]["table"]))
         if file:
             text = json.dumps(rollout["plan"], indent=4, sort_keys=True)

@@ -117,6 +117,7 @@ class ActionModule(ActionBase):
     def _redis_accounts(self, seed: str) -> rotation.Values:
         catalog = catalog_of(self._variables, self._templar)
         entry = services.providers_of(catalog).get("redis")
-        apps = [name for name in entry["clients"] if catalog[name]["prefix"] != name] if entry else []
+        names = [catalog[name]["backup"]["data_name"] for name in entry["clients"]] if entry else []
+        apps = [name for name in names if name]
         accounts = [services.fields_of(app, None, entry["offers"], {"addresses": {}}, seed, "") for app in apps] if entry else []
         return {account["username"]: account["password"] for account in accounts}

@@ -21,6 +21,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ssh
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import inventory_files, run_directory, unparsed_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.local_files import is_time_zone
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbook_options import names_in
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain, texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts, rolled, unplaced
@@ -29,7 +30,12 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sou
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import fingerprints
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.addresses import check_addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.app_files import check_app_files
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.apps import check_app_clusters, check_apps, check_same_apps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.apps import (
+    check_app_clusters,
+    check_apps,
+    check_data,
+    check_same_apps,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.architecture import Offered, built_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.backup import check_backup_place
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca_files
@@ -83,8 +89,13 @@ class ActionModule(ActionBase):
             required_together=[("checked", "preflight")],
         )
         self._inputs: dict[str, str] = {}
+        self._applications: t.Mapping[str, t.Any] = {}
         if args["checked"] is not None:
             findings, hosts = with_preflight(args["checked"], args["preflight"])
+            # The records of an inventory with errors are not complete.
+            if not args["checked"].get("error_count"):
+                allowed = names_in(self._templar.template(task_vars.get("leave_data")))
+                check_data(findings, args["checked"].get("applications", {}), args["preflight"], allowed)
             secrets: set[str] = set()
             stoppable = args["checked"].get("stoppable", [])
         else:
@@ -105,6 +116,7 @@ class ActionModule(ActionBase):
             hosts=hosts,
             stoppable=stoppable,
             inputs=self._inputs,
+            applications=self._applications,
             report=text,
             error_count=errors,
             warning_count=warnings,
@@ -117,7 +129,7 @@ class ActionModule(ActionBase):
                 result.update(failed=True, msg=f"{summary(final)}, listed above; nothing has been changed: {codes}")
                 if not self._task.register:
                     # What nobody asked for as data would push the report off the screen.
-                    for name in ("findings", "hosts", "stoppable", "inputs", "report"):
+                    for name in ("findings", "hosts", "stoppable", "inputs", "applications", "report"):
                         result.pop(name)
             elif not self._task.check_mode:
                 remember(final, task_vars.get("inventory_dir") or "")
@@ -165,7 +177,8 @@ class ActionModule(ActionBase):
         check_app_files(findings, self._loader, inventory_files(directories), inventory.applications())
         view = functools.cache(lambda host: resolver.app_view({**raw[host], "hostvars": task_vars["hostvars"]}))
         if inventory.applications() or misfits:
-            architectures = check_apps(findings, inventory.applications(), catalog, misfits, view, managed[0], online)
+            names = inventory.applications()
+            architectures, self._applications = check_apps(findings, names, catalog, misfits, view, managed[0], online)
         if online and not asked and inventory.value("platform_kubernetes", {}):
             check_app_clusters(findings, inventory, inventory.value("rollout_only", ""))
         catalog = {name: entry for name, entry in catalog.items() if not asked or name in asked}

@@ -46,6 +46,10 @@ options:
   alerting:
     description: The variables of a Prometheus host, or of any host without one. With them, alerts that reach nobody are a warning.
     type: raw
+  former:
+    description: The data that no application has any more, as M(novacorrente.platform.status) reports them.
+    type: dict
+    default: {}
 """
 
 EXAMPLES = r"""
@@ -84,6 +88,7 @@ _value:
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import image_name
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import ownership
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import place
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.tables import aligned
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
@@ -106,6 +111,7 @@ def status_report(
     repositories: t.Sequence[str] = (),
     backup_problems: t.Sequence[str] = (),
     alerting: Values | None = None,
+    former: ownership.Former | None = None,
 ) -> dict[str, t.Any]:
     clusters = {tier: clusters_of(tier, gates.get(tier) or {"msg": "no member of it could be asked"}) for tier in wanted}
     members = [
@@ -115,7 +121,7 @@ def status_report(
     ]
     tiers = {tier: {name: cluster(result) for name, result in found.items()} for tier, found in clusters.items()}
     ok = all(not item["faults"] for item in members) and all(gate["verdict"] == "pass" for found in tiers.values() for gate in found.values())
-    warnings = list(backup_problems)
+    warnings = [*backup_problems, *ownership.warnings_of(former or {})]
     if catalog and (warning := place.warning_of(catalog, repositories, with_volumes(catalog, hosts))):
         warnings.append(f"{warning} {place.FIX}")
     if alerting is not None and (warning := channels.warning_of(alerting, "prometheus" in alerting["group_names"])):

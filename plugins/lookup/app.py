@@ -22,11 +22,12 @@ options:
       - V(settings) gives its keys with their defaults, without C(env) and the secrets.
       - V(release) gives C(images), C(from_image) and C(files), the Compose files and secrets by path. The image's tag is resolved to a digest once per run.
       - V(logins) gives the text of the edge's password file for it, and V(preview_logins) that of previews.
+      - V(record) gives what a member notes about its data and its routes.
       - V(maintenance_token) gives the secret with which a request passes its maintenance page.
       - V(database) gives C(service) and C(hosts) of the database that takes a dump, and V(database_login) its account there, with the password.
       - V(client_certificate) gives the certificate and key with which the tier of that name connects to pods.
     type: str
-    choices: [settings, release, logins, preview_logins, maintenance_token, database, database_login, client_certificate]
+    choices: [settings, release, record, logins, preview_logins, maintenance_token, database, database_login, client_certificate]
     default: settings
   service:
     description: The service of V(database) and V(database_login), if the application has several.
@@ -68,6 +69,7 @@ class LookupModule(LookupBase):
         readers: dict[str, t.Callable[[str], t.Any]] = {
             "settings": applications.settings_for_role,
             "release": applications.release,
+            "record": applications.record,
             "logins": applications.logins,
             "preview_logins": lambda name: applications.hashed(name, applications.inventory.value("platform_preview_logins", {})),
             "maintenance_token": applications.maintenance_token,

@@ -19,8 +19,14 @@ options:
       - V(restore) tells whether O(tiers) can be restored, and which tiers must act afterwards.
       - V(logins) gives the logins that may write to O(tiers). They are secret.
       - V(recovery) tells by tier since when its data are back after a disaster, or null where they are missing.
+      - V(users) names the applications that have data in O(tiers), and V(hold) gives the commands that hold O(apps).
     type: list
     elements: str
+  apps:
+    description: For V(hold), the applications.
+    type: list
+    elements: str
+    default: []
   tiers:
     description: The tiers that are to be restored. For V(recovery), none means all.
     type: list
@@ -57,6 +63,7 @@ _list:
     - Without a question, each tier has C(driver), C(schedule), C(warning_minutes), C(critical_minutes), C(hosts), C(scheduled) (whether backups are made) and
       C(follows) (the tier from which its data are rebuilt, or an empty text).
     - The volumes of all applications count as the tier C(volumes). It also has C(applications), with the hosts of each.
+      Its keys are data names, and C(members) has the application of each.
     - For V(restore) it has C(problems), a list of messages, and C(after), the tiers whose task file C(restored.yml) must run.
   type: list
   elements: dict
@@ -69,7 +76,9 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import reported_by
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds as hold
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import stores
 
 
@@ -80,6 +89,17 @@ class LookupModule(LookupBase):
         known = variables or {}
         self.set_options(direct=kwargs)
         catalog, tiers, only = catalog_of(known, self._templar), self.get_option("tiers"), self.get_option("only")
+
+        if terms == ["hold"]:
+            host, apps = known["inventory_hostname"], self.get_option("apps")
+            root = t.cast(t.Any, self._templar).template(known["platform_root"])
+            commands = {"stopping": hold.stopping(catalog, host, apps), "unmarking": hold.unmarking(apps)}
+            commands.update(closing=hold.closing(catalog, host, root, apps))
+            return [{**commands, "opening": hold.opening(catalog, host, root, apps)}]
+        if terms == ["users"]:
+            reports = reported_by(known).values()
+            records = {name: record for report in reports for name, record in report["apps"].items()}
+            return [hold.users(catalog, tiers, only, records)]
 
         def holds(name: str) -> bool:
             if name not in known:
@@ -102,4 +122,4 @@ class LookupModule(LookupBase):
                 return [stores.logins(catalog, tiers, variable)]
             case ["recovery"]:
                 return [stores.recovery(found, self.get_option("running"), self.get_option("before"), tiers, time.time())]
-        raise AnsibleError(f"The lookup backups has no question {terms!r}. Accepted are restore, logins, recovery, or none.")
+        raise AnsibleError(f"The lookup backups has no question {terms!r}. Accepted are restore, logins, recovery, users, hold, or none.")

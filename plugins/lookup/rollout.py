@@ -204,6 +204,12 @@ class Questions(Inputs):
             return []
         return [name for name, host in remote.items() if self.run.staged(name, host).get("unrestricted")]
 
+    def ask_former(self) -> Values:
+        return self.run.record.former
+
+    def ask_to_resume(self) -> Values:
+        return self.run.record.to_resume if self.run.succeeded() else {}
+
     def ask_problems(self) -> list[str]:
         return self.run.problems()
 

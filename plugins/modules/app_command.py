@@ -127,7 +127,8 @@ def main() -> t.NoReturn:
     output = shown(output, params["root"]).strip()
     if failure:
         hints = advice(output, releases.recorded(release).get("hints", {}))
-        module.fail_json(msg=f"before_deploy {failure}. No member was changed.{hints}\nLast lines of its output:\n{output}", output=output)
+        cause = f"before_deploy {failure}. No member of {params['tier']} was changed."
+        module.fail_json(msg=f"{cause}{hints}\nLast lines of its output:\n{output}", output=output)
     write_file(marker, TreeFile("before-deploy", release.encode(), "0644"), ROOT)
     journal.note("before_deploy", tier=params["tier"], release=release)
     module.exit_json(changed=True, output=output)

@@ -244,6 +244,12 @@ preflight:
       type: list
       elements: dict
       sample: [{address: 0.0.0.0, holder: "minio (process 4711, container 9d3f4a8b1c2e)", port: 9000}]
+applications:
+  description:
+    - C(apps) has the record of each application on the host, and C(former) the data that no application has any more.
+    - C(held) names the applications that wait for a restore, and C(closed) those whose maintenance page is on for it.
+  returned: where the host answered
+  type: dict
 left_open:
   description: Names of temporary changes that hold on the host; M(novacorrente.platform.journal) undoes them.
   returned: where the host answered
@@ -258,6 +264,8 @@ time:
 """
 
 import contextlib
+import glob
+import os
 import time
 import traceback
 import typing as t
@@ -265,7 +273,9 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import Converged
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import applications
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import check_root
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import Converged, own_fact
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.preflight import Wanted, poll
 
 
@@ -276,6 +286,12 @@ def drift(module: AnsibleModule) -> dict[str, t.Any]:
             converged = Converged(module, module.params["root"])
             return {"trees": converged.trees, "unchanged": converged.unchanged()}
     return {"trees": {}, "unchanged": {}}
+
+
+def root_findings(root: str) -> list[dict[str, t.Any]]:
+    """The host's fact still looks below the root of the last run."""
+    has_members = glob.glob(os.path.join(glob.escape(root), "*", "current"))
+    return [] if has_members else check_root(root, own_fact().get("tiers", ()))
 
 
 def main() -> None:
@@ -338,9 +354,11 @@ def main() -> None:
     try:
         findings, facts = poll(wanted)
         left_open = [record["name"] for record in Journal(params["root"]).open()]
+        found = {"preflight": facts, "left_open": left_open, "applications": applications.report(params["root"])}
+        findings += root_findings(params["root"]) if params["address"] else []
     except Exception as error:  # a host that cannot be read is a finding, made by the action
         module.fail_json(msg=f"The host could not be read: {error}", exception=traceback.format_exc())
-    module.exit_json(changed=False, findings=findings, preflight=facts, left_open=left_open, **drift(module), time=time.time())
+    module.exit_json(changed=False, findings=findings, **found, **drift(module), time=time.time())
 
 
 if __name__ == "__main__":

@@ -34,7 +34,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 current:
-  description: References of the images of the current releases.
+  description: References of the images of the current releases, and of services that run a program from one.
   returned: always
   type: list
   elements: str
@@ -45,11 +45,16 @@ known:
   elements: str
 """
 
+import glob
 import os
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
+
+# The images from which services have their programs, see start_from_image.sh of the role logsearch.
+SERVICES = "/opt/platform-*/current/.image"
 
 
 def main() -> None:
@@ -62,6 +67,8 @@ def main() -> None:
             releases = Releases(root, tier)
             current.update(releases.recorded(releases.here().release).get("images", []))
             good.update(image for entry in releases.known_good() for image in releases.recorded(entry["release"]).get("images", []))
+    for path in glob.glob(SERVICES):
+        current.add((read_file(path) or b"").decode())
     module.exit_json(changed=False, current=sorted(current), known=sorted(current | good))
 
 

@@ -91,6 +91,10 @@ backups:
   returned: success
   type: dict
   sample: {mongodb: "2026-12-17T06:00:00Z"}
+former:
+  description: By the name under which they are stored, the data that no application has any more.
+  returned: success
+  type: dict
 backup_problems:
   description: What went wrong in the last backup of each tier, or when its copy in S3 was pruned.
   returned: success
@@ -111,6 +115,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import former
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import recorded_problems
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_TIER
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
@@ -138,7 +143,7 @@ def main() -> t.NoReturn:
         list(tiers.values())[-1]["faults"] += recorded_problems(time.time())
     directory = module.params["backups"]
     problems = backup_problems(directory, module.params["backup_tiers"])
-    module.exit_json(changed=False, tiers=tiers, backups=backups(directory), backup_problems=problems)
+    module.exit_json(changed=False, tiers=tiers, backups=backups(directory), backup_problems=problems, former=former())
 
 
 def backup_problems(directory: str, tiers: list[str] | None) -> list[str]:

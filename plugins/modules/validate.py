@@ -159,6 +159,10 @@ stoppable:
   type: list
   elements: str
   version_added: 0.3.0
+applications:
+  description: By application, the data and routes that the inventory asks for. A rollout compares them with the hosts'.
+  returned: always
+  type: dict
 inputs:
   description: A fingerprint of the variables and files of each part that C(site.yml) can skip.
   returned: always

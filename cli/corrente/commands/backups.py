@@ -62,6 +62,7 @@ def backups_command(project: Project, tiers: tuple[str, ...], now: bool, everyth
 @click.option("--only", metavar="NAMES", help="Databases, database.collection, a bucket, a key pattern or app/volume.")
 @click.option("--no-safety-copy", is_flag=True, help="Do not back up the data that is replaced.")
 @click.option("--accept-damage", is_flag=True, help="Restore even if the check finds damage in the backup.")
+@click.option("--online", is_flag=True, help="Do not stop the applications that use the data.")
 @click.option("--json", "as_json", is_flag=True, help="Print the report as JSON instead of sentences.")
 @click.option("-y", "--yes", is_flag=True, help="Do not ask.")
 @pass_project
@@ -87,7 +88,8 @@ def restore_command(project: Project, tiers: tuple[str, ...], to: str, only: str
         what = f"{only or 'all data'} in {', '.join(names)} of {project.environment}"
         source = "the newest backup" if moment == "newest" else f"the data of {moment}"
         safety = "is NOT" if flags["no_safety_copy"] else "is"
-        confirm(f"This replaces {what} with {source}. The live data {safety} backed up first.", platform)
+        held = "" if flags["online"] else " The applications that use it are stopped meanwhile."
+        confirm(f"This replaces {what} with {source}. The live data {safety} backed up first.{held}", platform)
     playbooks.play(
         project,
         "restore",
@@ -96,6 +98,7 @@ def restore_command(project: Project, tiers: tuple[str, ...], to: str, only: str
         restore_only=only or "",
         restore_safety_copy=not flags["no_safety_copy"],
         restore_accept_damage=flags["accept_damage"],
+        restore_online=flags["online"],
         restore_json=flags["as_json"],
         restore_confirm=platform,
     )

@@ -47,11 +47,13 @@ def lock_images(inventory: Inventory, app: str | None, rebuild: bool) -> None:
 @click.option("--tag", metavar="TAG", help="Write this tag of the application's image into the inventory first.")
 @click.option("--rebuild", is_flag=True, help="Build even if no file has changed.")
 @click.option("--skip-test", is_flag=True, help="Deploy without the release test that an application requires.")
+@click.option("--leave-data", metavar="APPS", help="Let these go on without data that they have. Nothing is deleted.")
+@click.option("--forget-data", metavar="NAMES", help="No longer list and back up the data of removed applications.")
 @pass_project
-def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: bool, skip_test: bool) -> None:
+def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: bool, **given: t.Any) -> None:
     """Build what has `build`, push it, and roll out what has changed. The first run sets up the hosts.
 
-    With APP the other applications keep their releases, unless something that all share has changed.
+    With APP the other applications keep their releases. The plan says why if one cannot.
 
     \b
       corrente deploy
@@ -60,7 +62,8 @@ def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: 
     inventory = project.read()
     if app:
         inventory.application(app)
-    options: dict[str, t.Any] = {"test_release_skip": True} if skip_test else {}
+    given["test_release_skip"] = given.pop("skip_test")
+    options = {name: value for name, value in given.items() if value}
     if tag is None:
         lock_images(inventory, app, rebuild)
         advice = f"Fix it, and run {project.command('deploy')} again."

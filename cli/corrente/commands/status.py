@@ -78,6 +78,15 @@ def survey(project: Project, layout: Layout, tiers: list[Tier]) -> tuple[list[Me
     return members, list(dict.fromkeys(problems))
 
 
+def unowned(project: Project, layout: Layout) -> list[str]:
+    """Every host has the same list. One that does not answer is reported with its members."""
+    try:
+        former = Remote(project, next(iter(layout.hosts.values()))).ask(VIEW, "former")
+    except Failure:
+        return []
+    return list(dict.fromkeys(item["what"] for record in former.values() for item in record["data"]))
+
+
 def short(image: str) -> str:
     name, _sign, digest = image.rpartition("/")[2].partition("@sha256:")
     return name if ":" in name or not digest else f"{name}@{digest[:8]}"
@@ -122,14 +131,18 @@ def status_command(project: Project, name: str | None, as_json: bool, full: bool
     tiers = [tier for tier in tiers if tier.is_application or not tier.units]
     if not tiers:
         raise Failure(f"{name or 'The platform'} has no containers.", f"Run {project.command('status --full')}.")
-    members, problems = survey(project, layout, tiers)
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        listed = pool.submit(unowned, project, layout)
+        members, problems = survey(project, layout, tiers)
     faulty = list(dict.fromkeys(member.tier for member in members if member.state != HEALTHY))
     if as_json:
         report = {"ok": not faulty, "members": list(map(dataclasses.asdict, members)), "problems": problems}
-        click.echo(json.dumps(report, indent=2))
+        click.echo(json.dumps({**report, "unowned": listed.result()}, indent=2))
     else:
         heading = ["NAME", "HOST", "STATE", "CONTAINERS", "UP", "RESTARTS", "IMAGE"]
         click.echo(text.table([heading, *map(row_of, members)]))
+        for line in listed.result():
+            click.echo(f"No application has {line} any more. {project.command('status --full')} says what to do.")
     if faulty:
         advice = f"Read {project.command(f'logs {faulty[0]}')}. {project.command('deploy')} starts what is missing."
         raise Failure(f"Not healthy: {', '.join(faulty)}.", "\n".join(problems) or advice)

@@ -409,3 +409,12 @@ def check_user(user: int) -> list[Finding]:
             "Set ansible_become: true in the inventory, and give the user passwordless sudo or a vaulted ansible_become_password.",
         )
     ]
+
+
+def check_root(root: str, elsewhere: t.Sequence[str]) -> list[Finding]:
+    """``elsewhere`` are the tiers that the host has below another directory, while it has none below ``root``."""
+    if not elsewhere:
+        return []
+    message = f"{root} is empty, and {', '.join(elsewhere)} are stored below the former platform_root."
+    fix = "Set the former value again. Or stop all tiers, and move that directory here, or away to start empty."
+    return [finding("ROOT_CHANGED", message, "platform_root", root, "the directory that has the data", fix)]

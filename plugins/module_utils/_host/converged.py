@@ -43,6 +43,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_
 
 # No tier can have these names.
 SYSTEM, SERVICES = "the system", "the services"
+# A part without a state. Its inputs are JSON: by application, a fingerprint of all but its own release.
+SURROUNDINGS = "the surroundings"
 FACT = "/etc/ansible/facts.d/platform.fact"
 Part = t.Dict[str, t.Any]
 
@@ -102,6 +104,8 @@ class Converged:
 
     def part(self, name: str) -> Part | None:
         try:
+            if name == SURROUNDINGS:
+                return {"state": ""}
             if name == SERVICES:
                 return self.services()
             return self.system() if name == SYSTEM else self.member(name)

@@ -64,6 +64,7 @@ class Member:
     proxy_image: str
     check_factor: int = 1
     tokens: t.Sequence[str] = ()
+    data_names: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
 
     @property
     def proxied(self) -> list[str]:
@@ -76,7 +77,12 @@ class Member:
 
     @property
     def volumes(self) -> dict[str, volumes.Volume]:
-        return {**volumes.of_image(self.app, self.image.volumes), **self.app["volumes"]}
+        """``from`` is the directory of each, which is its owner's data name."""
+        found = {**volumes.of_image(self.app, self.image.volumes), **self.app["volumes"]}
+        for name, volume in found.items():
+            owner = volume["from"] or self.app["name"]
+            found[name] = {**volume, "from": self.data_names.get(owner, owner)}
+        return found
 
     @property
     def user(self) -> str:

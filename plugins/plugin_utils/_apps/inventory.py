@@ -9,6 +9,7 @@ Private to this collection.
 from __future__ import annotations
 
 import base64
+import functools
 import hashlib
 import hmac
 import os
@@ -18,12 +19,26 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, image, maintenance, references, services, spec, tier, traces
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import (
+    compose,
+    image,
+    maintenance,
+    records,
+    references,
+    relatives,
+    services,
+    spec,
+    tier,
+    traces,
+)
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import fact_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import ApplicationError, Inventory, catalog_of, clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import cron
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses, ipv4
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import registry_logins, source_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbook_options import names_in
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
 
 REGISTRY_VARIABLES = (
@@ -53,6 +68,17 @@ def resolve(reference: str, access: image.Access) -> image.ImageConfig:
     return image.resolve(reference, access, run_directory())
 
 
+def reported_by(variables: t.Mapping[str, t.Any]) -> dict[str, t.Mapping[str, t.Any]]:
+    """What each host has said of its applications, to validation or in its facts. The others are left out."""
+    found, hostvars = {}, variables.get("hostvars")
+    for host in variables["groups"]["all"] if hostvars is not None else ():
+        own = getattr(hostvars, "raw_get", t.cast(t.Any, hostvars).get)(host) or {}
+        report = (own.get("validate_asked") or {}).get("applications") or fact_of(own)
+        if "apps" in report:
+            found[host] = plain(report)
+    return found
+
+
 class Applications:
     """The applications as a task of a role sees them."""
 
@@ -61,6 +87,29 @@ class Applications:
         self.catalog = catalog_of(variables, templar)
         self.providers = services.providers_of(self.catalog)
         self.settings: dict[str, services.Fields] = {}
+        self.data_names = records.data_names_of(self.catalog)
+
+    @functools.cached_property
+    def outlines(self) -> dict[str, spec.App]:
+        """All applications, with the keys that tell their code and their data. Validation reports their problems."""
+        return outlines_of(self.inventory, self.data_names)
+
+    def is_separate(self, service: str) -> bool:
+        return bool(self.settings_of(service).get("separate"))
+
+    def wanted(self, name: str, declared: t.Iterable[str] | None) -> dict[str, t.Any]:
+        """``declared`` has the volumes of its image, if they are known."""
+        domain = str(self.inventory.value("platform_domain", ""))
+        return records.wanted_of(self.outlines[name], self.catalog, self.is_separate, declared, domain)
+
+    def record(self, name: str) -> dict[str, t.Any]:
+        """For live/app.json."""
+        wanted = self.wanted(name, self.image_of(name).volumes)
+        return {key: wanted[key] for key in records.Record.__annotations__}
+
+    def marks(self, name: str) -> set[str]:
+        uses = self.inventory.outer(self.inventory.applications()[name]).get("uses")
+        return relatives.marks_of(self.outlines[name], self.wanted(name, None)["data"], uses)
 
     def read(self, name: str, only: t.Container[str] = spec.KEYS) -> spec.App:
         app, problems = spec.parse(name, self.inventory.application(name, only), only)
@@ -84,7 +133,9 @@ class Applications:
 
     def fields(self, name: str, service: str, given: t.Mapping[str, t.Any] | None, login: str = "__platform_login") -> services.Fields:
         value = self.inventory.value
-        return services.fields_of(name, given, self.providers[service]["offers"], self.settings_of(service), value("platform_app_secret", ""), value(login, ""))
+        offer, settings = self.providers[service]["offers"], self.settings_of(service)
+        stored_as = self.data_names.get(name, name)
+        return services.fields_of(stored_as, given, offer, settings, value("platform_app_secret", ""), value(login, ""))
 
     def settings_for_role(self, name: str) -> dict[str, t.Any]:
         """What the role's tasks and templates need. It has no secret."""
@@ -136,16 +187,21 @@ class Applications:
         listed = self.inventory.variables["hostvars"][hosts[0]].get("registry_images")
         return str((source_for(parsed, listed) or {}).get("source", ""))
 
+    def image_of(self, name: str, other_image: str = "") -> image.ImageConfig:
+        reference = other_image or self.read(name, {*spec.SHAPING, "image", "build"})["image"]
+        try:
+            access = access_of({each: self.inventory.value(each, "") for each in REGISTRY_VARIABLES})
+            return image.resolve(reference, access, run_directory(), self.dry_run_source(reference, access))
+        except image.ImageError as error:
+            subject = "The image" if other_image else f"platform_apps.{name}.image"
+            cause = f"{subject} ({reference!r}) cannot be had: {error}."
+            raise AnsibleError(f"{cause} Accepted is an image in a registry.") from None
+
     def member(self, name: str, other_image: str = "") -> compose.Member:
         """The application on this host, or in its cluster."""
         app, value = self.read(name), self.inventory.value
         app["image"] = other_image or app["image"]
-        try:
-            access = access_of({each: value(each, "") for each in REGISTRY_VARIABLES})
-            config = image.resolve(app["image"], access, run_directory(), self.dry_run_source(app["image"], access))
-        except image.ImageError as error:
-            subject = "The image" if other_image else f"platform_apps.{name}.image"
-            raise AnsibleError(f"{subject} ({app['image']!r}) cannot be had: {error}. Accepted is an image in a registry.") from None
+        config = self.image_of(name, other_image)
         store = {} if app["kubernetes"] else value("__platform_otel_store", {})
         app = {**app, "env": traces.environment(value("__platform_otel", {}), store, app["env"], app["secrets"])}
         needs_proxy = app["kind"] == "web" or services.proxied(app, self.providers)
@@ -160,6 +216,7 @@ class Applications:
             value("__app_kubernetes_proxy_image" if app["kubernetes"] else "app_proxy_image", "") if needs_proxy else "",
             int(value("platform_health_check_factor", 1)),
             self.tokens(name) if self.is_private(name) else (),
+            self.data_names,
         )
         if not compose.command_of(member, app["command"]):
             raise AnsibleError(f"platform_apps.{name}.command is missing, and the image has none. Accepted is a text or a list of words.")
@@ -171,6 +228,22 @@ class Applications:
         images = list(filter(None, [member.image.reference, member.proxy_image]))
         return {"images": images, "files": compose.files_of(member), "from_image": compose.from_image(member)}
 
+    def stored_as(self, names: t.Sequence[str]) -> list[str]:
+        """The data names of applications that only the hosts still know."""
+        found = {name: name for name in names}
+        for report in reported_by(self.inventory.variables).values() if names else ():
+            found.update({name: each.get("data_name", name) for name, each in report["apps"].items() if name in found})
+        return list(dict.fromkeys(found.values()))
+
+    def kept_accounts(self, service: str) -> dict[str, t.Any]:
+        """By data name, the options of the accounts that applications on the hosts have, or have had."""
+        known = dict(plain(fact_of(self.inventory.variables).get("former", {})))
+        forgotten = names_in(self.inventory.value("forget_data", ""))
+        for report in reported_by(self.inventory.variables).values():
+            known.update({each["data_name"]: each for each in report["apps"].values() if "accounts" in each})
+        found = {name: each["accounts"][service] for name, each in known.items() if service in each["accounts"]}
+        return {name: found[name] for name in sorted(found) if name not in forgotten}
+
     def accounts(self, service: str) -> list[t.Any]:
         """The accounts that a service must have, and those that it must no longer have."""
         if service not in self.providers:
@@ -180,10 +253,20 @@ class Applications:
         users = {name: given[service] for name, given in uses.items() if service in given}
         found = [services.account_of(offer, self.fields(name, service, given)) for name, given in users.items()]
         logins = ["__platform_login", "__platform_other_login"][: 2 if offer["two_logins"] else 1]
-        ended = [(name, login) for name in value("__platform_removed_apps", []) for login in logins]
+        in_use = {self.data_names[name] for name in users}
+        for stored_as, options in self.kept_accounts(service).items() if offer["keeps_accounts"] else ():
+            if stored_as not in in_use:
+                found.append(services.account_of(offer, self.fields(stored_as, service, options)))
+        removed = self.stored_as(value("__platform_removed_apps", []))
+        ended = [(name, login) for name in removed if name not in in_use for login in logins]
         if users and value("__platform_ended_logins", []):
             ended += [(name, login) for name in users for login in logins[1:]]
         return found + [services.account_of(offer, self.fields(name, service, None, login), "absent") for name, login in ended]
+
+
+def outlines_of(inventory: Inventory, names: t.Iterable[str]) -> dict[str, spec.App]:
+    keys = {*spec.SHAPING, "image", "build", "volumes", "writable", "files"}
+    return {name: spec.parse(name, inventory.application(name, keys), keys)[0] for name in names}
 
 
 def default_of(role: str, name: str) -> t.Any:

@@ -39,6 +39,12 @@ def misfits(
         twin = prefixes.setdefault(name.replace("-", "_"), name)
         if name in taken or name in RESERVED or twin != name:
             yield AppProblem(name, "", None, f"has the name of {'the application ' + twin if twin != name else 'a part of the platform'}", "another name")
+        own = app["data_name"].replace("-", "_")
+        others = [each["name"] for each in apps if each is not app and each["data_name"].replace("-", "_") == own]
+        if app["data_name"] != name and (others or app["data_name"] in taken or app["data_name"] in RESERVED):
+            problem = f"is also that of {others[0] if others else 'a part of the platform'}"
+            accepted = "a name that no other has. To share data, name the database in uses, or the volume with from"
+            yield AppProblem(name, "data_name", app["data_name"], problem, accepted)
         gateway = app["kubernetes"] and clusters.get(app["kubernetes"]["cluster"], {}).get("gateway")
         if not app["kubernetes"] and not groups.get(app["hosts"]):
             known = [group for group, hosts in groups.items() if hosts]

@@ -133,7 +133,7 @@ def problems(app: App, providers: Providers) -> t.Iterator[AppProblem]:
             yield AppProblem(name, f"uses.{service}", None, f"names a service that no tier offers{v.suggestion(service, providers)}", accepted, "APP_USES")
             continue
         try:
-            options_of(name, given, providers[service]["offers"])
+            options_of(app["data_name"], given, providers[service]["offers"])
         except Problem as refused:
             for each in refused.each():
                 yield AppProblem(name, f"uses.{service}{each.variable}", each.value, each.problem, each.accepted, "APP_USES")
@@ -144,4 +144,4 @@ def valid_options(app: App, providers: Providers) -> t.Iterator[tuple[t.Mapping[
     for service, given in app["uses"].items():
         if service in providers:
             with contextlib.suppress(Problem):
-                yield providers[service], options_of(app["name"], given, providers[service]["offers"])
+                yield providers[service], options_of(app["data_name"], given, providers[service]["offers"])

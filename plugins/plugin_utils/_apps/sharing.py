@@ -107,7 +107,7 @@ def database_problems(apps: Apps, providers: services.Providers, separate: t.Cal
             service, rule = provider["offers"]["name"], provider["offers"]["numbered"]
             if rule:
                 chosen = options[rule["option"]]
-                database = Database(app, numbered.name_of(app["name"], chosen, separate(service)), bool(chosen))
+                database = Database(app, numbered.name_of(app["data_name"], chosen, separate(service)), bool(chosen))
                 servers.setdefault((service, rule["option"], options.get(rule["within"], "")), []).append(database)
     for (service, option, _server), databases in servers.items():
         for index, database in enumerate(databases):

@@ -62,6 +62,7 @@ KEYS: dict[str, Key] = {
     "secret_files": Key(v.dict_of(v.file_name, v.text), {}, secret=True),
     "files": Key(v.dict_of(v.container_path, v.mounted_file), {}, secret=True),
     "uses": Key(external.own_uses, {}, shapes=True),
+    "data_name": Key(v.matching(NAME.pattern, "the name that the application had at first"), "", shapes=True),
     "before_deploy": Key(words.command),
     "before_deploy_seconds": Key(v.number(1, DAY), 1800),
     "test_release": Key(copy_keys.test_release, copy_keys.test_release(False), shapes=True),
@@ -232,6 +233,7 @@ def derived(app: App, stated: t.Sequence[str]) -> App:
     served = routes.served(app["routes"])
     return {
         "kind": kind,
+        "data_name": app["data_name"] or app["name"],
         "slots": {"a": first, "b": first + 1} if kind == "web" else {"a": 0, "b": 0},
         "starts_first": kind != "job" and app["strategy"] == "start_first",
         "requests": requests,

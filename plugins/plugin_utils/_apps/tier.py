@@ -147,6 +147,7 @@ def member_memory_mib(app: App, size: str, proxied: bool) -> int:
 
 def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
     proxied = app["kind"] == "web" or bool(services.proxied(app, providers))
+    used = [providers[name] for name in app["uses"] if name in providers]
     descriptor: dict[str, t.Any] = {
         "kind": "application",
         "order": 50 + app["order"],
@@ -155,10 +156,13 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
         "memory_mib": member_memory_mib(app, "full", proxied),
         "sizes": {"memory_mib": {size: member_memory_mib(app, size, proxied) for size in MEMORY_MIB}},
         "packages": ["busybox-static", *["python3-jmespath"] * any("json" in request for request in app["smoke"])],
-        "uses": [providers[name]["name"] for name in app["uses"] if name in providers],
+        "uses": [each["name"] for each in used],
         "update": {"slots": app["slots"], "canary": app["kind"] != "job", "tested": app["test_release"]["required"]},
         "gate": {"scope": "member"},
-        "backup": {"after": [providers[name]["name"] for name in app["uses"] if name in providers and providers[name]["backup"]["restart_clients"]]},
+        "backup": {
+            "data_name": app["data_name"],
+            "after": [each["name"] for each in used if each["backup"]["restart_clients"]],
+        },
         "alerts": job_alerts(app["name"]) if app["kind"] == "job" else [],
     }
     if app["kind"] == "web":

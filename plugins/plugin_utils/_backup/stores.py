@@ -39,8 +39,9 @@ def backups(catalog: t.Mapping[str, Entry], holds: t.Callable[[str], bool], vari
             "together": follows["together"] if follows else [],
         }
     if volume_backup.DRIVER in found:
-        hosted = {name: sorted(entry["hosts"]) for name, entry in catalog.items() if entry["role"] == APP_ROLE}
-        found[volume_backup.DRIVER]["applications"] = hosted
+        hosted = {entry["backup"]["data_name"]: entry for entry in catalog.values() if entry["role"] == APP_ROLE}
+        found[volume_backup.DRIVER]["applications"] = {name: sorted(entry["hosts"]) for name, entry in hosted.items()}
+        found[volume_backup.DRIVER]["members"] = {name: entry["name"] for name, entry in hosted.items()}
     return found
 
 
@@ -96,7 +97,7 @@ def after_restore(catalog: t.Mapping[str, Entry], found: Backups, tiers: t.Colle
 def has_data(name: str, backup: t.Mapping[str, t.Any], running: t.Mapping[str, t.Collection[str]]) -> bool:
     """One member of a cluster has all of its data. Volumes are not replicated, so they need every host."""
     if "applications" in backup:
-        return all(backup["applications"].keys() & running.get(host, ()) for host in backup["hosts"])
+        return all(set(backup["members"].values()) & set(running.get(host, ())) for host in backup["hosts"])
     return any(name in running.get(host, ()) for host in backup["hosts"])
 
 

@@ -29,7 +29,7 @@ PATTERNS = ("maintenance_hosts", "neo4j_rebuild_member", "gate_from", "gate_targ
 NEVER_EMPTY = ("restore_safety_copy", "rollout_probe", "rollout_keeper")
 # For extra_variables.py. These options are text, whatever YAML makes of them.
 TEXTS = (
-    "alert_test_only",
+    "alert_test_only", "forget_data", "leave_data", "resume_apps",
     *NAMING_TIERS, *PATTERNS, "backup_tier", "contract_confirm", "db_import_app", "db_import_confirm", "db_import_file",
     "db_import_from", "db_import_host", "db_import_service", "gate_expect_version", "gate_forced_because", "gate_phase",
     "gate_policy", "images_update", "mongodb_finalize_confirm", "neo4j_rebuild_from", "plan_file",
@@ -45,7 +45,7 @@ WITH_DEFAULT = (
     "mongodb_finalize_burn_in", "neo4j_rebuild_outage", "postgresql_upgrade_backup", "postgresql_upgrade_timeout",
     "repair_lock", "restore_accept_damage", "restore_end", "restore_hours", "restore_to", "rollback_failed_only",
     "rollback_reminder", "run_tables", "run_timeout", "scan_only_with_gate", "secrets_singly", "validate_online",
-    "preview_action", "preview_hours", "restore_json", "test_release_skip",
+    "preview_action", "preview_hours", "restore_json", "restore_online", "test_release_skip",
 )  # fmt: skip
 ALL = frozenset({*TEXTS, *WITH_DEFAULT, *CHOICES, *NEVER_EMPTY})
 
@@ -54,6 +54,11 @@ def text_of(given: t.Mapping[str, t.Any], name: str) -> str:
     """A key without a value in the inventory is empty too."""
     value = given.get(name)
     return "" if value is None else str(value)
+
+
+def names_in(value: t.Any) -> list[str]:
+    """Of an option that is a list, or a text with commas."""
+    return ",".join(map(str, flatten([value or ""]))).replace(",", " ").split()
 
 
 def time_problems(text: str) -> list[str]:
@@ -81,6 +86,9 @@ def refused(given: t.Mapping[str, t.Any], tiers: list[str], left_out: t.Sequence
         found.append(f"tier is {given['tier']}; {given['options_no_tier']}.")
     elif given.get("rollback_tier") and given.get("tier", given["rollback_tier"]) != given["rollback_tier"]:
         found.append(f"tier is {given['tier']}, and its alias rollback_tier is {given['rollback_tier']}; give one.")
+    for name, more in (("leave_data", []), ("resume_apps", ["all"])):
+        if set(names_in(given.get(name))) - {*tiers, *more}:
+            found.append(f"{name} is {given[name]}; it has to name some of {', '.join([*tiers, *more])}.")
     return found + time_problems(text_of(given, "restore_to"))
 
 

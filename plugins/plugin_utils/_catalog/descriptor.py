@@ -262,6 +262,13 @@ SCALER: Spec = {
     "passwords": names("Its parameters that take the account's password."),
 }
 
+DATA: Spec = {
+    "noun": required("str", "What the service calls it, such as database."),
+    "name": required("str", "Its name, from the options."),
+    "keep": required("str", "The options in `uses` that lead to it."),
+    "unless": table("Options with which an application has no data to keep."),
+}
+
 OFFERS: Spec = {
     "name": required("str", "Name of the service in `uses` and in ${name.value}."),
     "port": whole("Port of the members, for the field {members} and the proxy."),
@@ -276,6 +283,8 @@ OFFERS: Spec = {
     "client": text("What the files/platform_ops of a built-in role gives to `corrente db`: a `shell`, or also `dumps`.", choices=["", "shell", "dumps"]),
     "user": text("One user name for all applications. By default each has its own."),
     "numbered": optional("Applications get numbered databases. With the field `separate` of `variables`, the default is one for each.", NUMBERED),
+    "data": optional("What an application stores there. Settings that would lose it are refused.", DATA),
+    "keeps_accounts": flag("Accounts are part of the release, so that of a removed application stays with its data."),
     "public": optional("An application can have a part of the service routed by the edge.", PUBLIC),
     "two_logins": flag("The service knows one password a user, so the user's name follows platform_logins.", True),
     "proxy": optional("The proxy beside each member of the application passes connections on, and adds TLS.", PROXY),
@@ -316,6 +325,7 @@ BACKUP: Spec = {
     "login": rows("The login that may write during a restore.", LOGIN),
     "follows": optional("Its data can be derived from another tier's. It is then neither backed up nor restored itself.", FOLLOWS),
     "restart_clients": flag("Whether applications that use it are restarted after its restore, because their drivers remember its newer state."),
+    "data_name": text("For an application: the name under which its data are stored."),
     "after": names("Tiers after whose restore its hook `restored` runs on its hosts, with restore_tiers and restore_only."),
 }
 

@@ -43,6 +43,7 @@ def probe_plan(
     new = [entry["name"] for entry in routed if is_new(planned.get(entry["name"], {}))]
     asking = [entry for entry in routed if entry["name"] not in new]
     plan: dict[str, t.Any] = {"rates": {}, "budget": {}, "limits": {}, "through": {}, "http": {}, "roles": [], "new": new}
+    plan["edges"] = [entry["name"] for entry in edges]
 
     def add(kind: str, rate: float, through: list[Entry], allowed: t.Mapping[str, float], even_announced: bool) -> None:
         plan["rates"][kind] = float(rates.get(kind, rate))

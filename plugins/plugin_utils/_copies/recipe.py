@@ -81,7 +81,7 @@ def copy_of(member: compose.Member, vault: t.Mapping[str, str], host_name: str) 
         offer = member.providers[name]["offers"]
         own = offer["copy"] or {"user": "", "values": {}}
         providers[name] = {**member.providers[name], "offers": {**offer, "values": {**offer["values"], **own["values"]}}}
-        username = own["user"] or services.username_of(member.app["name"], offer, "")
+        username = own["user"] or services.username_of(member.app["data_name"], offer, "")
         uses[name] = {**fields, "username": username, "password": placeholder("password")}
     app, domain = harmless(member.app, member.values, vault), host_name or member.domain
     return dataclasses.replace(member, app=app, providers=providers, uses=uses, domain=domain, host="copy", proxy_image="")

@@ -13,7 +13,8 @@ import os
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SERVICES, SYSTEM
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SERVICES, SURROUNDINGS, SYSTEM
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import leftovers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE as APP_ROLE
@@ -101,10 +102,17 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin:
     code = [os.path.join(ROLES, os.pardir, folder) for folder in ("plugins", "roles", "playbooks")]
     code += [entry["path"] for entry in catalog.values() if not entry["role"].startswith(f"{COLLECTION}.")]
     entries = [{**entry, "path": "", "role": ""} for entry in catalog.values()]
-    platform = keyed(digest_of_files(code), entries, groups, shared)
+    program = digest_of_files(code)
+    platform = keyed(program, entries, groups, shared)
+    common = keyed(program, groups, {host: {**values, "platform_apps": {}} for host, values in shared.items()})
+    surroundings = {}
     period = number(first.get("tls_renew_days"), 30) * 86400 / CHECKS_PER_RENEWAL
     found = {SYSTEM: platform, SERVICES: keyed(platform, now // max(period, 1))}
     for name, entry in rolled(catalog).items():
+        if entry["backup"]["data_name"]:
+            near = [each for each in entries if each["name"] in (name, *entry["uses"]) and each["backup"]["data_name"]]
+            stated = [shared.get(host, {}).get("platform_apps", {}).get(name) for host in entry["hosts"]]
+            surroundings[name] = keyed(common, near, stated)
         if entry["role"] == APP_ROLE:
             own = [hosts[host].get("platform_apps", {}).get(name, {}) for host in entry["hosts"]]
             built = locked.get(image_name(name), "") if isinstance(locked, dict) else ""
@@ -113,26 +121,58 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin:
                 found[name] = keyed(platform, own, digests)
         elif entry["role"] == f"{COLLECTION}.{name}":
             found[name] = platform
-    return found
+    return {**found, SURROUNDINGS: json.dumps(surroundings)}
 
 
 def host_inputs(common: t.Mapping[str, str], catalog: Catalog, host: str, pki: str) -> dict[str, str]:
     """The fingerprints of one host's parts, with its certificates."""
     certificates = digest_of_files(os.path.join(pki, name) for name in ("ca.crt", f"hosts/{host}", "acme/platform.pem"))
     parts = [part for part in (SYSTEM, SERVICES, *on_host(catalog, host)) if part in common]
-    return {part: hashlib.sha256(f"{common[part]} {certificates}".encode()).hexdigest() for part in parts}
+    found = {part: hashlib.sha256(f"{common[part]} {certificates}".encode()).hexdigest() for part in parts}
+    authority = digest_of_files([os.path.join(pki, "ca.crt")])
+    own = {name: each + authority for name, each in json.loads(common.get(SURROUNDINGS, "{}")).items()}
+    own = {name: own[name] for name in on_host(catalog, host) if name in own}
+    return {**found, SURROUNDINGS: json.dumps(own)} if own else found
 
 
-def kept_inputs(catalog: Catalog, seen: Values, only: str) -> dict[str, str]:
-    others = [name for name, entry in catalog.items() if entry["role"] == APP_ROLE and name != only]
-    return {name: seen[name]["inputs"] for name in others if name in seen}
+def undisturbed(catalog: Catalog, wanted: t.Mapping[str, Values], seen: t.Mapping[str, Values]) -> list[str]:
+    """The applications for which nothing but their own release has changed since the last run that succeeded."""
+
+    def is_same(host: str, name: str) -> bool:
+        now = json.loads(wanted.get(host, {}).get(SURROUNDINGS, "{}"))
+        before = json.loads(seen.get(host, {}).get(SURROUNDINGS, {}).get("inputs", "{}"))
+        return name in now and before.get(name) == now[name]
+
+    return [name for name, entry in catalog.items() if all(is_same(host, name) for host in entry["hosts"])]
 
 
-def skipped(catalog: Catalog, wanted: t.Mapping[str, Values], seen: t.Mapping[str, Values], restart: str, only: str = "") -> Unchanged:
+def leave_alone(found: Unchanged, entry: Values, seen: t.Mapping[str, Values]) -> None:
+    """The application is not staged, whatever it runs. A later run still finds what is due."""
+    name, unknown = entry["name"], {"state": CURRENT, "reasons": [], "release": "", "current": "", "proven": []}
+    found.tiers.append(name)
+    for host in entry["hosts"]:
+        known = seen.get(host, {}).get(name)
+        found.staged.setdefault(host, {})[f"{entry['prefix']}_release"] = known["staged"] if known else unknown
+        if host in found.record:
+            others = {part: inputs for part, inputs in found.record[host].items() if part != name}
+            found.record[host] = {**others, name: known["inputs"]} if known else others
+
+
+def skipped(
+    catalog: Catalog,
+    wanted: t.Mapping[str, Values],
+    seen: t.Mapping[str, Values],
+    restart: str,
+    only: t.Collection[str] = (),
+    held: t.Collection[str] = (),
+) -> Unchanged:
     """``wanted`` and ``seen`` have the parts by host. A tier is staged on all its hosts or on none.
 
-    With ``only`` one application the others keep their releases, unless what all share has changed.
+    With ``only`` some applications, the others keep their releases unless their surroundings have changed.
+    The ``held`` ones always do.
     """
+    others = [name for name in undisturbed(catalog, wanted, seen) if name not in only] if only else []
+    alone = [name for name in dict.fromkeys([*others, *held]) if name != restart or name in held]
 
     def same(host: str, part: str) -> bool:
         return part in wanted.get(host, {}) and seen[host].get(part, {}).get("inputs") == wanted[host][part]
@@ -143,15 +183,16 @@ def skipped(catalog: Catalog, wanted: t.Mapping[str, Values], seen: t.Mapping[st
     has_left = any(set(fact["tiers"]) - set(on_host(catalog, host)) for host, fact in known.items())
     if not has_left and not leftovers(catalog, known):
         found.systems = [host for host in wanted if same(host, SYSTEM)]
-    if only and len(found.systems) == len(wanted):
-        wanted = {host: {**parts, **kept_inputs(catalog, seen[host], only)} for host, parts in wanted.items()}
     found.services = bool(wanted) and all(host in found.systems and same(host, SERVICES) for host in wanted)
     for name, entry in rolled(catalog).items():
-        if name != restart and all(same(host, name) for host in entry["hosts"]):
+        if name not in (restart, *alone) and all(same(host, name) for host in entry["hosts"]):
             found.tiers.append(name)
             for host in entry["hosts"]:
                 found.staged.setdefault(host, {})[f"{entry['prefix']}_release"] = seen[host][name]["staged"]
     for host, parts in wanted.items():
-        if parts and (not found.services or parts.keys() - {SYSTEM, SERVICES, *found.tiers}):
+        staged = parts.keys() - {SYSTEM, SERVICES, SURROUNDINGS, *found.tiers, *alone}
+        if parts and (not found.services or staged):
             found.record[host] = parts
+    for name in alone:
+        leave_alone(found, catalog[name], seen)
     return found

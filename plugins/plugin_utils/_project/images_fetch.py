@@ -142,11 +142,11 @@ def lock(
     in_use: t.Any = None,
     dry_run: bool = False,
     builds: t.Mapping[str, Build] | None = None,
-    only: str = "",
+    only: t.Collection[str] = (),
 ) -> dict[str, t.Any]:
     """Brings the lock file of the directory ``inventory`` up to date. Paths are relative to ``base``. ``in_use`` is the inventory's platform_images.
 
-    ``builds`` are those of the sources that belong to applications. Each is built if its files have changed, or ``only`` one.
+    ``builds`` are those of the sources that belong to applications. Each is built if its files have changed, or ``only`` some.
     """
     path = os.path.join(inventory, images.LOCK_FILE)
     before = (read_file(path) or b"").decode(errors="replace")
@@ -156,7 +156,7 @@ def lock(
     due = images.stale(sources, locked, destination, update)
     builds, revisions = builds or {}, {}
     for name, wanted in builds.items():
-        if name in due or only in ("", name):
+        if name in due or not only or name in only:
             revisions[name] = revision_of(wanted, base)._asdict()
             if name not in due and locked[name].get("content") != revisions[name]["content"]:
                 due.append(name)

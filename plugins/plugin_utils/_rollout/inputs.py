@@ -15,6 +15,7 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import relatives
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import catalog_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING
@@ -23,6 +24,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.invent
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import fingerprints
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, members, outcome, plan, record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.deployed import Deployed
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import MAINTENANCE, Plan, Step, Turn, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, concerned, selected
 
@@ -83,13 +85,19 @@ class Inputs:
     def unchanged(self) -> fingerprints.Unchanged:
         """Compares the fingerprints of validation with what it has found on the hosts."""
         checked, wanted, seen = self.raw.get("validate_checked"), {}, {}
-        if not checked or self.left_out or self.flag("rollout_renews") or not self.flag("platform_fast_path", True):
+        has_fast_path = self.flag("platform_fast_path", True) and not self.variables.get("forget_data")
+        if not checked or self.flag("rollout_renews"):
             return fingerprints.Unchanged()
-        for host, summary in checked["hosts"].items():
+        for host, summary in checked["hosts"].items() if has_fast_path and not self.left_out else ():
             wanted[host] = fingerprints.host_inputs(checked["inputs"], self.catalog, host, str(summary["pki"]))
             seen[host] = self.inspected(host).get("unchanged", {})
-        restart, only = self.variables.get("platform_restart", ""), self.variables.get("deploy_app", "")
-        return fingerprints.skipped(self.catalog, wanted, seen, restart, only)
+        restart, name = self.variables.get("platform_restart", ""), self.variables.get("deploy_app", "")
+        only = [name, *relatives.companions(name, self.deployed.applications.outlines)] if name else []
+        return fingerprints.skipped(self.catalog, wanted, seen, restart, only, self.deployed.held)
+
+    @functools.cached_property
+    def deployed(self) -> Deployed:
+        return Deployed(self)
 
     def inspected(self, host: str) -> Values:
         """What validation has found on a host. A result has no templates."""
@@ -147,7 +155,17 @@ class Inputs:
         zones = Lazy(facts, lambda host: facts[host].get("platform_zone", ""))
         policy = self.variables.get("rollout_policy") or "strict"
         outages = list(self.variables.get("rollout_accept_outages") or ())
-        return plan.plan(self.tiers, self.reported, gates, zones, leaders, policy, self.run.dry, self.run.apart, outages, self.run.record.tests)
+        run = self.run
+
+        def planned(*refused: str) -> Plan:
+            given = (self.tiers, self.reported, gates, zones, leaders, policy)
+            return plan.plan(*given, run.dry, run.apart, outages, run.record.tests, refused)
+
+        found = planned()
+        if refused := self.deployed.refusals(found):
+            found = planned(*refused)
+        found["table"] += self.deployed.remarks(found)
+        return found
 
     def failure(self, silent: t.Sequence[str] = ()) -> outcome.Failure:
         result, switched = self.variables["ansible_failed_result"], self.variables["rollout_switched"]

@@ -36,6 +36,7 @@ def plan(
     apart: bool = False,
     outages: t.Container[str] = (),
     tests: Values | None = None,
+    objections: t.Sequence[str] = (),
 ) -> Plan:
     """The plan of a rollout, see the filter rollout_plan. A tier that `catalog` does not have gets the defaults of a descriptor."""
     if policy not in POLICIES:
@@ -48,6 +49,7 @@ def plan(
         for tier in tiers
     }
     refused = [sentence for sentences in against.values() for sentence in sentences]
+    refused += objections
     left: list[str] = []
     if apart:
         refused, left = left, refused

@@ -44,11 +44,16 @@ class Record:
     # When the lock was taken.
     locked: float = 0.0
     unchanged: Unchanged = dataclasses.field(default_factory=Unchanged)
+    # The groups of applications that are one release, and the `order` that each application states.
+    relatives: list[list[str]] = dataclasses.field(default_factory=list)
+    orders: dict[str, int] = dataclasses.field(default_factory=dict)
+    # By host, the list of data without an owner that it has to get, and the applications that are no longer held.
+    former: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    to_resume: dict[str, list[str]] = dataclasses.field(default_factory=dict)
 
     def apply(self, host: str, event: t.Mapping[str, t.Any]) -> None:
-        self.rollout = event.get("rollout", self.rollout)
-        self.prober = event.get("prober", self.prober)
-        self.locked = event.get("locked", self.locked)
+        for name in ("rollout", "prober", "locked", "relatives", "orders", "former", "to_resume"):
+            setattr(self, name, event.get(name, getattr(self, name)))
         self.tests.update(event.get("tests", {}))
         if "unchanged" in event:
             self.unchanged = Unchanged(**event["unchanged"])

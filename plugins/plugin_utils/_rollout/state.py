@@ -24,6 +24,12 @@ DONE, BACK, FAILED, LOST, UNCLEAR = "done", "back", "failed", "lost", "unclear"
 # Outcomes are kept by subject: a tier for its member on the host, a tier with this ending for its cluster, or one of the two names below.
 WHOLE = " as a whole"
 HOST, PROBE = "the host", "the probe"
+# Ends the subject of the migration that comes before a tier's members.
+EXPANSION = ", before its members"
+
+
+def tier_of(subject: str) -> str:
+    return subject.removesuffix(WHOLE).removesuffix(EXPANSION)
 
 
 def selected(catalog: Catalog, name: str = "") -> Catalog:
@@ -99,7 +105,8 @@ class Run:
     def ends(self, tier: str = "") -> set[str]:
         """The outcomes that count for a tier, or all of them."""
         alone = tier and (self.apart or tier in self.restaged)
-        return {outcome for (subject, _host), outcome in self.outcomes.items() if not alone or subject in (tier, tier + WHOLE, PROBE)}
+        own = (tier, tier + WHOLE, tier + EXPANSION, PROBE)
+        return {outcome for (subject, _host), outcome in self.outcomes.items() if not alone or subject in own}
 
     @property
     def new_applications(self) -> list[str]:
@@ -107,7 +114,7 @@ class Run:
 
     def held_up(self) -> list[str]:
         """The edge, if only new applications have failed and its other changes do not depend on the run's other tiers."""
-        failed = {subject.removesuffix(WHOLE) for (subject, _host), outcome in self.outcomes.items() if outcome != DONE}
+        failed = {tier_of(subject) for (subject, _host), outcome in self.outcomes.items() if outcome != DONE}
         if self.apart or self.dry or not failed or not failed <= set(self.new_applications):
             return []
         found = []
@@ -134,7 +141,16 @@ class Run:
         return bool(self.plan["refused"] or self.ends(tier) - {DONE})
 
     def rolls_back(self, tier: str = "") -> bool:
-        return bool(self.ends(tier) & {BACK, FAILED})
+        return bool(self.ends(tier) & {BACK, FAILED}) or self.lacks_migration(tier)
+
+    def relatives(self, tier: str) -> list[str]:
+        """The other applications that are one release with this one."""
+        return [name for group in self.record.relatives if tier in group for name in group if name != tier]
+
+    def lacks_migration(self, tier: str) -> bool:
+        """Whether the migration of a relative has failed. This one has come first only if `order` says so."""
+        failed = {subject for (subject, _host), outcome in self.outcomes.items() if outcome == UNCLEAR}
+        return any(name + EXPANSION in failed for name in self.relatives(tier))
 
     def problems(self) -> list[str]:
         """Everything that makes the run fail."""
@@ -146,7 +162,7 @@ class Run:
         """The planned changes whose turn never came, since the run had stopped."""
         if self.apart or self.dry or not self.ends() - {DONE}:
             return []
-        found, begun = [], {subject.removesuffix(WHOLE) for subject, _host in self.outcomes}
+        found, begun = [], {tier_of(subject) for subject, _host in self.outcomes}
         for tier, planned in self.plan["tiers"].items():
             hosts = [*planned["new"], *planned["roll"]]
             if tier in self.restaged:
@@ -175,6 +191,7 @@ class Run:
         good = {subject.removesuffix(WHOLE) for (subject, _host), outcome in self.outcomes.items() if subject.endswith(WHOLE) and outcome == DONE}
         younger = self.facts[host].get("rollout_younger") or ()
         kept = [tier for tier in self.plan["tiers"] if not self.rolls_back(tier if tier in self.restaged else "")]
+        kept = [tier for tier in kept if not self.lacks_migration(tier)]
         return [tier for tier in kept if tier in good and host in self.answering(tier) and tier not in younger]
 
     def witnesses(self) -> list[str]:

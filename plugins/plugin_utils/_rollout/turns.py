@@ -13,7 +13,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import parallel, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import migrations, parallel, steps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import (
     BACK,
     CHORE,
@@ -31,7 +31,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.mod
     Turn,
     Values,
 )
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import DONE, FAILED, UNCLEAR, WHOLE, Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import DONE, EXPANSION, FAILED, UNCLEAR, WHOLE, Run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import LOCK, backups, hook
 
 Staged = t.Mapping[str, Values]
@@ -115,7 +115,8 @@ def change_turns(run: Run, tier: str) -> list[Turn]:
     found = []
     changing = [host for host, staged in {**new, **roll}.items() if is_other_release(staged)]
     if changing:
-        found += chore(tier, changing[0], hook(entry, "migrate", migrate="expand", vital=True))
+        expand = chore(tier, changing[0], hook(entry, "migrate", migrate="expand", vital=True))
+        found += [dataclasses.replace(each, subject=tier + EXPANSION) for each in expand]
     if new:
         # They start together, as a new cluster needs it. Nothing runs there that could be taken down.
         start = member_turn(run, tier, new, [LOCK, steps.switch(entry)], way, [])
@@ -162,8 +163,9 @@ def forward(run: Run, configures: bool = True, in_parallel: bool = True) -> list
     groups = [[tier] for tier in own]
     if in_parallel and not run.apart:
         groups = parallel.independent(run.catalog[tier] for tier in own)
-    found = []
+    early, found = migrations.take_early(run, own), []
     for group in groups:
+        found += [[each] for tier in group for each in early.get(tier, ())]
         found += parallel.interleaved(own[tier] for tier in group)
     return found
 

@@ -12,7 +12,7 @@ import datetime
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, references, services, sharing, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, ownership, records, references, services, sharing, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.cautions import cautions
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of, resolve
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, clusters_of
@@ -50,10 +50,10 @@ def check_same_apps(findings: Findings, given: t.Mapping[str, t.Any]) -> bool:
 
 def check_apps(
     findings: Findings, names: t.Iterable[str], catalog: Catalog, misfits: t.Iterable[spec.AppProblem], view: View, first: str, online: bool
-) -> dict[str, t.Sequence[str]]:
+) -> tuple[dict[str, t.Sequence[str]], ownership.Wanted]:
     """``misfits`` is what the catalog has found. An application without hosts is read as the host ``first`` sees it.
 
-    Returns the architectures of each application's image, if a registry has told them.
+    Returns the architectures of each application's image, if a registry has told them, and the records of all.
     """
 
     def hosts_of(name: str) -> list[str]:
@@ -89,7 +89,18 @@ def check_apps(
             for name, hosts in users.items():
                 for problem in sharing.image_volume_problems(apps[name], config.volumes, hosts_of(name)):
                     report(findings, problem, hosts)
-    return architectures
+    wanted, domain = {}, str(view(first).value("platform_domain", ""))
+    for name in records.data_names_of(catalog):
+        config = image.resolved(apps[name]["image"], run_directory()) if apps[name]["image"] else None
+        wanted[name] = records.wanted_of(apps[name], catalog, separate, config.volumes if config else None, domain)
+    return architectures, wanted
+
+
+def check_data(findings: Findings, wanted: ownership.Wanted, answers: ownership.Values, allowed: list[str]) -> None:
+    """``answers`` are those of the module preflight."""
+    running = {host: answer["applications"]["apps"] for host, answer in answers.items() if "applications" in answer}
+    for problem, host in ownership.problems(running, wanted, allowed):
+        report(findings, problem, [host])
 
 
 def check_previews(findings: Findings, inventory: Inventory, host: str) -> None:

@@ -106,6 +106,7 @@ CODES: dict[str, Code] = {
     "APP_ROUTE": Code(ERROR, False, "Two routes are equal, or there is no edge for a route."),
     "APP_PORT": Code(ERROR, False, "An application's host ports are taken."),
     "APP_VOLUME": Code(ERROR, False, "An application takes a volume from one that does not have it on its hosts."),
+    "APP_DATA_LEFT": Code(ERROR, False, "An application would go on without data that it has now."),
     "APP_DUPLICATE": Code(ERROR, False, "A key is written twice, and the second one drops an application or a volume."),
     "APP_KEY_TWICE": Code(WARNING, False, "A key of platform_apps is written twice, and only the second one counts."),
     "APP_OUTSIDE": Code(WARNING, False, "What looks like an application is not indented below platform_apps."),
@@ -180,6 +181,7 @@ CODES: dict[str, Code] = {
     "HOST_SIZE_CHANGED": Code(WARNING, False, "A host no longer has the processors or the memory that the inventory records."),
     "MEMORY_TOO_SMALL": Code(ERROR, True, "A host has less memory than its members may use."),
     "PORT_TAKEN": Code(ERROR, True, "A port that a tier needs is held by a process that is not the platform's."),
+    "ROOT_CHANGED": Code(ERROR, False, "platform_root has changed, and the data are still below the former one."),
     "TIER_LEFT": Code(ERROR, True, "A tier runs on a host that is no longer in its group."),
     "CLOCK_OFF": Code(ERROR, True, "A host's clock differs from the controller's."),
 }

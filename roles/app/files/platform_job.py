@@ -19,6 +19,7 @@ import zoneinfo
 
 SETTINGS = "/etc/platform-jobs"
 METRICS = "/var/lib/platform-exporter/metrics"
+HELD = "/var/lib/platform-applications/held"
 UNITS = "/etc/systemd/system"
 # The 29th of February falls on a given weekday once in 28 years, or in 40 across a century.
 LONGEST_DAYS = 41 * 366
@@ -76,6 +77,9 @@ class Job:
         # A full disk must not keep the job from running. Its alert is then that of a missed run.
         with contextlib.suppress(OSError):
             self.record_next(last_start_timestamp_seconds=time.time())
+        if os.path.exists(os.path.join(HELD, self.name)):
+            print("This run is left out, because the job's data are being restored.")
+            return 0
         self.clear()
         # Not through the link: a rollout may move it while the job runs.
         file = os.path.realpath(os.path.join(self.settings()["root"], self.name, "current", "job.yml"))

@@ -14,7 +14,9 @@
 
     - name: Stop where it is not known how before_deploy ended
       ansible.builtin.fail:
-        msg: "{{ inventory_hostname }} cannot be reached, so before_deploy may not have run. No member was changed."
+        msg: >-
+          {{ inventory_hostname }} cannot be reached, so before_deploy may not have run.
+          No member of {{ tier }} was changed.
       when: __app_command is unreachable
   always:
     # A command that failed may have applied some of its migrations.

@@ -51,6 +51,7 @@ __backup_drivers:
     access_key: backup
     secret_key: "{{ backup_minio_secret_key }}"
     buckets: "{{ (backup_buckets + __backup_app_buckets) | unique }}"
+    former: "{{ __backup_former | selectattr('tier', 'eq', 'minio') | map(attribute='name') | unique }}"
     unversioned: "{{ __backup_minio_buckets | selectattr('versioning', 'defined') | rejectattr('versioning') | map(attribute='name') | union(['ledger'])
       | sort }}"
     ledger: ledger
@@ -83,6 +84,8 @@ __backup_drivers:
     base_hours: 24
   volumes:
     apps: "{{ __backup_tiers.volumes.applications }}"
+    members: "{{ __backup_tiers.volumes.members }}"
+    former: "{{ __backup_former | selectattr('tier', 'eq', 'volumes') | map(attribute='name') | unique }}"
     agents: "{{ dict(__backup_tiers.volumes.hosts | zip(__backup_tiers.volumes.hosts
       | novacorrente.platform.members(hostvars, __platform_catalog.volume_backup.ports[0].port) | map(attribute='address'))) }}"
     certificate: "{{ __backup_server_settings }}/tls.crt"
@@ -93,6 +96,8 @@ __backup_example: "{{ {'api': {'image': backup_example_image}} if backup_example
 __backup_minio_buckets: "{{ hostvars[__backup_tiers.minio.hosts[0]].minio_buckets
   | default([{'name': 'bronze'}, {'name': 'silver'}, {'name': 'gold'}] if __platform_example else [])
   if 'minio' in __backup_tiers else [] }}"
+# The data that no application has any more.
+__backup_former: "{{ (__backup_local.former | default({})).values() | map(attribute='data') | flatten }}"
 __backup_app_buckets: "{{ query('novacorrente.platform.app_accounts', 's3') | selectattr('state', 'eq', 'present') | map(attribute='buckets') | flatten }}"
 
 # Whether the graph has a backup of its own, and the members of Neo4j that run platform-neo4j.

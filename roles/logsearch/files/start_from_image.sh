@@ -26,6 +26,9 @@ if ! systemctl is-active --quiet "$1.service"; then
   journalctl --unit "$1.service" --lines 10 --output cat >&2
   exit 1
 fi
+# For the module release_images.
+printf '%s' "$2" >"$version/.image.new"
+mv "$version/.image.new" "$version/.image"
 for old in *; do
   if [ "$old" != current ] && [ "$old" != "$version" ]; then
     # What is half removed must not look like a version.

@@ -66,6 +66,7 @@ offers:
     access_key: "{username}"
     secret_key: "{password}"
     region: "{region}"
+  data: {noun: bucket, name: "{buckets}", keep: "{{buckets: {buckets}}}"}
   copy: {user: restored, values: {public_url: "http://s3:9000", public_endpoint: "s3:9000"}}
   account:
     state: "{state}"

@@ -43,6 +43,7 @@ offers:
     database: "{database}"
     username: "{username}"
     password: "{password}"
+  data: {noun: database, name: "{database}", keep: "{{database: {database}}}"}
   copy:
     values: {url: "mongodb://{username}:{password}@mongodb:27017/{database}?directConnection=true&authSource=admin"}
   account:

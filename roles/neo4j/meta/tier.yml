@@ -35,6 +35,7 @@ offers:
     username: "{username}"
     password: "{password}"
     database: neo4j
+  data: {noun: graph, name: neo4j, keep: "{{}}"}
   copy: {user: neo4j, values: {url: "bolt://neo4j:7687"}}
   proxy: {listen: 7687}
 update: {downgrade: never, renewal: restart}

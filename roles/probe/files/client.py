@@ -60,6 +60,14 @@ class Refused(Exception):
     """An answer that is an error; its text is the class of the failure."""
 
 
+class Misrouted(Refused):
+    """An answer that may mean that the route is not, or no longer, the application's."""
+
+    def __init__(self, text: str, is_other: bool = False, is_own: bool = False) -> None:
+        super().__init__(text)
+        self.is_other, self.is_own = is_other, is_own
+
+
 class NotAsked(Exception):
     """A request that was not sent, as its route still leads to another application or to a maintenance page."""
 
@@ -118,6 +126,7 @@ def http(session: aiohttp.ClientSession, url: str, requests: list[Config], token
     caches = [assets.Cache() for _request in requests]
 
     unrouted: dict[int, float] = {}  # by path, the time until which it is not asked
+    moved: dict[int, int] = {}  # by path, 1 once the route has moved
     # By path, whether its first answer had the content. If not, the old release lacks it, and may serve to the end.
     had_content: dict[int, bool] = {}
 
@@ -136,9 +145,32 @@ def http(session: aiohttp.ClientSession, url: str, requests: list[Config], token
         request = requests[page]
         if time.monotonic() < unrouted.get(page, 0.0):
             raise NotAsked
+        if "before" in request:
+            await either(page, [request["before"], request])
+            return
+        try:
+            await ask(page, request)
+        except Misrouted as exc:
+            if request.get("leaving") and not exc.is_own:
+                unrouted[page] = math.inf
+                raise NotAsked from None
+            if exc.is_other:
+                unrouted[page] = time.monotonic() + PAUSE
+            raise
+
+    async def either(page: int, ways: list[Config]) -> None:
+        """A route moves to another name or application during the rollout, and one of the two has to serve."""
+        first = moved.get(page, 0)
+        try:
+            await ask(page, ways[first])
+        except Misrouted:
+            await ask(page, ways[1 - first])
+            moved[page] = 1 - first
+
+    async def ask(page: int, request: Config) -> None:
         headers = {"User-Agent": AGENT, **({"Host": request["host"]} if request["host"] else {})}
         # In every run, since the edge may still have a page that the inventory has turned off.
-        if tokens:
+        if tokens and request["tier"] in tokens:
             headers[MAINTENANCE] = tokens[request["tier"]]
         # A redirect may lead away from the platform.
         async with session.get(url + request["path"], headers=headers, allow_redirects=False) as answer:
@@ -151,10 +183,12 @@ def http(session: aiohttp.ClientSession, url: str, requests: list[Config], token
                 raise NotAsked
             other = answer.headers.get(APPLICATION, "")
             if other and other != request.get("tier", other):
-                unrouted[page] = time.monotonic() + PAUSE
-                raise Refused("answered by another application")
-            if answer.status >= request["below"]:
-                raise Refused(f"HTTP {answer.status}")
+                raise Misrouted("answered by another application", is_other=True)
+            # The edge answers for a route that it does not have.
+            is_unrouted = request.get("strict") and not other and answer.status not in (403, 429)
+            if answer.status >= request["below"] or is_unrouted:
+                text = f"HTTP {answer.status}"
+                raise Refused(text) if answer.status >= 500 else Misrouted(text, is_own=bool(other))
         wrong = content.mismatch(request, body)
         if had_content.setdefault(page, not wrong) and wrong:
             raise Refused("wrong content")
@@ -199,6 +233,8 @@ class Web:
         self.store_without_pool = session(0, context, keep_alive=False)
         tokens = config.get("maintenance_tokens")
         self.applications = {kind: http(session(CONNECTIONS), config["url"], rows, tokens) for kind, rows in config.get("http", {}).items()}
+        late = config.get("afterwards", ())
+        self.afterwards = [(row, http(self.session, config["url"], [row], tokens)) for row in late]
         self.headers: dict[str, str] = {}
         self.refusal = "no token"  # why there are no headers yet
         self.reads: dict[str, str] = {}  # URLs that were answered once
@@ -474,6 +510,17 @@ class Probe:
                 self.note("leader", tier=kind, address=leader)
         self.record(kind, due, error, number)
 
+    async def once(self, row: Config, request: Request) -> None:
+        """Asks a route that was not served before the rollout."""
+        try:
+            await asyncio.wait_for(request(0), PAUSE)
+            error = ""
+        except NotAsked:
+            error = "maintenance page"
+        except FAILURES as exc:
+            error = failure(exc)
+        self.note("new route", application=row["tier"], route=row["host"] + row["path"], error=error)
+
     async def pace(self, kind: str, request: Request) -> None:
         rate, tasks, number = self.rates[kind], self.running[kind], 0
         begin = time.monotonic()
@@ -544,6 +591,7 @@ class Probe:
             for task in late:
                 task.cancel()
             await asyncio.gather(*late, return_exceptions=True)
+        await asyncio.gather(*(self.once(row, request) for row, request in web.afterwards))
         self.note("stopped")
         self.out.flush()
         written()

@@ -349,7 +349,11 @@ def summary(
         if rate > 0:
             terms = terms_of(plan["turns"], plan["through"].get(kind, ()), plan["limits"].get(kind, {}))
             kinds.append(judge(kind, samples.get(kind, []), rate, budgets.get(kind, {}), changed, paused, terms))
-    unasked = [f"{name}: not probed, as it did not run before this rollout." for name in plan["new"]]
+    late = [event for event in seen if event["event"] == "new route"]
+    reached = {event["application"] for event in late if not event["error"]}
+    results = {event["route"]: f"fails with {event['error']}" if event["error"] else "answers" for event in late}
+    asked = [f"The new route {route} {result} after the rollout." for route, result in results.items()]
+    unasked = [f"{name}: not probed, as it did not run before this rollout." for name in plan["new"] if name not in reached]
     exceeded = [sentence for kind in kinds for sentence in kind["exceeded"]]
     # A probe that was asked to end says so last. One that was killed says nothing, and one that ended by itself why.
     ends = {event["event"] for event in seen}
@@ -361,9 +365,9 @@ def summary(
         "end": last,
         "exceeded": exceeded,
         # What is no failure, and yet met users.
-        "noticed": [sentence for kind in kinds for sentence in kind["noticed"]] + unasked,
+        "noticed": [sentence for kind in kinds for sentence in kind["noticed"]] + asked + unasked,
         # Kinds with a budget that were not measured when the first member was in work, or never.
-        "blind": [kind["title"] for kind in kinds if kind["blind"]],
+        "blind": [kind["title"] for kind in kinds if kind["blind"]] + [one["route"] for one in late if one["error"]],
         "kinds": kinds,
         "steps": work,
         "leaders": [event for event in seen if event["event"] == "leader"],

@@ -119,6 +119,8 @@ class Picture:
 
 def outcome_of(outcome: dict[str, t.Any], summary: dict[str, t.Any]) -> dict[str, t.Any]:
     """A rollout whose turns went well has still failed if requests did."""
+    if outcome.get("good") and summary["ok"] and summary["blind"]:
+        return {**outcome, "title": f"Applied, but not observed in full: {', '.join(summary['blind'])}"}
     if not outcome.get("good") or summary["ok"]:
         return outcome
     return {**outcome, "good": False, "title": "Failed: the changes were applied, but the probe's budget was exceeded", "causes": summary["exceeded"]}

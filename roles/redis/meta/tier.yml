@@ -50,6 +50,8 @@ offers:
     database: "{number}"
     username: "{username}"
     password: "{password}"
+  data: {noun: database, name: "{number}", keep: "{{instance: queue, database: {database}}}", unless: {instance: cache}}
+  keeps_accounts: true
   copy: {}
   account:
     name: "{username}"

@@ -1,4 +1,9 @@
 ---
+- name: Read which accounts of removed applications stay
+  ansible.builtin.setup:
+    gather_subset: ["!all", "!min", local]
+  when: "'ansible_local' not in ansible_facts"
+
 - name: Stage the release
   novacorrente.platform.release:
     state: staged

@@ -50,5 +50,6 @@ def test_restore_passes_on_all_options(site):
         "restore_safety_copy": False,
         "restore_accept_damage": True,
         "restore_json": False,
+        "restore_online": False,
         "restore_confirm": "trial",
     }

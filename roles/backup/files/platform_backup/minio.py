@@ -94,11 +94,24 @@ def enter(config: Json, ca_file: str, number: int, entry: str, _oldest: int) -> 
     connect(config, ca_file).read(s3.Request("PUT", f"{config['ledger']}/{number}", headers=headers, body=body))
 
 
+def buckets_of(config: Json, ca_file: str) -> list[str]:
+    """Those of removed applications count until somebody deletes them."""
+    found = list(config["buckets"])
+    for bucket in sorted(set(config.get("former", ())) - set(found)):
+        try:
+            connect(config, ca_file).read(s3.Request("GET", bucket, {"location": ""}))
+            found.append(bucket)
+        except s3.Refused as exc:
+            if exc.status != 404:
+                raise
+    return found
+
+
 def collect(config: Json, ca_file: str, home: pathlib.Path, _previous: Json | None, now: float) -> Json:
     """`unreadable` has, by bucket, the keys that the server would not give. They do not stop the backup of the others."""
     moment = int(now - SETTLED)
     manifest: Json = {"indexed": True, "buckets": {}, "unreadable": {}, "from": moment, "to": moment}
-    for bucket in [*config["buckets"], config["ledger"]]:
+    for bucket in [*buckets_of(config, ca_file), config["ledger"]]:
         # Without versions, an object that was overwritten since would be in no listing of that moment.
         until = math.inf if bucket in config["unversioned"] else moment
         try:
@@ -193,7 +206,7 @@ def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, logi
     A bucket that is younger than the backup stays as it is.
     """
     backed_up = (read(home / "manifest.json") or {})["buckets"]
-    there = [bucket for bucket in config["buckets"] if bucket in backed_up]
+    there = [bucket for bucket in buckets_of(config, ca_file) if bucket in backed_up]
     if only and only not in there:
         raise Failure("NOT_THERE", f"The backup has no bucket {only!r}; it has {', '.join(there)}.")
     target = {**reach(config, ca_file)[0], **login}

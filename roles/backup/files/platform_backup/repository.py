@@ -121,8 +121,11 @@ class Repository:
                             demand_repository_space(self.disk)
                         errors.seek(0)
                         now = time.monotonic()
-                        since = {request: since.get(request, now) for request in retried(errors.read())}
-                        if now - min(since.values(), default=now) > PATIENCE:
+                        said = errors.read()
+                        since = {request: since.get(request, now) for request in retried(said)}
+                        # restic would try a wrong key again and again.
+                        is_refused = any("config" in request for request in since) and WORDS["REFUSED"].search(said)
+                        if is_refused or now - min(since.values(), default=now) > PATIENCE:
                             process.terminate()
                             process.wait()
                             code = 1  # its own code would only tell of the signal

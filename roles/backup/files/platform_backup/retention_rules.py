@@ -56,7 +56,7 @@ def thinned(rules: Rules, limits: Rules) -> Rules:
 
 
 def present_of(times: t.Sequence[float]) -> float:
-    """The time from which ages count; `times` has the newest first. A long pause may be a clock that has jumped."""
+    """The time from which the ages before a pause count, since it may be a jump of the clock. The newest is first."""
     for later, earlier in itertools.pairwise(times):
         if times[0] - later >= PAUSE:
             break
@@ -68,12 +68,13 @@ def present_of(times: t.Sequence[float]) -> float:
 def kept(snapshots: t.Sequence[Snapshot], rules: Rules) -> set[Snapshot]:
     """`snapshots` has the newest first."""
     present = present_of([one.time for one in snapshots])
-    found = {one for one in snapshots if one.time >= present - rules["all_hours"] * HOUR}
+    ages = {one: (present if one.time <= present else snapshots[0].time) - one.time for one in snapshots}
+    found = {one for one in snapshots if ages[one] <= rules["all_hours"] * HOUR}
     for name, period in PERIODS.items():
         last = ""
         for one in snapshots:
-            if one.time <= present - rules[name] * DAY:
-                break
+            if ages[one] >= rules[name] * DAY:
+                continue
             label = datetime.datetime.fromtimestamp(one.time).strftime(period)
             # The oldest one stays too, so that the history is as long as it can be.
             if label != last or one is snapshots[-1]:

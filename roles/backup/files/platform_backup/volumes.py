@@ -39,7 +39,9 @@ class Collector:
         entries = entries_of(previous)
         self.home, self.apps = home, config["apps"]
         self.hosts = destinations(entries, self.apps)
-        self.entries = {place: entries[place] for place in self.hosts if (home / str(place)).is_dir()}
+        # The volume of a removed application keeps its last copy.
+        kept = [place for place in entries if place in self.hosts or place.volume in config.get("former", ())]
+        self.entries = {place: entries[place] for place in kept if (home / str(place)).is_dir()}
         self.others: list[str] = []
         self.problems: list[str] = []
 
@@ -106,7 +108,9 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
     members: dict[str, float] = {}
     for place, entry in collector.entries.items():
         volumes[str(place)] = dataclasses.asdict(measured(entry, home / str(place)))
-        members[place.app] = min(entry.time, members.get(place.app, entry.time))
+        if place.host in config["apps"].get(place.app, ()) or place in collector.hosts:
+            app = config.get("members", {}).get(place.app, place.app)
+            members[app] = min(entry.time, members.get(app, entry.time))
     # The end, so that a restore to a time never has what was written after it.
     end = time.time()
     return {

@@ -109,6 +109,7 @@ def as_running(recipe: Recipe, running: Running) -> Recipe:
 def running_release(settings: Settings, app: str) -> Running | None:
     """None if no host runs the application. Raises Failure if a host that might does not answer."""
     config, silent = settings.tiers.get("volumes", {}), []
+    app = next((stored_as for stored_as, name in config.get("members", {}).items() if name == app), app)
     for host in config.get("apps", {}).get(app, ()):
         try:
             if found := Agent.of(config, settings.ca_file, host).ask("release", app=app):

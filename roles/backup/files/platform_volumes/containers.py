@@ -65,9 +65,9 @@ def before_backup(volume: Volume) -> None:
     """Its output may have secrets, so it stays on this host. Raises Problem."""
     words = volume.options["before_backup"]
     seconds, log = volume.options["before_backup_seconds"], volume.work / "before_backup.log"
-    containers = running(f"label={LABEL}={volume.app}", "label=com.docker.compose.service=app")
+    containers = running(f"label={LABEL}={volume.member}", "label=com.docker.compose.service=app")
     if not containers:
-        raise Problem("COMMAND", f"before_backup cannot run, because {volume.app} is stopped.")
+        raise Problem("COMMAND", f"before_backup cannot run, because {volume.member} is stopped.")
     limit = [BUSYBOX, "timeout", str(seconds), BUSYBOX, "sh", "-c", WITH_CHILDREN, "sh"]
     inside = [*limit, BUSYBOX, "sh", "/.platform/launch.sh", *words]
     command = ["timeout", "--signal=KILL", str(seconds + 10), "docker", "exec", containers[0], *inside]

@@ -18,6 +18,7 @@ from .wire import Json, Problem
 
 FILE = "/etc/platform-volumes/settings.json"
 NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
+HELD = pathlib.Path("/var/lib/platform-applications/held")
 MOST_RESERVED = 2 << 30  # bytes
 
 
@@ -29,6 +30,12 @@ class Volume:
     app: str
     name: str
     options: Json
+    # The application's name, if it is not the one under which its data are stored.
+    renamed: str = ""
+
+    @property
+    def member(self) -> str:
+        return self.renamed or self.app
 
     def __str__(self) -> str:
         return f"{self.app}/{self.name}"
@@ -67,7 +74,7 @@ class Volume:
 
     def demand_disk(self) -> None:
         """The module release has recorded the disk of each volume. Raises Problem."""
-        file = self.root / self.app / "mounts.json"
+        file = self.root / self.member / "mounts.json"
         mount = json.loads(file.read_bytes()).get(str(self.live), "/") if file.exists() else "/"
         if not os.path.ismount(mount):
             raise Problem("GONE", f"{self.live} has a disk of its own, and nothing is mounted on {mount}.")
@@ -85,6 +92,11 @@ class Host:
     clients: list[str]
     password_digest: str
     apps: dict[str, dict[str, Json]]
+    # The application of each name in `apps`, which is a data name.
+    members: dict[str, str] = dataclasses.field(default_factory=dict)
+
+    def member(self, app: str) -> pathlib.Path:
+        return pathlib.Path(self.root, self.members.get(app, app))
 
     @classmethod
     def load(cls, path: str) -> Host:
@@ -96,7 +108,7 @@ class Host:
         if app not in self.apps or not NAME.fullmatch(own):
             accepted = f"APPLICATION/VOLUME, with one of {', '.join(self.apps)}"
             raise Problem("NOT_THERE", f"This host has no volume {name!r}. Accepted is {accepted}.")
-        return Volume(pathlib.Path(self.root), app, own, self.apps[app].get(own, {}))
+        return Volume(pathlib.Path(self.root), app, own, self.apps[app].get(own, {}), self.member(app).name)
 
     def volumes(self) -> list[Volume]:
         """From the disk, which also has those that images declare and those that no release mounts any more."""

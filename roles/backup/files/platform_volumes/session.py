@@ -15,7 +15,7 @@ import time
 import typing as t
 
 from . import containers, exchange, sqlite_copies, wire
-from .host import Host, Volume, locked, remove
+from .host import HELD, Host, Volume, locked, remove
 from .wire import Json, Problem
 
 GREETING = 15.0  # seconds for the handshake and the request
@@ -61,18 +61,19 @@ class Session:
         included = [volume for volume in self.host.volumes() if volume.options.get("backup", True)]
         return {
             "known": {str(volume): volume.known.exists() for volume in included},
-            "deployed": [app for app in self.host.apps if pathlib.Path(self.host.root, app, "current").exists()],
+            "deployed": [app for app in self.host.apps if (self.host.member(app) / "current").exists()],
         }
 
     def do_release(self) -> Json:
         app = self.request["app"]
-        return containers.release_of(pathlib.Path(self.host.root, app)) if app in self.host.apps else {}
+        return containers.release_of(self.host.member(app)) if app in self.host.apps else {}
 
     def do_prepare(self) -> Json:
         volume = self.volume()
         has_command = bool(volume.options.get("before_backup"))
         with locked(volume.work / "backup.lock"):
-            if has_command:
+            # An application that is stopped for a restore cannot run it, and writes nothing.
+            if has_command and not (HELD / volume.member).exists():
                 containers.before_backup(volume)
             return {**dataclasses.asdict(sqlite_copies.survey(volume)), "has_command": has_command}
 

@@ -18,6 +18,7 @@ from platform_ops.session import Refusal, end_with_connection
 # Viewers run VIEW as root with any request. Its verbs must change nothing, take no path, and show no secret.
 VIEW = {
     "blocked": "blocked",
+    "former": "members",
     "logs": "logs",
     "members": "members",
 }

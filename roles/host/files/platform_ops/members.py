@@ -10,6 +10,7 @@ from platform_ops.session import docker
 
 TIER, SERVICE = "novacorrente.tier", "com.docker.compose.service"
 PROXY = "proxy"
+FORMER = "/var/lib/platform-applications/former.json"
 
 
 class Container(t.TypedDict):
@@ -45,3 +46,12 @@ def members(tier: str = "") -> list[Container]:
         )
         found.append(container)
     return found
+
+
+def former() -> dict[str, t.Any]:
+    """The data that no application has any more."""
+    try:
+        with open(FORMER, encoding="utf-8") as stream:
+            return dict(json.load(stream))
+    except FileNotFoundError:
+        return {}

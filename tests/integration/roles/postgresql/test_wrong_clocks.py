@@ -26,12 +26,14 @@ def platform(tmp_path_factory):
     home = tmp_path_factory.mktemp("postgresql")
     (home / "clock").mkdir(mode=0o755)
     set_clock(home, 0)
+    # Patroni passes the library on to the server. With it, its own time.sleep() would fail.
+    (home / "clock/sitecustomize.py").write_text("import os; os.environ['LD_PRELOAD'] = '/faketime.so'")
     environment = {
-        "LD_PRELOAD": "/faketime.so",
+        "PYTHONPATH": "/clock",
+        "FAKETIME_DONT_FAKE_MONOTONIC": "1",
         "FAKETIME_TIMESTAMP_FILE": "/clock/offset",
         "FAKETIME_NO_CACHE": "1",
         "FAKETIME_ONLY_CMDS": "postgres",
-        "FAKETIME_DONT_FAKE_MONOTONIC": "1",
         "NO_FAKE_STAT": "1",
     }
     volumes = [f"{LIBRARY}:/faketime.so:ro", f"{home}/clock:/clock:ro"]

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import Manifests
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SERVICES, SYSTEM
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import APP_ROLE
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE, with_applications
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import IDENTIFIER, load_roles
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import IGNORED, UNKNOWN, host_inputs, inputs, skipped
@@ -122,9 +122,40 @@ def test_a_tree_with_drift_is_not_intact(tmp_path, drift):
     assert manifests.intact() == {"tree": ""}
 
 
-@pytest.mark.parametrize(("only", "shared", "recorded"), [("one", "x", "x"), ("one", "new", "new"), ("", "x", "new")])
-def test_another_application_keeps_its_release_and_stays_due(only, shared, recorded):
-    catalog = {name: {**CATALOG["redis"], "name": name, "prefix": name, "role": ROLE, "hosts": ["a"]} for name in ("one", "other")}
-    wanted = {"a": {SYSTEM: shared, SERVICES: shared, "one": "new", "other": "new"}}
-    found = skipped(catalog, wanted, {"a": {SYSTEM: system(tiers=[]), SERVICES: SAME, "one": SAME, "other": SAME}}, "", only)
-    assert (found.tiers, found.record["a"]["other"]) == (["other"] if recorded == "x" else [], recorded)
+def parts(**values):
+    return {"b": host_inputs(fingerprints(**values), CATALOG, "b", "/none")}
+
+
+def recorded(*missing):
+    """What the host reports after a run with APPS. A member that a failed run has staged is missing."""
+    found = {part: {**system(), **SAME, "inputs": inputs} for part, inputs in parts()["b"].items()}
+    return {"b": {part: each for part, each in found.items() if part not in missing}}
+
+
+BOTH = {"platform_apps": {name: {**entry, "image": "next:2"} for name, entry in APPS.items()}}
+SCALED = {"platform_apps": {**BOTH["platform_apps"], "blog": {**APPS["blog"], "logins": {"ana": "other"}}}}
+
+
+@pytest.mark.parametrize(
+    ("change", "missing", "only", "stays"),
+    [
+        (BOTH, [], ["blog"], True),
+        (BOTH, ["shop"], ["blog"], True),
+        (SCALED, ["shop"], ["blog"], True),
+        (BOTH, [], ["blog", "shop"], False),
+        (BOTH, [], [], False),
+        ({**BOTH, "redis_max_clients": 7}, [], ["blog"], False),
+        (shop(logins={"ana": "other"}), [], ["blog"], False),
+    ],
+)
+def test_another_application_keeps_its_release_and_stays_due(change, missing, only, stays):
+    wanted = parts(**change)
+    found = skipped(CATALOG, wanted, recorded(*missing), "", only)
+    assert ("shop" in found.tiers, found.record["b"].get("shop") != wanted["b"]["shop"]) == (stays, stays)
+    assert found.staged.get("b", {}).get("app_shop_release", {}).get("state") == ("current" if stays else None)
+
+
+@pytest.mark.parametrize("wanted", [{}, parts(**BOTH)], ids=["without fingerprints", "with"])
+def test_a_held_application_is_never_staged(wanted):
+    found = skipped(CATALOG, wanted, {host: {} for host in wanted}, "shop", held=["shop"])
+    assert found.tiers == ["shop"] and "shop" not in found.record.get("b", {})

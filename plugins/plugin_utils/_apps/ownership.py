@@ -1,0 +1,131 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which data would lose their application, and which have lost it. Pure.
+
+It compares the records (records.py) of what the hosts run with those that the inventory asks for.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.records import VOLUMES
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import AppProblem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.volumes import IMAGE_PREFIX
+
+Values = t.Mapping[str, t.Any]
+# Records by host and application. One of format version 3 has no key `data`.
+Running = t.Mapping[str, t.Mapping[str, Values]]
+# Records by application. Each also has its `hosts`, `stops_first`, and whether its image is known (`has_image`).
+Wanted = t.Mapping[str, Values]
+# By data name, the `data` and `accounts` that no application has any more.
+Former = dict[str, dict[str, t.Any]]
+CODE = "APP_DATA_LEFT"
+
+
+def has(record: Values, item: Values, host: str) -> bool:
+    """Whether an application of the inventory leads to these data. A volume is only on its own host."""
+    if item["tier"] == VOLUMES:
+        owner, _slash, name = item["name"].partition("/")
+        if host not in record["hosts"]:
+            return False
+        if not record["has_image"] and owner == record["data_name"] and name.startswith(IMAGE_PREFIX):
+            return True
+    return any((each["tier"], each["name"]) == (item["tier"], item["name"]) for each in record["data"])
+
+
+def is_owned(item: Values, host: str, wanted: Wanted) -> bool:
+    return any(has(record, item, host) for record in wanted.values())
+
+
+def described(item: Values, host: str) -> str:
+    return str(item["what"]) + (f" on {host}" if item["tier"] == VOLUMES else "")
+
+
+def successor_of(old: Values, running: Running, wanted: Wanted) -> str:
+    """The new application that is this one by another name, as it has its code or takes one of its routes."""
+    routes = {(each["host"], each["path"]) for each in old["routes"]}
+    new = {name: record for name, record in wanted.items() if not any(name in apps for apps in running.values())}
+    for name, record in new.items():
+        if record["data_name"] == old["data_name"] or routes & {(one["host"], one["path"]) for one in record["routes"]}:
+            return name
+    return next((name for name, record in new.items() if record["origin"] == old["origin"]), "")
+
+
+def left_behind(old: Values, new: Values, host: str, wanted: Wanted) -> list[Values]:
+    """The data that lose their owner, or in whose place the application gets others."""
+    known = {(item["tier"], item["name"]) for item in old["data"]}
+    replaced = {item["tier"] for item in new["data"] if (item["tier"], item["name"]) not in known}
+    gone = [item for item in old["data"] if not has(new, item, host)]
+    return [item for item in gone if item["tier"] in replaced or not is_owned(item, host, wanted)]
+
+
+def way_to_keep(name: str, old: Values, new: Values, host: str, items: t.Sequence[Values]) -> str:
+    if new["data_name"] != old["data_name"]:
+        return f"set data_name: {old['data_name']} in the entry of {name}"
+    if host not in new["hosts"] and all(item["tier"] == VOLUMES for item in items):
+        return f"keep {name} on {host}"
+    return f"set {' and '.join(dict.fromkeys(item['keep'] for item in items))} in the entry of {name}"
+
+
+def problems(running: Running, wanted: Wanted, allowed: t.Container[str]) -> t.Iterator[tuple[AppProblem, str]]:
+    """Each with the host that has shown it. ``allowed`` has the applications that may leave their data."""
+    for host, apps in running.items():
+        for former_name, old in apps.items():
+            if "data" not in old:
+                continue
+            name = former_name if former_name in wanted else successor_of(old, running, wanted)
+            if not name:
+                continue
+            new = wanted[name]
+            if name != former_name and new["stops_first"] and new["data_name"] == old["data_name"]:
+                problem = f"has strategy: stop_first, and would run beside {former_name} on the same data"
+                fix = f"Deploy once without both entries, and then add {name} again with its data_name."
+                yield AppProblem(name, "", None, problem, "a rename in two deployments", CODE, fix=fix), host
+            items = [] if name in allowed or former_name in allowed else left_behind(old, new, host, wanted)
+            if items:
+                subject = "would" if name == former_name else f"replaces {former_name}, and would"
+                problem = f"{subject} go on without {', '.join(described(item, host) for item in items)}"
+                fix = (
+                    f"To keep the data, {way_to_keep(name, old, new, host, items)}. To go on without them, run "
+                    f"corrente deploy --leave-data {name}, or site.yml -e leave_data={name}. They are not deleted."
+                )
+                yield AppProblem(name, "", None, problem, "settings that lead to its data", CODE, fix=fix), host
+
+
+def kept_accounts(record: Values, wanted: Wanted) -> dict[str, t.Any]:
+    owners = [each for each in wanted.values() if each["data_name"] == record["data_name"]]
+    used = {service for each in owners for service in each["accounts"]}
+    return {service: options for service, options in record["accounts"].items() if service not in used}
+
+
+def former_after(before: t.Iterable[Former], running: Running, wanted: Wanted, forgotten: t.Container[str]) -> Former:
+    """What has no owner once the inventory is deployed. ``before`` is what each host has noted."""
+    records = [{**record, "data_name": name} for former in before for name, record in former.items()]
+    for host, apps in running.items():
+        for record in (each for each in apps.values() if "data" in each):
+            data = [{**item, "host": host if item["tier"] == VOLUMES else ""} for item in record["data"]]
+            records.append({**record, "data": data})
+    found: Former = {}
+    for record in records:
+        data = [item for item in record["data"] if not is_owned(item, item["host"], wanted)]
+        accounts = kept_accounts(record, wanted)
+        if (data or accounts) and record["data_name"] not in forgotten:
+            entry = found.setdefault(record["data_name"], {"data": [], "accounts": {}})
+            entry["data"] += [item for item in data if item not in entry["data"]]
+            entry["accounts"].update(accounts)
+    return found
+
+
+def warnings_of(former: Former) -> list[str]:
+    found = []
+    for name, record in sorted(former.items()):
+        if data := ", ".join(described(item, item["host"]) for item in record["data"]):
+            found.append(
+                f"No application has {data} any more. It stays in the backups. Once you have removed it, run "
+                f"corrente deploy --forget-data {name}, or site.yml -e forget_data={name}."
+            )
+    return found

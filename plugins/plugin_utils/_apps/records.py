@@ -1,0 +1,106 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a member notes about its release in live/app.json: its data, its routes, and where its code comes from. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import numbered, routes, services, volumes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App
+
+VOLUMES = "volumes"
+
+
+class Data(t.TypedDict):
+    """A database, bucket or volume. ``tier`` is the name for a restore, and ``keep`` the setting that leads to it."""
+
+    tier: str
+    name: str
+    what: str
+    keep: str
+
+
+class Record(t.TypedDict):
+    """``accounts`` has the options of each service that keeps accounts in its release."""
+
+    data_name: str
+    origin: str
+    data: list[Data]
+    accounts: dict[str, t.Any]
+    routes: list[dict[str, t.Any]]
+
+
+def data_names_of(catalog: services.Providers) -> dict[str, str]:
+    """By the name of each application."""
+    return {name: entry["backup"]["data_name"] for name, entry in catalog.items() if entry["backup"]["data_name"]}
+
+
+def origin_of(app: App) -> str:
+    """The same text for all versions of the same code."""
+    if app["build"]:
+        return f"build {posixpath.normpath(app['build']['context'])}"
+    return re.sub(r"(:[^:/@]*)?(@.*)?$", "", str(app["image"] or ""), count=1)
+
+
+def in_services(app: App, providers: services.Providers, separate: t.Callable[[str], bool]) -> list[Data]:
+    """``separate`` tells of a service whether each application has a numbered database of its own by default."""
+    found = []
+    for provider, options in services.valid_options(app, providers):
+        offer = provider["offers"]
+        rule, fields = offer["data"], dict(options)
+        if not rule or any(options[key] == value for key, value in rule["unless"].items()):
+            continue
+        if offer["numbered"]:
+            name = numbered.name_of(app["data_name"], options[offer["numbered"]["option"]], separate(offer["name"]))
+            fields.update(number=numbered.number_of(name), database=name)
+        keep = f"uses.{offer['name']}: {services.fill(rule['keep'], fields)}"
+        for name in services.fill([rule["name"]], fields):
+            what = f"the {rule['noun']} {name} of {provider['title']}"
+            found.append(Data(tier=provider["name"], name=name, what=what, keep=keep))
+    return found
+
+
+def in_volumes(app: App, declared: t.Iterable[str], data_names: t.Mapping[str, str]) -> list[Data]:
+    found = []
+    for name, volume in ({} if app["kubernetes"] else {**volumes.of_image(app, declared), **app["volumes"]}).items():
+        owner = data_names.get(volume["from"], volume["from"]) or app["data_name"]
+        keep = f"volumes.{name}: {volume['path']}"
+        found.append(Data(tier=VOLUMES, name=f"{owner}/{name}", what=f"the volume {owner}/{name}", keep=keep))
+    return found
+
+
+def public_requests(app: App, domain: str) -> list[dict[str, t.Any]]:
+    """The probe's requests, and one for each route that they leave out."""
+    found = [dict(request) for request in app["requests"]]
+    covered = [routes.route_of(app["routes"], request["path"]) for request in app["requests"]]
+    for route in routes.served(app["routes"]) if found else ():
+        if route not in covered and not route["login"]:
+            found.append({"host": routes.asked_host(route), "path": route["path"], "below": 500})
+    return [{**request, "host": request["host"] or domain, "tier": app["name"]} for request in found]
+
+
+def wanted_of(
+    app: App,
+    catalog: services.Providers,
+    separate: t.Callable[[str], bool],
+    declared: t.Iterable[str] | None,
+    domain: str,
+) -> dict[str, t.Any]:
+    """A Record, and what ownership.py needs beside it. ``declared`` has the volumes of the image, if they are known."""
+    providers, accounts = services.providers_of(catalog), {}
+    for provider, options in services.valid_options(app, providers):
+        if provider["offers"]["keeps_accounts"]:
+            accounts[provider["offers"]["name"]] = options
+    data = in_services(app, providers, separate) + in_volumes(app, declared or (), data_names_of(catalog))
+    public = public_requests(app, domain)
+    record = Record(data_name=app["data_name"], origin=origin_of(app), data=data, accounts=accounts, routes=public)
+    hosts = [] if app["kubernetes"] else list(catalog[app["name"]]["hosts"])
+    stops_first = app["strategy"] == "stop_first"
+    return {**record, "hosts": hosts, "stops_first": stops_first, "has_image": declared is not None}

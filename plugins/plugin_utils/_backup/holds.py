@@ -1,0 +1,92 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which applications are held while data are restored: their visitors get the maintenance page, and they stop. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import shlex
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import HELD, PAGE
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.records import VOLUMES
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
+
+Values = t.Mapping[str, t.Any]
+Catalog = t.Mapping[str, Entry]
+# A worker finishes its task through its proxy, so that stops last.
+STOP = """\
+if command -v docker >/dev/null; then
+  for proxy in no yes; do
+    docker ps --filter label=novacorrente.tier={name} \\
+      --format '{{{{.ID}}}} {{{{.Label "com.docker.compose.service"}}}}' |
+      awk -v proxy=$proxy 'proxy == "yes" || $2 != "proxy" {{ print $1 }}' | xargs -r docker stop >/dev/null
+  done
+fi"""
+
+
+def applications(catalog: Catalog) -> dict[str, Entry]:
+    return {name: entry for name, entry in catalog.items() if entry["backup"]["data_name"]}
+
+
+def is_named(name: str, only: str) -> bool:
+    """Whether restore_only has a database, bucket or volume, or a part of it."""
+    parts = [part.strip() for part in only.split(",")]
+    return any(f"{name}/".startswith(f"{part}/") or part.startswith((f"{name}.", f"{name}/")) for part in parts)
+
+
+def users(catalog: Catalog, tiers: t.Collection[str], only: str, records: Values) -> list[str]:
+    """The applications with data in these tiers. Without its record, one may have any data of its services."""
+    found = []
+    for name, entry in applications(catalog).items():
+        data = records.get(name, {}).get("data")
+        if data is None:
+            is_user = bool(set(entry["uses"]) & set(tiers)) or (VOLUMES in tiers and not entry["remote"])
+        else:
+            restored = [item for item in data if item["tier"] in tiers]
+            whole = not only or any(catalog[tier]["backup"]["parts"] == "patterns" for tier in catalog.keys() & tiers)
+            is_user = any(whole or is_named(item["name"], only) for item in restored)
+        if is_user:
+            found.append(name)
+    return found
+
+
+def page_of(catalog: Catalog, host: str, root: str, name: str) -> list[str]:
+    edges = [entry["name"] for entry in catalog.values() if entry["kind"] == "edge" and host in entry["hosts"]]
+    return [shlex.quote(f"{root}/{edge}/{PAGE}{name}") for edge in edges]
+
+
+def closing(catalog: Catalog, host: str, root: str, names: t.Iterable[str]) -> str:
+    """The shell command that marks the applications on a host. The host may be so empty that it has no Python."""
+    files = [f"{HELD}/{name}" for name in names if host in catalog[name]["hosts"]]
+    files += [page for name in names if catalog[name]["routes"] for page in page_of(catalog, host, root, name)]
+    lines = [f'mkdir -p "$(dirname {file})" && touch {file} && sync {file} "$(dirname {file})"' for file in files]
+    return "\n".join(["set -e; umask 022", *lines]) if lines else ""
+
+
+def stopping(catalog: Catalog, host: str, names: t.Iterable[str]) -> str:
+    lines = []
+    for name in names:
+        entry = catalog[name]
+        if host not in entry["hosts"] or entry["remote"]:
+            continue
+        if "restored" in entry["hooks"]:
+            lines.append(STOP.format(name=name))
+        else:
+            unit = f"platform-job-{name}.service"
+            lines.append(f"if systemctl cat {unit} >/dev/null 2>&1; then systemctl stop {unit}; fi")
+    return "\n".join(["set -e", *lines]) if lines else ""
+
+
+def unmarking(names: t.Iterable[str]) -> str:
+    """site.yml then starts these, and ends their maintenance page."""
+    return shlex.join(["rm", "-f", *(f"{HELD}/{name}" for name in names)])
+
+
+def opening(catalog: Catalog, host: str, root: str, names: t.Sequence[str]) -> str:
+    files = [shlex.quote(f"{HELD}/{name}") for name in names]
+    files += [page for name in names for page in page_of(catalog, host, root, name)]
+    return f"rm -f {' '.join(files)}" if files else ""

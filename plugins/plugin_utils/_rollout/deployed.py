@@ -1,0 +1,121 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a run knows of the applications: what the hosts run, what the inventory asks for, and which are held.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import typing as t
+
+from ansible.errors import AnsibleError
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import ownership, relatives
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications, reported_by
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbook_options import names_in
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Values
+
+if t.TYPE_CHECKING:
+    from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
+
+HELD = (
+    "is held, because a restore of its data has not ended. Run the restore or the recovery again. "
+    "To start it on the data as they are, run site.yml -e resume_apps=all."
+)
+
+
+class Deployed:
+    def __init__(self, inputs: Inputs) -> None:
+        self.inputs = inputs
+
+    @functools.cached_property
+    def applications(self) -> Applications:
+        return Applications(self.inputs.raw, self.inputs.templar)
+
+    @functools.cached_property
+    def reports(self) -> dict[str, Values]:
+        return reported_by(self.inputs.raw)
+
+    @functools.cached_property
+    def running(self) -> ownership.Running:
+        return {host: report["apps"] for host, report in self.reports.items()}
+
+    @property
+    def validated(self) -> ownership.Wanted | None:
+        """The records that validation has made, if it has run."""
+        return t.cast(ownership.Wanted | None, (self.inputs.raw.get("validate_checked") or {}).get("applications"))
+
+    def option(self, name: str) -> list[str]:
+        return names_in(self.inputs.variables.get(name))
+
+    def is_resumed(self, name: str) -> bool:
+        return bool({name, "all"} & set(self.option("resume_apps")))
+
+    @functools.cached_property
+    def held(self) -> list[str]:
+        """The applications that have to stay stopped."""
+        marked = {name for report in self.reports.values() for name in report.get("held", ())}
+        return [name for name in self.inputs.catalog if name in marked and not self.is_resumed(name)]
+
+    def to_resume(self) -> dict[str, list[str]]:
+        """By host, the marks and maintenance pages that have to go."""
+        found = {}
+        for host, report in self.reports.items():
+            names = {*report.get("held", ()), *report.get("closed", ())}
+            if names := names - set(self.held):
+                found[host] = sorted(names)
+        return found
+
+    def former(self) -> dict[str, ownership.Former]:
+        """The new list of data without an owner, for each host that has another."""
+        if self.validated is None:
+            return {}
+        noted = {host: report.get("former", {}) for host, report in self.reports.items()}
+        former = ownership.former_after(noted.values(), self.running, self.validated, self.option("forget_data"))
+        return {host: former for host, own in noted.items() if own != former and host in self.inputs.managed}
+
+    def groups(self) -> Values:
+        """The applications that are one release, and the `order` that each entry states."""
+        entries = self.inputs.catalog.values()
+        migrating = [entry for entry in entries if entry["prefix"] != entry["name"] and "migrate" in entry["hooks"]]
+        if not migrating or self.inputs.run.back_to:
+            return {"relatives": [], "orders": {}}
+        apps = self.applications.outlines
+        marks = {name: self.applications.marks(name) for name in apps}
+        return {"relatives": relatives.groups_of(marks), "orders": {name: app["order"] for name, app in apps.items()}}
+
+    def refusals(self, plan: Plan) -> list[str]:
+        """Validation may not have run, and may not have known the volumes that an image declares."""
+        changing = [name for name, planned in plan["tiers"].items() if planned["new"] or planned["roll"]]
+        found = [f"{name} {HELD}" for name in changing if name in self.held]
+        run = self.inputs.run
+        if run.back_to or run.apart or not set(changing) & set(self.applications.outlines):
+            return found
+        wanted = {name: self.applications.wanted(name, None) for name in self.applications.outlines}
+        for name in wanted.keys() & changing:
+            # Staging has reported an image that cannot be had.
+            with contextlib.suppress(AnsibleError):
+                wanted[name] = self.applications.wanted(name, self.applications.image_of(name).volumes)
+        for problem, _host in ownership.problems(self.running, wanted, self.option("leave_data")):
+            if problem.app in changing:
+                found.append(f"{problem.variable} {problem.problem}. {problem.fix}")
+        return list(dict.fromkeys(found))
+
+    def remarks(self, plan: Plan) -> list[str]:
+        """Why an application stays as it is, or changes although `deploy_app` names another one."""
+        found = [f"{name} {HELD}" for name in self.held if name in plan["tiers"]]
+        only = self.inputs.variables.get("deploy_app", "")
+        for name in self.applications.outlines if only else ():
+            planned = plan["tiers"].get(name)
+            if name == only or not planned or not (planned["new"] or planned["roll"]):
+                continue
+            if name in relatives.companions(only, self.applications.outlines):
+                found.append(f"{name} changes too, because it runs the migration of the code of {only}.")
+            else:
+                causes = "its routes, services or size, or settings that all applications share, have changed"
+                found.append(f"{name} changes too, because it is new or {causes}.")
+        return found

@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The journey's site with a task that needs a schema: it writes a row, a Redis key and a file for each note."""
+
+import json
+import secrets
+
+import yaml
+from plays import write_files
+
+from harness import journey_site, user_project
+from harness.app_site import Site
+
+HOSTS = {"notes1": 211}
+TASKS = """import os, pathlib, sys
+import celery, psycopg2, redis
+
+COLUMN = "{column}"
+
+
+def sql(*statement):
+    connection = psycopg2.connect(os.environ["DATABASE_URL"])
+    with connection, connection.cursor() as cursor:
+        cursor.execute(*statement)
+    connection.close()
+
+
+@celery.shared_task(name="note")
+def note(name):
+    sql(f"INSERT INTO notes (name, {{COLUMN}}) VALUES (%s, 1) ON CONFLICT DO NOTHING", [name])
+    redis.Redis.from_url(os.environ["REDIS_URL"]).sadd("notes", name)
+    pathlib.Path("/files", name).touch()
+
+
+if __name__ == "__main__":
+    celery.current_app.AsyncResult("none").state
+    sql("CREATE TABLE IF NOT EXISTS notes (name text PRIMARY KEY)")
+    sql("{migration}")
+"""
+STORED = """
+import json, os, psycopg2, redis
+cursor = psycopg2.connect(os.environ["DATABASE_URL"]).cursor()
+cursor.execute("SELECT name FROM notes")
+keys = redis.Redis.from_url(os.environ["REDIS_URL"], decode_responses=True).smembers("notes")
+print(json.dumps({"rows": [name for name, in cursor], "keys": list(keys), "files": os.listdir("/files")}))
+"""
+
+
+class Notes(journey_site.Journey):
+    """``acknowledged`` has the names of all notes that the worker has reported as done."""
+
+    def __init__(self, project):
+        super().__init__(project)
+        self.site = Site(project, HOSTS, project.addresses[0])
+
+    def commit(self, fails=False):
+        """Each version writes to a column that only its own migration adds."""
+        column = f"c{secrets.token_hex(4)}"
+        migration = "SELECT 1 / 0" if fails else f"ALTER TABLE notes ADD IF NOT EXISTS {column} int"
+        write_files(self.directory, {"notes.py": TASKS.format(column=column, migration=migration)})
+        return super().commit("COPY notes.py /app/", """RUN echo 'imports = ["notes"]' >> celeryconfig.py""")
+
+    def init(self):
+        super().init()
+
+        def describe(apps):
+            apps["web"].update(before_deploy="python notes.py", volumes={"files": "/files"})
+            apps["worker"]["volumes"] = {"files": {"path": "/files", "from": "web"}}
+            # The worker comes first in the file, so nothing but the migration's place protects it.
+            apps["web"] = apps.pop("web")
+
+        self.edit(describe)
+
+    def edit(self, change):
+        self.project.edit("group_vars/all/apps.yml", lambda content: change(content["platform_apps"]))
+
+    def write(self, _number, host=user_project.DOMAIN):
+        name = secrets.token_hex(8)
+        body, headers = json.dumps({"args": [name]}), {"Content-Type": "application/json"}
+        status, text = self.site.visit("/api/task/apply/note", host, "POST", body, headers)
+        if status != 200:
+            return status, text
+        if json.loads(text)["state"] != "SUCCESS":
+            return 500, text
+        self.acknowledged.add(name)
+        return status, text
+
+    def lost(self):
+        stored = json.loads(self.site.python("worker", STORED))
+        return {(store, name) for store, names in stored.items() for name in self.acknowledged - set(names)}
+
+    def refused(self, *words):
+        done = self.corrente(*words, status=None)
+        shown = (done.stdout + done.stderr).decode()
+        assert done.returncode != 0, shown
+        return shown
+
+    def containers(self):
+        return sorted(self.site.on_host("docker ps --quiet").split())
+
+    def platform_name(self):
+        return yaml.safe_load((self.project.inventory() / "group_vars/all/main.yml").read_text())["platform_name"]

@@ -1,0 +1,196 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Changes of settings that would leave data behind, and what follows from the records of applications."""
+
+from __future__ import annotations
+
+import subprocess
+
+import pytest
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import ownership, records, relatives, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import APP_ROLE
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.probes import probe_plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import watched_routes
+
+GROUPS = {name: ["a"] for name in ("all", "app", "edge", "redis", "postgresql", "mongodb", "minio")} | {"far": ["b"]}
+USES = {"postgresql": {}, "mongodb": {}, "s3": {}, "redis": {}}
+WEB = {"image": "r/shop:1", "hosts": "app", "port": 80, "routes": ["/"], "uses": USES, "volumes": {"files": "/f"}}
+WORKER = {"image": "r/shop:1", "hosts": "app", "uses": {"postgresql": {"database": "web"}}}
+BLOG = {"image": "r/blog:1", "hosts": "app", "uses": ["postgresql"]}
+
+
+def flags(_host, name):
+    return name == "platform_postgresql" or None
+
+
+def catalog_of(apps):
+    catalog, problems = with_applications(own_sources(), apps, APP_ROLE, GROUPS, (), "", flags)
+    assert problems == []
+    return catalog
+
+
+def wanted(apps, separate=True, declared=(), domain="shop.example"):
+    catalog = catalog_of(apps)
+    parsed = {name: spec.parse(name, entry)[0] for name, entry in apps.items()}
+    return {name: records.wanted_of(parsed[name], catalog, lambda _: separate, declared, domain) for name in apps}
+
+
+def refusals(before, after, allowed=()):
+    found = ownership.problems({"a": before}, after, allowed)
+    return " ".join(f"{problem.app} {problem.problem}. {problem.fix}" for problem, _host in found)
+
+
+def using(**services):
+    return {"web": {**WEB, "uses": {name: own for name, own in (USES | services).items() if own is not None}}}
+
+
+@pytest.mark.parametrize(
+    ("after", "way"),
+    [
+        ({"shop": WEB}, "set data_name: web in the entry of shop"),
+        ({"shop": {**WEB, "image": "other:1"}}, "set data_name: web in the entry of shop"),
+        ({"shop": {**WEB, "routes": ["/new"]}}, "set data_name: web in the entry of shop"),
+        ({"web": {**WEB, "data_name": "other"}}, "set data_name: web in the entry of web"),
+        (using(postgresql={"database": "new"}), "uses.postgresql: {database: web}"),
+        (using(mongodb={"database": "new"}), "uses.mongodb: {database: web}"),
+        (using(s3={"buckets": ["new"]}), "uses.s3: {buckets: ['web']}"),
+        (using(redis={"database": "new"}), "uses.redis: {instance: queue, database: web}"),
+        (using(redis={"instance": "cache"}), "uses.redis: {instance: queue, database: web}"),
+        (using(postgresql=None), "uses.postgresql: {database: web}"),
+        (using(postgresql={"url": "postgresql://u:p@db.example/web"}), "uses.postgresql: {database: web}"),
+        ({**using(postgresql={"database": "new"}), "worker": WORKER}, "uses.postgresql: {database: web}"),
+        ({"web": {**WEB, "volumes": {"uploads": "/f"}}}, "volumes.files: /f"),
+        ({"web": {**WEB, "hosts": "far"}}, "keep web on a"),
+    ],
+)
+def test_settings_that_leave_data_are_refused_with_both_ways_out(after, way):
+    before, name = wanted({"web": WEB}), next(iter(after))
+    shown = refusals(before, wanted(after))
+    assert way in shown and f"--leave-data {name}" in shown
+    assert refusals(before, wanted(after), [name]) == ""
+
+
+@pytest.mark.parametrize(
+    "after",
+    [
+        {"web": {**WEB, "image": "other:2", "volumes": {"files": "/elsewhere"}}},
+        {"shop": {**WEB, "data_name": "web"}},
+        using(s3={"buckets": ["web", "more"]}, postgresql={"pooling": "transaction"}),
+        {**using(postgresql=None), "worker": WORKER},
+        {"blog": BLOG},
+    ],
+)
+def test_changes_that_keep_the_data_or_remove_the_application_pass(after):
+    assert refusals(wanted({"web": WEB}), wanted(after)) == ""
+
+
+def test_the_default_of_redis_and_the_volumes_of_an_image_count_too():
+    assert "database: shared" in refusals(wanted({"web": WEB}, separate=False), wanted({"web": WEB}))
+    before = wanted({"web": WEB}, declared=["/var/lib/one"])
+    assert "image.var-lib-one" in refusals(before, wanted({"web": WEB}, declared=["/var/lib/other"]))
+    assert refusals(before, wanted({"web": WEB}, declared=None)) == ""
+
+
+def test_a_member_of_format_version_3_refuses_nothing():
+    assert refusals({"web": {"ports": [], "uses": ["postgresql"]}}, wanted({"shop": WEB})) == ""
+
+
+def test_two_releases_that_must_not_run_together_are_not_renamed_at_once():
+    after = wanted({"shop": {**WEB, "data_name": "web", "strategy": "stop_first"}})
+    assert "Deploy once without both" in refusals(wanted({"web": WEB}), after, ["shop"])
+
+
+def test_a_data_name_that_another_application_has_is_refused():
+    apps = {"web": WEB, "blog": {**BLOG, "data_name": "web"}}
+    (problem,) = with_applications(own_sources(), apps, APP_ROLE, GROUPS, (), "", flags)[1]
+    assert (problem.variable, problem.problem) == ("platform_apps.blog.data_name", "is also that of web")
+
+
+def test_data_without_an_owner_are_listed_until_they_have_one_or_are_forgotten():
+    left = wanted({"worker": WORKER})
+    former = ownership.former_after([], {"a": wanted({"web": WEB, "worker": WORKER})}, left, ())
+    assert [item["tier"] for item in former["web"]["data"]] == ["mongodb", "minio", "redis", "volumes"]
+    assert list(former["web"]["accounts"]) == ["redis"] and "web/files on a" in ownership.warnings_of(former)[0]
+    assert ownership.former_after([former, {}], {"a": left}, left, ()) == former
+    assert ownership.former_after([former], {"a": left}, left, ["web"]) == {}
+    assert ownership.former_after([former], {"a": left}, wanted({"shop": {**WEB, "data_name": "web"}}), ()) == {}
+
+
+@pytest.mark.parametrize(
+    ("one", "other", "related"),
+    [
+        ({"image": "r/shop:1"}, {"image": "r/shop:2"}, True),
+        ({"build": "."}, {"build": "./"}, True),
+        ({"image": "a", "uses": ["postgresql"]}, {"image": "b", "uses": {"postgresql": {"database": "one"}}}, True),
+        ({"image": "a", "volumes": {"v": "/v"}}, {"image": "b", "volumes": {"v": {"path": "/v", "from": "one"}}}, True),
+        ({"image": "a", "uses": ["postgresql"]}, {"image": "b", "uses": ["postgresql"]}, False),
+        ({"build": "one"}, {"build": "other"}, False),
+    ],
+)
+def test_which_applications_are_one_release(one, other, related):
+    apps = {"one": {**one, "hosts": "app"}, "other": {**other, "hosts": "app"}}
+    found = wanted(apps)
+    marks = {name: relatives.marks_of(spec.parse(name, apps[name])[0], found[name]["data"], None) for name in apps}
+    assert relatives.groups_of(marks) == ([["one", "other"]] if related else [])
+
+
+def test_a_worker_is_deployed_with_the_migration_of_its_code():
+    apps = {"web": {**WEB, "before_deploy": "migrate"}, "worker": WORKER, "blog": {**BLOG, "before_deploy": "migrate"}}
+    apps = {name: spec.parse(name, entry)[0] for name, entry in apps.items()}
+    assert [relatives.companions(name, apps) for name in apps] == [[], ["web"], []]
+
+
+@pytest.mark.parametrize(
+    ("tiers", "only", "held"),
+    [
+        (["postgresql"], "", ["web", "worker", "blog"]),
+        (["postgresql"], "web", ["web", "worker"]),
+        (["mongodb"], "web.orders", ["web"]),
+        (["mongodb"], "website", []),
+        (["redis"], "jobs:*", ["web"]),
+        (["volumes"], "", ["web"]),
+        (["volumes"], "web", ["web"]),
+        (["volumes"], "web/files/a", ["web"]),
+    ],
+)
+def test_who_is_held_for_a_restore(tiers, only, held):
+    apps = {"web": WEB, "worker": WORKER, "blog": BLOG}
+    assert holds.users(catalog_of(apps), tiers, only, wanted(apps)) == held
+    assert set(held) <= set(holds.users(catalog_of(apps), tiers, only, {}))
+
+
+def test_the_marks_of_a_hold_are_made_and_removed_on_an_empty_host(tmp_path, monkeypatch):
+    monkeypatch.setattr(holds, "HELD", f"{tmp_path}/held")
+    given = (catalog_of({"web": WEB, "worker": WORKER}), "a", f"{tmp_path}/the root", ["web", "worker"])
+    for command, files in ((holds.closing, ["held-web", "web", "worker"]), (holds.opening, [])):
+        subprocess.run(["sh", "-c", command(*given)], check=True)
+        assert sorted(path.name for path in tmp_path.rglob("*") if path.is_file()) == files
+
+
+def watched(before, after, new=(), held=(), **options):
+    planned = {name: {"new": ["a"], "members": {"a": {}}} for name in new}
+    plan = probe_plan(catalog_of(after), {}, {}, planned)
+    plan = watched_routes.extended(plan, {"a": wanted(before)}, wanted(after, **options), held)
+
+    def shown(row):
+        former = f"{shown(row['before'])} or " if "before" in row else "leaving " * row.get("leaving", False)
+        return f"{former}{row['tier']} {row['host']}{row['path']}"
+
+    assert set(plan["http"]) <= set(plan["rates"])
+    return [shown(row) for rows in plan["http"].values() for row in rows], [shown(row) for row in plan["afterwards"]]
+
+
+def test_the_probe_asks_every_route_that_is_served_before_or_after():
+    one, two = {"web": WEB}, {"web": {**WEB, "routes": ["/", "/admin"]}}
+    root, admin = "web shop.example/", "web shop.example/admin"
+    assert watched(two, two) == ([root, admin], [])
+    assert watched(one, two) == ([root], [admin])
+    assert watched(two, one) == ([root, f"leaving {admin}"], [])
+    assert watched(one, {"blog": BLOG}) == ([f"leaving {root}"], [])
+    assert watched({"blog": BLOG}, one, new=["web"]) == ([], [root])
+    assert watched(one, {"shop": WEB}, new=["shop"]) == ([f"{root} or shop shop.example/"], [])
+    assert watched(one, one, domain="new.example") == ([f"{root} or web new.example/"], [])
+    assert watched(one, one, held=["web"]) == ([], [])
