@@ -111,27 +111,35 @@
       # Of a host that was silent before, nobody has to ask whether a restore goes on there.
       when: restore_drill is not unreachable
 
-    # platform_backup/attempts.py leaves an entry for each store that may be half replaced.
-    - name: Read whether a failed restore has changed anything
+    # The first has each store that may be half replaced, and the second null for each that is still empty.
+    - name: Read which stores are not whole
       ansible.builtin.slurp:
-        src: "{{ backup_home }}/restoring.json"
-      register: restore_attempt
+        src: "{{ backup_home }}/{{ item }}.json"
+      loop: [restoring, recovery]
+      register: restore_records
       failed_when: false
       ignore_unreachable: true
-      when: restore_done.rc | default(0) != 0
+      when: restore_held | default([]) | length > 0 and restore_drill is not unreachable
 
-    - name: Decide whether the applications may start
+    - name: Find the applications that have to wait for them
       ansible.builtin.set_fact:
-        restore_whole: >-
-          {{ restore_done is not unreachable
-             and not restore_tiers | intersect(restore_attempt.content | default('e30=') | b64decode | from_json) }}
+        restore_waiting: >-
+          {{ restore_held if restore_done is unreachable
+             else lookup('novacorrente.platform.backups', 'users', tiers=restore_open) | intersect(restore_held) }}
+      vars:
+        restore_notes: >-
+          {{ restore_records.results | map(attribute='content', default='e30=') | map('b64decode') | map('from_json') }}
+        restore_open: >-
+          {{ restore_notes[0] | list
+             + restore_notes[1] | dict2items | selectattr('value', 'none') | map(attribute='key') | list }}
+      when: restore_held | default([]) | length > 0
 
-    - name: Say that the applications stay held
+    - name: Say which applications stay held
       ansible.builtin.debug:
         msg: >-
-          {{ restore_held | join(', ') }} stay stopped, because their data may be half replaced. Run the restore again.
-          To start them on the data as they are, run site.yml -e resume_apps=all.
-      when: restore_held | default([]) | length > 0 and not restore_whole
+          {{ restore_waiting | join(', ') }} stay stopped, because their data may not be whole. Run the restore or the
+          recovery again. To start them on the data as they are, run site.yml -e resume_apps=all.
+      when: restore_waiting | default([]) | length > 0
 
     # playbooks/internal/close.yml ends the run with it, once the lock is released.
     - name: Keep what went wrong for the end
@@ -156,7 +164,7 @@
   vars_files: [backup.yml, ../roles/rollout/vars/main.yml]
   vars:
     restore_host: "{{ hostvars[groups['backup'] | first] }}"
-    restore_resumed: "{{ restore_held | default([]) if restore_host.restore_whole | default(false) else [] }}"
+    restore_resumed: "{{ restore_held | default([]) | reject('in', restore_host.restore_waiting | default([])) | list }}"
   roles: [novacorrente.platform.platform]
   tasks:
     - name: Run the hooks of the tiers

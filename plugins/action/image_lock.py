@@ -13,7 +13,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import records, relatives, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build, image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of, outlines_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of, outline_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
@@ -61,8 +61,9 @@ class ActionModule(ActionBase):
         access = access_of({name: plain(inventory.value(name, "")) for name in REGISTRY_VARIABLES})
         in_use = plain(inventory.value("platform_images", {}))
         builds, only = builds_of(inventory), words(args["application"])
-        for name in list(only):
-            only += relatives.companions(name, outlines_of(inventory, records.data_names_of(catalog)))
+        if only:
+            apps = {name: outline_of(inventory, name) for name in records.data_names_of(catalog)}
+            only += relatives.companions(only[0], apps)
         only = [image_name(name) for name in only]
         update = [image_name(name) if image_name(name) in builds else name for name in words(args["update"])]
         choices = images.choices_of(catalog, in_use, [*update, *args["sources"]])

@@ -88,11 +88,11 @@ class Applications:
         self.providers = services.providers_of(self.catalog)
         self.settings: dict[str, services.Fields] = {}
         self.data_names = records.data_names_of(self.catalog)
+        self.outline = functools.cache(functools.partial(outline_of, self.inventory))
 
-    @functools.cached_property
+    @property
     def outlines(self) -> dict[str, spec.App]:
-        """All applications, with the keys that tell their code and their data. Validation reports their problems."""
-        return outlines_of(self.inventory, self.data_names)
+        return {name: self.outline(name) for name in self.data_names}
 
     def is_separate(self, service: str) -> bool:
         return bool(self.settings_of(service).get("separate"))
@@ -100,7 +100,8 @@ class Applications:
     def wanted(self, name: str, declared: t.Iterable[str] | None) -> dict[str, t.Any]:
         """``declared`` has the volumes of its image, if they are known."""
         domain = str(self.inventory.value("platform_domain", ""))
-        return records.wanted_of(self.outlines[name], self.catalog, self.is_separate, declared, domain)
+        app = self.outline(name)
+        return records.wanted_of(app, self.catalog, self.is_separate, declared, domain)
 
     def record(self, name: str) -> dict[str, t.Any]:
         """For live/app.json."""
@@ -109,7 +110,7 @@ class Applications:
 
     def marks(self, name: str) -> set[str]:
         uses = self.inventory.outer(self.inventory.applications()[name]).get("uses")
-        return relatives.marks_of(self.outlines[name], self.wanted(name, None)["data"], uses)
+        return relatives.marks_of(self.outline(name), self.wanted(name, None)["data"], uses)
 
     def read(self, name: str, only: t.Container[str] = spec.KEYS) -> spec.App:
         app, problems = spec.parse(name, self.inventory.application(name, only), only)
@@ -264,9 +265,10 @@ class Applications:
         return found + [services.account_of(offer, self.fields(name, service, None, login), "absent") for name, login in ended]
 
 
-def outlines_of(inventory: Inventory, names: t.Iterable[str]) -> dict[str, spec.App]:
+def outline_of(inventory: Inventory, name: str) -> spec.App:
+    """An application with the keys that tell its code and its data. Validation reports its problems."""
     keys = {*spec.SHAPING, "image", "build", "volumes", "writable", "files"}
-    return {name: spec.parse(name, inventory.application(name, keys), keys)[0] for name in names}
+    return spec.parse(name, inventory.application(name, keys), keys)[0]
 
 
 def default_of(role: str, name: str) -> t.Any:

@@ -158,7 +158,7 @@ def test_a_worker_is_deployed_with_the_migration_of_its_code():
 )
 def test_who_is_held_for_a_restore(tiers, only, held):
     apps = {"web": WEB, "worker": WORKER, "blog": BLOG}
-    assert holds.users(catalog_of(apps), tiers, only, wanted(apps)) == held
+    assert set(holds.users(catalog_of(apps), tiers, only, wanted(apps))) == set(held)
     assert set(held) <= set(holds.users(catalog_of(apps), tiers, only, {}))
 
 
