@@ -131,7 +131,7 @@ def test_an_exchange_is_completed_after_a_power_cut(project):
     on_host("systemctl stop platform-watch-healer")
     # A worker that does not react to SIGTERM holds the exchange in its middle.
     on_host("kill -STOP $(docker inspect --format '{{.State.Pid}}' $(docker ps -qf label=novacorrente.app=thumbnails))")
-    command = ["ansible-playbook", "-i", "inventories/prod", *restore_words("album")]
+    command = ["ansible-playbook", "-i", "inventories/prod", *restore_words("album"), "-e", "restore_online=true"]
     streams = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.DEVNULL)
     with subprocess.Popen(command, cwd=project.machine.project, env=project.machine.variables(), **streams):
         support.wait_for("the order", lambda: "order.json" in on_host("ls /var/lib/platform-volumes"), 300)

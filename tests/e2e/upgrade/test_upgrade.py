@@ -157,7 +157,7 @@ def test_an_upgrade_fails_no_request_loses_no_data_and_the_old_backup_restores(c
     data.remove()
     assert data.found() == dict.fromkeys(everywhere, False)
     run = stores.restore("upgrade-restore", moment, *everywhere)
-    used = set(re.findall(r'snapshot\\?": \\?"([0-9a-f]{8})', run.text))
+    used = set(re.findall(r"from snapshot ([0-9a-f]{8})", run.text))
     assert len(used) == len(everywhere) and used <= old_snapshots, f"the restore has used {used}, which the release has not all made"
     assert (data.found(), table(load.token())) == (everywhere, rows)
     assert_there(earlier)

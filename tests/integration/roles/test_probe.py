@@ -27,7 +27,7 @@ class Server:
     """An API that answers after 2 ms, holds its answers, or refuses, as `mode` says; it counts what it refused."""
 
     def __init__(self, context: t.Any) -> None:
-        self.mode = "good"
+        self.mode, self.name = "good", "a"
         self.refused = {"GET": 0, "PUT": 0}
         self.answered: dict[str, list[float]] = {"GET": [], "PUT": [], "DELETE": []}
         self.sockets: list[web.WebSocketResponse] = []
@@ -49,6 +49,7 @@ class Server:
         application.router.add_route("*", "/api/v1/insights/{name}", self.insight)
         application.router.add_route("*", "/probe/{name}", self.object)
         application.router.add_get("/status/{status}", self.page)
+        application.router.add_get("/moving", self.moving)
         runner = web.AppRunner(application)
         await runner.setup()
         site = web.TCPSite(runner, "127.0.0.1", 0, ssl_context=context)
@@ -65,6 +66,11 @@ class Server:
         self.pages.add((request.host.partition(":")[0], request.path))
         self.asked += 1
         return web.Response(status=int(request.match_info["status"]), headers={"Location": "/status/500", "X-Platform-App": "shop"})
+
+    async def moving(self, request: web.Request) -> web.Response:
+        """The edge knows the application under one host name only."""
+        is_routed = request.host == self.name
+        return web.Response(headers={"X-Platform-App": "shop"}) if is_routed else web.Response(status=404)
 
     async def tables(self, _request: web.Request) -> web.Response:
         return web.json_response({"tables": [{"name": "weather"}]})
@@ -222,6 +228,23 @@ def test_the_answers_of_another_application_are_not_counted_and_it_gets_no_load(
     (kind,) = report_of(config)["kinds"]
     assert (kind["requests"], kind["unmeasured"]) == (0, "answered by another application")
     assert server.asked < 10, "15 were due"
+
+
+@pytest.mark.servers
+def test_a_route_is_followed_when_it_moves_leaves_or_arrives(platform):
+    server, config = platform
+    old, new = ({"host": host, "path": "/moving", "below": 400, "tier": "shop", "strict": True} for host in "ab")
+    asked = {"shop": [{**new, "before": old}], "old": [{**old, "leaving": True}]}
+    config = {**config, "url": config.pop("api")["url"], "http": asked, "rates": dict.fromkeys(asked, 20)}
+    config["afterwards"] = [new, {**new, "host": "c"}]
+    assert json.loads(client("start", config=config))["waiting"] == {}
+    server.name = "b"
+    time.sleep(1)
+    report = report_of(config, outcome={"title": "Succeeded", "good": True, "causes": [], "changes": []})
+    shop, leaving = report["kinds"]
+    assert (shop["failed"], leaving["failed"], shop["requests"] > leaving["requests"]) == (0, 0, True)
+    assert "The new route b/moving answers after the rollout." in report["noticed"]
+    assert report["outcome"]["title"] == "Applied, but not observed in full: c/moving"
 
 
 def test_a_rollout_in_which_requests_failed_is_not_headed_succeeded(tmp_path):

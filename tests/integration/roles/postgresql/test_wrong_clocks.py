@@ -14,6 +14,16 @@ from backup_program import part
 from postgresql_backups import ask, cluster
 
 LIBRARY = next(iter(glob.glob("/usr/lib/*/faketime/libfaketime.so.1")), "")
+# Only the server gets the library. With it, Patroni's own time.sleep() would fail.
+PRELOAD = """
+import os, subprocess
+start = subprocess.Popen.__init__
+def preloading(self, words, *more, **options):
+    if str(words[0]).endswith("postgres"):
+        options["env"] = {**(options.get("env") or os.environ), "LD_PRELOAD": "/faketime.so"}
+    start(self, words, *more, **options)
+subprocess.Popen.__init__ = preloading
+"""
 YEAR = 365 * 86400
 pytestmark = [
     pytest.mark.servers,
@@ -26,14 +36,12 @@ def platform(tmp_path_factory):
     home = tmp_path_factory.mktemp("postgresql")
     (home / "clock").mkdir(mode=0o755)
     set_clock(home, 0)
-    # Patroni passes the library on to the server. With it, its own time.sleep() would fail.
-    (home / "clock/sitecustomize.py").write_text("import os; os.environ['LD_PRELOAD'] = '/faketime.so'")
+    (home / "clock/sitecustomize.py").write_text(PRELOAD)
     environment = {
         "PYTHONPATH": "/clock",
         "FAKETIME_DONT_FAKE_MONOTONIC": "1",
         "FAKETIME_TIMESTAMP_FILE": "/clock/offset",
         "FAKETIME_NO_CACHE": "1",
-        "FAKETIME_ONLY_CMDS": "postgres",
         "NO_FAKE_STAT": "1",
     }
     volumes = [f"{LIBRARY}:/faketime.so:ro", f"{home}/clock:/clock:ro"]
