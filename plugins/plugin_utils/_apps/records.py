@@ -35,6 +35,7 @@ class Record(t.TypedDict):
     data: list[Data]
     accounts: dict[str, t.Any]
     routes: list[dict[str, t.Any]]
+    domain: str
 
 
 def data_names_of(catalog: services.Providers) -> dict[str, str]:
@@ -100,7 +101,14 @@ def wanted_of(
             accounts[provider["offers"]["name"]] = options
     data = in_services(app, providers, separate) + in_volumes(app, declared or (), data_names_of(catalog))
     public = public_requests(app, domain)
-    record = Record(data_name=app["data_name"], origin=origin_of(app), data=data, accounts=accounts, routes=public)
+    record = Record(
+        data_name=app["data_name"],
+        origin=origin_of(app),
+        data=data,
+        accounts=accounts,
+        routes=public,
+        domain=domain,
+    )
     hosts = [] if app["kubernetes"] else list(catalog[app["name"]]["hosts"])
     stops_first = app["strategy"] == "stop_first"
     return {**record, "hosts": hosts, "stops_first": stops_first, "has_image": declared is not None}

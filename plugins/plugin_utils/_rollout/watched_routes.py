@@ -55,6 +55,8 @@ def extended(given: Values, running: Running, wanted: Wanted, held: t.Container[
     plan = {**copy.deepcopy(dict(given)), "afterwards": []}
     kinds = {rows[0]["tier"]: kind for kind, rows in plan["http"].items()}
     records = {name: record for apps in running.values() for name, record in apps.items() if "routes" in record}
+    # The edge's certificate has the old domain at first, and the new one at the end.
+    plan["any_name"] = len({record["domain"] for record in (*records.values(), *wanted.values())}) > 1
     old = {name: list(record["routes"]) for name, record in records.items()}
     for name in [name for name in old if name not in wanted]:
         if successor := successor_of(records[name], running, wanted):

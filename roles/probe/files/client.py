@@ -223,6 +223,7 @@ class Web:
         trace.on_request_headers_sent.append(sent)
 
         edge = EdgeContext.asking_for(config["tls_name"], config["ca_file"]) if config.get("tls_name") else context
+        edge.check_hostname = not config.get("any_name")
 
         def session(connections: int, trust: ssl.SSLContext = edge, keep_alive: bool = True) -> aiohttp.ClientSession:
             connector = aiohttp.TCPConnector(limit=connections, ssl=trust, resolver=Resolver(config["address"]), force_close=not keep_alive)

@@ -129,3 +129,10 @@ def test_a_disaster_recovery_at_the_old_address_loses_no_write_that_it_acknowled
         notes.corrente("playbook", "disaster_recovery", "-e", f"restore_confirm={notes.platform_name()}")
     assert any("Down for Maintenance" in each for each in writes.failures) and len(notes.acknowledged) > before
     notes.assert_none_lost("a disaster recovery")
+
+
+def test_the_probe_measures_a_change_of_the_domain(notes):
+    domain = f"new.{user_project.DOMAIN}"
+    notes.project.edit("group_vars/all/main.yml", lambda main: main.update(platform_domain=domain))
+    shown = notes.corrente("deploy").stdout.decode()
+    assert "## Succeeded" in shown and "failed before the first change" not in shown, shown

@@ -236,6 +236,8 @@ def test_a_route_is_followed_when_it_moves_leaves_or_arrives(platform):
     old, new = ({"host": host, "path": "/moving", "below": 400, "tier": "shop", "strict": True} for host in "ab")
     asked = {"shop": [{**new, "before": old}], "old": [{**old, "leaving": True}]}
     config = {**config, "url": config.pop("api")["url"], "http": asked, "rates": dict.fromkeys(asked, 20)}
+    # The certificate lacks this name.
+    config.update(url=config["url"].replace("platform.test", "new.test"), any_name=True)
     config["afterwards"] = [new, {**new, "host": "c"}]
     assert json.loads(client("start", config=config))["waiting"] == {}
     server.name = "b"
