@@ -112,3 +112,20 @@ def test_the_file_that_defines_the_entries_is_saved_and_restored(tmp_path):
     assert done.stdout.splitlines() == ["own.yml {{ a }} {{ a }}", "hosts.yml b {{ a }}", "apps.yml None {{ a }}", "z.yml None {{ a }}"]
     assert {path: path.read_bytes() for path in tmp_path.rglob("*.yml")} == paths
     assert {path.stat().st_mode & 0o777 for path in paths} == {0o640}
+
+
+@pytest.mark.parametrize(
+    ("text", "name", "expected"),
+    [
+        ("apps:\r\n  web: # mine\r\n    port: 1\r\n", "shop", "apps:\r\n  shop: # mine\r\n    port: 1\r\n"),
+        ("# é\napps: {'web': {a: web}, b: {}}\n", "shop", "# é\napps: {shop: {a: web}, b: {}}\n"),
+        ("apps:\n  web: &web {}\n  b: *web\n", "no", 'apps:\n  "no": &web {}\n  b: *web\n'),
+    ],
+)
+def test_only_the_key_is_renamed(text, name, expected):
+    assert Document(text).renamed(["apps", "web"], name) == expected
+
+
+def test_a_key_from_a_merge_is_not_renamed():
+    with pytest.raises(CannotEdit):
+        Document("all: &all {web: {}}\napps: {<<: *all}\n").renamed(["apps", "web"], "shop")
