@@ -26,3 +26,5 @@ bugfixes:
   - >-
     image gate - the images of the log search and the trace store counted as new in every run, so a new advisory about
     them stopped all rollouts. ``scan_images.yml`` left them out.
+  - >-
+    backup - a drill or restore of very large MongoDB documents could fail on a busy host with a small cache.

@@ -29,6 +29,8 @@ RAW = CodecOptions(RawBSONDocument, datetime_conversion=DatetimeConversion.DATET
 STAGING = "platform-restoring."
 # A validator may be younger than documents that it would refuse.
 UNCHECKED = "--bypassDocumentValidation"
+# WT_ROLLBACK, the code with which the storage engine gives up a write.
+CACHE_FULL = "-31800"
 INTERNAL = {"admin", "config", "local"}
 
 
@@ -145,7 +147,17 @@ def load(image: str, home: pathlib.Path, target: Target, parts: list[Part]) -> N
                 client("mongorestore", image, command, mounts, target.network)
             except Failure:
                 # A server with a small cache refuses large documents that arrive at the same time.
-                client("mongorestore", image, [*command, "--numParallelCollections=1"], mounts, target.network)
+                load_slowly(image, [*command, "--numParallelCollections=1"], mounts, target.network)
+
+
+def load_slowly(image: str, command: list[str], mounts: t.Mapping[str, str], network: str) -> None:
+    try:
+        client("mongorestore", image, command, mounts, network)
+    except Failure as exc:
+        if CACHE_FULL not in str(exc):
+            raise
+        # On a busy host, even the documents of one request can be too much.
+        client("mongorestore", image, [*command, "--batchSize=1"], mounts, network)
 
 
 def exchange(server: Client, parts: list[Part]) -> None:
