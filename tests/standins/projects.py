@@ -70,9 +70,14 @@ class Machine:
             self.succeed("git", "-C", folder, *words)
 
     def source(self) -> pathlib.Path:
-        """A copy of the checkout."""
+        """A copy of the checkout, or of the commit that E2E_COMMIT names."""
         source = self.home / "source"
         shutil.rmtree(source, ignore_errors=True)
+        if commit := os.environ.get("E2E_COMMIT"):
+            source.mkdir()
+            archive = subprocess.check_output(["git", "archive", commit], cwd=REPOSITORY)
+            subprocess.run(["tar", "x", "-C", source], input=archive, check=True)
+            return source
         listed = subprocess.run(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"], cwd=REPOSITORY, capture_output=True, check=True)
         for name in filter(None, listed.stdout.decode().split("\0")):
             if os.path.lexists(REPOSITORY / name):
