@@ -39,3 +39,6 @@ bugfixes:
     snapshots in one night. ``status`` shows why it has failed.
   - >-
     tls - after a clock was ahead, a host kept certificates that were not valid yet.
+  - >-
+    redis - if the Sentinels took more than 12 seconds for a planned change of the master, the old master took writes
+    again, which the change then discarded.

@@ -16,6 +16,7 @@ description:
   - For each of O(masters) that O(member) is the master of, the Sentinels make a replica the master. Several change at the same time.
   - Once all replicas are in sync, the master holds back writes until the replicas have every byte, and until it follows the new master itself.
     No write that was acknowledged is lost. Clients that still talk to the old master are cut off then, as by a Sentinel, and ask who is the new one.
+  - If the Sentinels are slow, writes stay held back until they finish the change or give it up, for 72 seconds at most.
   - Ends when all Sentinels name the new master, it takes writes, and all servers that answer follow it in sync.
   - Where O(member) is not the master, or does not run, it is asked once and nothing else happens. One without others stays the master, and its
     stop is an outage.

@@ -57,6 +57,7 @@ class Failover:
         self.poll = poll
         self.own = poll.servers[member]
         self.new = ""
+        self.leader = ""  # the Sentinel that was asked for the change
 
     def run(self, check: bool) -> dict[str, t.Any] | None:
         """None where there is nothing to give away, or nobody to take it. Raises FailoverError."""
@@ -105,18 +106,25 @@ class Failover:
             self.wait(self.behind, CATCH_UP)
             snapshot = self.poll.fetch()
             fit = [sentinel.name for sentinel in snapshot.sentinels if is_fit(sentinel, view_of(snapshot))]
+            # The one that leads the change tells clients of it last, and clients ask the first of the list first.
+            if not fit:
+                raise FailoverError("no Sentinel can lead the change")
+            self.leader = fit[-1]
             try:
-                # The one that leads the change tells clients of it last, and clients ask the first of the list first.
-                self.poll.sentinels[fit[-1]].execute_command("SENTINEL", "FAILOVER", self.name)
+                self.poll.sentinels[self.leader].execute_command("SENTINEL", "FAILOVER", self.name)
             except ResponseError as exc:
                 # One that is under way already will do.
                 if "INPROG" not in str(exc):
                     raise
             self.wait(self.unnamed, PROMOTION)
-        finally:
+        except (FailoverError, RedisError, OSError):
+            # A change that ends late would discard what the old master takes meanwhile, so the pause goes on.
+            if self.leader:
+                self.wait(self.undecided, WAIT_TIMEOUT)
             if not self.new:
                 with contextlib.suppress(RedisError, OSError):
                     self.own.execute_command("CLIENT", "UNPAUSE")
+                raise
 
     def follow(self) -> None:
         """Make the old master a replica, and have its clients look for the new one.
@@ -179,6 +187,15 @@ class Failover:
             return "the Sentinels have made no other server the master"
         self.new = view.named
         return ""
+
+    def undecided(self) -> str:
+        if not self.unnamed():
+            return ""
+        snapshot, view = self.see()
+        for sentinel in snapshot.sentinels:
+            if "failover_in_progress" in sentinel.flags or (sentinel.name == self.leader and not sentinel.answered):
+                return f"the Sentinel of {sentinel.name} has neither finished the change nor given it up"
+        return "" if view.named == self.member else "the Sentinels name no master, or different ones"
 
     def unwritable(self) -> str:
         try:
