@@ -255,9 +255,12 @@ class Applications:
         found = [services.account_of(offer, self.fields(name, service, given)) for name, given in users.items()]
         logins = ["__platform_login", "__platform_other_login"][: 2 if offer["two_logins"] else 1]
         in_use = {self.data_names[name] for name in users}
-        for stored_as, options in self.kept_accounts(service).items() if offer["keeps_accounts"] else ():
-            if stored_as not in in_use:
-                found.append(services.account_of(offer, self.fields(stored_as, service, options)))
+        if offer["keeps_accounts"]:
+            for stored_as, options in self.kept_accounts(service).items():
+                if stored_as not in in_use:
+                    found.append(services.account_of(offer, self.fields(stored_as, service, options)))
+            # Such a service restarts when its list of accounts changes, so their order must not follow the inventory.
+            found.sort(key=lambda account: account["name"])
         removed = self.stored_as(value("__platform_removed_apps", []))
         ended = [(name, login) for name in removed if name not in in_use for login in logins]
         if users and value("__platform_ended_logins", []):
