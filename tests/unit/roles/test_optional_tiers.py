@@ -40,6 +40,18 @@ def test_the_data_tiers_have_nothing_of_the_example():
     assert list(evaluate("redis", "{{ redis_acl }}", **given)) == ["platform-probe", "backup"]
 
 
+def test_the_accounts_of_redis_stay_the_same_when_applications_are_reordered_or_renamed():
+    def accounts(**apps):
+        entry = {"image": "images.example.org/shop:1", "hosts": "edge", "uses": ["redis"]}
+        given = {"groups": only("edge", "redis"), "platform_apps": {name: entry | apps[name] for name in apps}}
+        asked = "{{ query('novacorrente.platform.app_accounts', 'redis') }}"
+        return evaluate("redis", asked, platform_ca_passphrase="of-the-ca", **given)
+
+    before = accounts(web={}, other={})
+    assert [account["name"] for account in before] == ["app_other", "app_web"]
+    assert accounts(other={}, web={}) == accounts(blog={"data_name": "web"}, other={}) == before
+
+
 @pytest.mark.parametrize("example", [[], ["api", "worker"]])
 def test_the_probe_logs_in_to_accounts_that_exist(example):
     apps = ("minio_api_secret_key", "minio_pipeline_secret_key", "mongodb_api_password", "redis_api_password", "redis_pipeline_password")
