@@ -130,8 +130,8 @@
         restore_notes: >-
           {{ restore_records.results | map(attribute='content', default='e30=') | map('b64decode') | map('from_json') }}
         restore_open: >-
-          {{ restore_notes[0] | list
-             + restore_notes[1] | dict2items | selectattr('value', 'none') | map(attribute='key') | list }}
+          {{ restore_notes[1] | dict2items | selectattr('value', 'none') | map(attribute='key') | list
+             | union(restore_notes[0] | list) }}
       when: restore_held | default([]) | length > 0
 
     - name: Say which applications stay held

@@ -13,13 +13,13 @@ from .settings import Json
 def sentences(reports: t.Mapping[str, Json], only: str) -> list[str]:
     lines = []
     for tier, report in reports.items():
-        details = [*(f"Damaged: {text}" for text in report.get("wrong", ())), *report.get("lost", ())]
-        details += report.get("notes", ())
+        details = [f"Damaged: {text}" for text in report.get("wrong", ())]
+        details += [f"Note: {text}" for text in (*report.get("lost", ()), *report.get("notes", ()))]
         if "moment" in report:
             lines += [restored(tier, report, only), f"  {loss(report)}"]
         else:
             lines.append(f"{tier} was not restored.")
-        lines += [f"  {text[:1].upper()}{text[1:].rstrip('.')}." for text in details]
+        lines += [f"  {text.rstrip('.')}." for text in details]
         if "moment" in report:
             lines.append(f"  {undo(tier, report, only)}")
     return lines

@@ -19,7 +19,7 @@ REPORT = {"snapshot": "5f2e", "repository": "s3:b/redis", "moment": 0, "replaced
         ({"undo_to": None}, "Lost: whatever was written"),
         ({"undo_to": None}, "This cannot be undone"),
         ({"merged": True}, "Newer keys stay."),
-        ({"wrong": ["a has 2 rows"], "lost": ["a copy cannot be used"]}, "Damaged: a has 2 rows.\n  A copy cannot"),
+        ({"wrong": ["a has 2 rows"], "lost": ["web/files is gone"]}, "Damaged: a has 2 rows.\n  Note: web/files is"),
     ],
 )
 def test_what_a_restore_says(changes, expected):
@@ -28,4 +28,4 @@ def test_what_a_restore_says(changes, expected):
 
 def test_a_store_that_was_skipped_is_not_called_restored():
     lines = outcome.sentences({"volumes": {"notes": ["no repository has a backup"]}}, "")
-    assert lines == ["volumes was not restored.", "  No repository has a backup."]
+    assert lines == ["volumes was not restored.", "  Note: no repository has a backup."]
