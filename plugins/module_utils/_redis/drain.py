@@ -106,9 +106,9 @@ class Failover:
             self.wait(self.behind, CATCH_UP)
             snapshot = self.poll.fetch()
             fit = [sentinel.name for sentinel in snapshot.sentinels if is_fit(sentinel, view_of(snapshot))]
-            # The one that leads the change tells clients of it last, and clients ask the first of the list first.
             if not fit:
                 raise FailoverError("no Sentinel can lead the change")
+            # The one that leads the change tells clients of it last, and clients ask the first of the list first.
             self.leader = fit[-1]
             try:
                 self.poll.sentinels[self.leader].execute_command("SENTINEL", "FAILOVER", self.name)

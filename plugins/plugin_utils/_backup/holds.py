@@ -12,7 +12,7 @@ import shlex
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import HELD, PAGE
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.records import VOLUMES
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.records import VOLUMES, data_names_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
 
 Values = t.Mapping[str, t.Any]
@@ -28,10 +28,6 @@ if command -v docker >/dev/null; then
 fi"""
 
 
-def applications(catalog: Catalog) -> dict[str, Entry]:
-    return {name: entry for name, entry in catalog.items() if entry["backup"]["data_name"]}
-
-
 def is_named(name: str, only: str) -> bool:
     """Whether restore_only has a database, bucket or volume, or a part of it."""
     parts = [part.strip() for part in only.split(",")]
@@ -41,8 +37,8 @@ def is_named(name: str, only: str) -> bool:
 def users(catalog: Catalog, tiers: t.Collection[str], only: str, records: Values) -> list[str]:
     """The applications with data in these tiers. Without its record, one may have any data of its services."""
     found = []
-    for name, entry in applications(catalog).items():
-        data = records.get(name, {}).get("data")
+    for name in data_names_of(catalog):
+        entry, data = catalog[name], records.get(name, {}).get("data")
         if data is None:
             is_user = bool(set(entry["uses"]) & set(tiers)) or (VOLUMES in tiers and not entry["remote"])
         else:

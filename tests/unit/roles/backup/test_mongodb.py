@@ -222,7 +222,7 @@ def test_slices_go_on_while_a_new_base_is_dumped(cluster: Cluster) -> None:
 
 def test_a_new_base_is_at_the_repositories_before_a_backup_holds_it(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
     """Brought by a snapshot that is no backup: nobody restores it, and it keeps no true one from being kept."""
-    jobs, found, judged, folder = part("jobs"), [], [], part("mongodb").coming(cluster.home)
+    jobs, found, selected, folder = part("jobs"), [], [], part("mongodb").coming(cluster.home)
 
     def restic(repository: t.Any, *arguments: str, directory: pathlib.Path | None = None) -> str:
         if arguments[0] == "backup":
@@ -231,7 +231,7 @@ def test_a_new_base_is_at_the_repositories_before_a_backup_holds_it(cluster: Clu
                 raise Failure("GONE", "")
             found.append({"id": "ahead", "time": "2026-12-17T14:30:00Z", "hostname": arguments[-1], "holds": os.listdir(directory)})
         elif arguments[0] == "forget":
-            judged.append({option.partition("=")[2] for option in arguments if option.startswith("--host=")})
+            selected.append({option.partition("=")[2] for option in arguments if option.startswith("--host=")})
             return ""
         return json.dumps(found)
 
@@ -242,7 +242,7 @@ def test_a_new_base_is_at_the_repositories_before_a_backup_holds_it(cluster: Clu
     found.append({"id": "true", "time": "2026-12-17T14:30:00Z", "hostname": "p", "tags": ["from=1", "to=2"]})
     assert [one.id for one in own.snapshots()] == ["true"]
     own.forget_ahead()
-    assert judged == [{"ahead"}]
+    assert selected == [{"ahead"}]
 
 
 def test_backups_go_on_with_true_times_while_the_oplog_is_a_year_ahead(cluster, monkeypatch):
