@@ -52,7 +52,9 @@ behaviour: pytest tests/e2e/apps/test_behaviour.py
 data-services: pytest tests/e2e/apps/test_data_services.py
 recipes: pytest tests/e2e/apps/test_recipes.py
 volumes: pytest tests/e2e/backup/test_volumes.py
-data: pytest tests/e2e/data
+migrations: pytest tests/e2e/data/test_migrations.py
+changed-settings: pytest tests/e2e/data/test_changed_settings.py
+restores: pytest tests/e2e/data/test_restores.py
 cli: pytest tests/e2e/cli
 copies: pytest tests/e2e/copies
 load-balancer: pytest tests/e2e/edge/test_load_balancer.py

@@ -43,6 +43,25 @@ cursor.execute("SELECT name FROM notes")
 keys = redis.Redis.from_url(os.environ["REDIS_URL"], decode_responses=True).smembers("notes")
 print(json.dumps({"rows": [name for name, in cursor], "keys": list(keys), "files": os.listdir("/files")}))
 """
+COUNTER = """import http.server, os
+import psycopg2, redis
+
+
+class Counter(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        connection = psycopg2.connect(os.environ["DATABASE_URL"])
+        with connection, connection.cursor() as cursor:
+            cursor.execute("CREATE TABLE IF NOT EXISTS visits (); INSERT INTO visits DEFAULT VALUES")
+        answer = f"{connection.info.dbname} {redis.Redis.from_url(os.environ['REDIS_URL']).incr('visits')}".encode()
+        connection.close()
+        self.send_response(200)
+        self.send_header("Content-Length", len(answer))
+        self.end_headers()
+        self.wfile.write(answer)
+
+
+http.server.HTTPServer(("", 8000), Counter).serve_forever()
+"""
 
 
 class Notes(journey_site.Journey):
@@ -69,6 +88,20 @@ class Notes(journey_site.Journey):
             apps["web"] = apps.pop("web")
 
         self.edit(describe)
+
+    def counter(self):
+        """The entry of an unrelated application, which logs in to both services again for each request."""
+        dockerfile = f'FROM {self.base}\nCOPY counter.py /app/\nCMD ["python", "counter.py"]\n'
+        write_files(self.directory, {"other/Dockerfile": dockerfile, "other/counter.py": COUNTER})
+        entry = {"build": "other", "hosts": "app", "port": 8000, "routes": ["/other/"], "stop_seconds": 1}
+        urls = {"DATABASE_URL": "${postgresql.url}", "REDIS_URL": "${redis.url}"}
+        return {**entry, "uses": ["postgresql", "redis"], "env": urls}
+
+    def count(self, _number):
+        return self.site.visit("/other/")
+
+    def ownerless(self):
+        return [line for line in self.corrente("status").stdout.decode().splitlines() if "No application has" in line]
 
     def edit(self, change):
         self.project.edit("group_vars/all/apps.yml", lambda content: change(content["platform_apps"]))

@@ -1,0 +1,39 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Nothing serves before its data are there."""
+
+import shutil
+
+import pytest
+
+from harness import lab_hosts, noting_site, support, visitors
+
+pytestmark = pytest.mark.long
+HOST = f"{support.LAB}-{next(iter(noting_site.HOSTS))}"
+REPOSITORIES = "/srv/platform/backup/repositories"
+
+
+def test_visitors_get_the_maintenance_page_during_a_restore(notes):
+    notes.corrente("backups", "--now")
+    with visitors.traffic(notes.read, 1) as reads:
+        shown = notes.corrente("restore", "postgresql", "volumes", "--to", "newest", "--yes").stdout.decode()
+    assert reads.failures and all("Down for Maintenance" in each for each in reads.failures), reads.failures
+    assert "Restored postgresql to" in shown and "To undo it: corrente restore volumes --to" in shown, shown
+    with notes.unnoticed("after a restore"):
+        notes.corrente("status")
+
+
+def test_a_disaster_recovery_at_the_old_address_loses_no_write_that_it_acknowledged(notes, tmp_path):
+    with notes.unnoticed("before the loss"):
+        pass
+    notes.corrente("backups", "--now")
+    before = len(notes.acknowledged)
+    lab_hosts.docker("cp", f"{HOST}:{REPOSITORIES}", str(tmp_path))
+    lab_hosts.remove(noting_site.HOSTS)
+    lab_hosts.add(noting_site.HOSTS, notes.machine.home / "lab")
+    shutil.copy(notes.machine.home / "lab/.known_hosts", notes.project.inventory() / ".known_hosts")
+    notes.site.on_host("mkdir -p /srv/platform/backup")
+    lab_hosts.docker("cp", str(tmp_path / "repositories"), f"{HOST}:{REPOSITORIES}")
+    with visitors.traffic(notes.write, 1) as writes:
+        notes.corrente("playbook", "disaster_recovery", "-e", f"restore_confirm={notes.platform_name()}")
+    assert any("Down for Maintenance" in each for each in writes.failures) and len(notes.acknowledged) > before
+    notes.assert_none_lost("a disaster recovery")
