@@ -29,9 +29,13 @@
       async: 86400
       poll: 5
 
-    - name: Say what there is
+    - name: Say which backups were made
       ansible.builtin.debug:
-        msg: "{{ backup_made.stdout | from_json }}"
+        msg: |-
+          {% for name, made in (backup_made.stdout | from_json).items() if made.kept | default(0) %}
+          Backed up {{ name }} to {{ made.kept }} {{ 'repository' if made.kept == 1 else 'repositories' }}.
+          {%- for note in made.notes | default([]) %} Note: {{ note | regex_replace('[.]$', '') }}.{% endfor +%}
+          {% endfor %}
 
     # The timers try again by themselves, a person counts on it.
     - name: Make sure that no backup was put off

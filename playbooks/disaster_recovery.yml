@@ -93,8 +93,7 @@
   any_errors_fatal: true
   vars: &waiting
     recovery_notes: "{{ hostvars[groups['backup'] | first].recovery_now.content | b64decode | from_json }}"
-    recovery_empty: "{{ recovery_notes | dict2items | selectattr('value', 'none') | map(attribute='key') }}"
-    recovery_waiting: "{{ lookup('novacorrente.platform.backups', 'users', tiers=recovery_empty) }}"
+    recovery_waiting: "{{ lookup('novacorrente.platform.backups', 'users', before=recovery_notes) }}"
   roles: [novacorrente.platform.platform]
   tasks:
     - name: Hold them
@@ -175,7 +174,7 @@
   roles: [novacorrente.platform.platform]
   tasks:
     - name: Remove their marks
-      ansible.builtin.raw: "{{ lookup('novacorrente.platform.backups', 'hold', apps=recovery_free).unmarking }}"
+      ansible.builtin.raw: "{{ lookup('novacorrente.platform.backups', 'unmarking', apps=recovery_free) }}"
       vars: {recovery_free: "{{ platform_apps | difference(recovery_waiting) }}"}
       changed_when: true
 

@@ -77,12 +77,22 @@
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
-  vars_files: [backup.yml]
+  vars_files: [backup.yml, ../roles/rollout/vars/main.yml]
   roles: [novacorrente.platform.platform]
   tasks:
-    - name: Hold them
-      ansible.builtin.import_tasks: internal/tasks/hold.yml
-      vars: {hold_apps: "{{ lookup('novacorrente.platform.backups', 'users', tiers=restore_tiers) }}"}
+    - name: Hold them, or keep the members as they are
+      block:
+        - name: Hold them
+          ansible.builtin.import_tasks: internal/tasks/hold.yml
+          vars: {hold_apps: "{{ lookup('novacorrente.platform.backups', 'users', tiers=restore_tiers) }}"}
+      rescue:
+        - name: Note the failure
+          ansible.builtin.set_fact:
+            rebuild_not_held: true
+            rollout_problems:
+              - >-
+                No data were moved, because applications on {{ inventory_hostname }} could not be stopped:
+                {{ hold_cause }}. Run this again, or start the others with site.yml -e resume_apps=all.
 
 - name: Set the old members aside
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
@@ -91,6 +101,7 @@
   vars_files: [../roles/rollout/vars/main.yml]
   tasks:
     - name: Set this host's members aside
+      when: groups['all'] | map('extract', hostvars, 'rebuild_not_held') | select('defined') | list | length == 0
       block:
         - name: Stop each member, and move its data
           ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: set_aside.yml}

@@ -51,7 +51,7 @@
   become: true
   # The play would end the run with its last host, before the lock is released.
   ignore_unreachable: true
-  vars_files: [backup.yml]
+  vars_files: [backup.yml, ../roles/rollout/vars/main.yml]
   roles: [novacorrente.platform.platform]
   tasks:
     # A recovery holds them itself.
@@ -70,15 +70,25 @@
                     only=restore_only | default('', true)) }}
       run_once: true
 
-    - name: Hold them
-      ansible.builtin.import_tasks: internal/tasks/hold.yml
-      vars: {hold_apps: "{{ restore_held }}"}
+    - name: Hold them, or keep the restore from starting
+      block:
+        - name: Hold them
+          ansible.builtin.import_tasks: internal/tasks/hold.yml
+          vars: {hold_apps: "{{ restore_held }}"}
+      rescue:
+        - name: Note the failure
+          ansible.builtin.set_fact:
+            restore_not_held: >-
+              Nothing was restored, because applications on {{ inventory_hostname }} could not be stopped:
+              {{ hold_cause }}. Fix that, or let them run with -e restore_online=true.
 
 - name: Restore
   hosts: backup[0]
   gather_facts: false
   become: true
   vars_files: [backup.yml]
+  vars:
+    restore_obstacles: "{{ groups['all'] | map('extract', hostvars, 'restore_not_held') | select('defined') | list }}"
   roles: [novacorrente.platform.platform]
   tasks:
     # One restore at a time: nobody should have to wait for a rehearsal.
@@ -109,7 +119,7 @@
       no_log: true
       ignore_unreachable: true
       # Of a host that was silent before, nobody has to ask whether a restore goes on there.
-      when: restore_drill is not unreachable
+      when: restore_drill is not unreachable and restore_obstacles | length == 0
 
     # The first has each store that may be half replaced, and the second null for each that is still empty.
     - name: Read which stores are not whole
@@ -125,19 +135,17 @@
       ansible.builtin.set_fact:
         restore_waiting: >-
           {{ restore_held if restore_done is unreachable
-             else lookup('novacorrente.platform.backups', 'users', tiers=restore_open) | intersect(restore_held) }}
+             else restore_held | intersect(lookup('novacorrente.platform.backups', 'users',
+                                                  tiers=restore_notes[0] | list, before=restore_notes[1])) }}
       vars:
         restore_notes: >-
           {{ restore_records.results | map(attribute='content', default='e30=') | map('b64decode') | map('from_json') }}
-        restore_open: >-
-          {{ restore_notes[1] | dict2items | selectattr('value', 'none') | map(attribute='key') | list
-             | union(restore_notes[0] | list) }}
       when: restore_held | default([]) | length > 0
 
     - name: Say which applications stay held
       ansible.builtin.debug:
         msg: >-
-          {{ restore_waiting | join(', ') }} stay stopped, because their data may not be whole. Run the restore or the
+          {{ restore_waiting | join(', ') }} stay held, because their data may not be whole. Run the restore or the
           recovery again. To start them on the data as they are, run site.yml -e resume_apps=all.
       when: restore_waiting | default([]) | length > 0
 
@@ -145,7 +153,7 @@
     - name: Keep what went wrong for the end
       ansible.builtin.set_fact:
         rollout_problems: ["{{ restore_silent if restore_drill is unreachable else restore_lost if restore_done is unreachable
-          else restore_done.stderr | default(restore_done.msg, true) }}"]
+          else restore_obstacles | join(' ') or restore_done.stderr | default(restore_done.msg, true) }}"]
       when: restore_done.rc | default(1) != 0
       vars:
         restore_silent: "{{ inventory_hostname }} cannot be reached, so that no restore was begun. Run this again once it answers."
@@ -173,9 +181,14 @@
       loop_control:
         loop_var: tier
       vars:
-        restore_after: "{{ restore_plan.after if restore_host.restore_done.rc | default(1) == 0 else [] }}"
+        # A recovery starts the applications itself.
+        restore_later: >-
+          {{ platform_apps if restore_recovers | default(false) else restore_host.restore_waiting | default([]) }}
+        restore_after: >-
+          {{ restore_plan.after | reject('in', restore_later) | list
+             if restore_host.restore_done.rc | default(1) == 0 else [] }}
         restore_started: >-
-          {{ restore_resumed | map('extract', __platform_catalog) | rejectattr('remote')
+          {{ restore_resumed | select('in', platform_apps) | map('extract', __platform_catalog)
              | selectattr('hooks', 'contains', 'restored') | map(attribute='name') | list }}
 
     # A hook's task with run_once fails every host of the play, the lock host too. The host that ran it has noted the problem.

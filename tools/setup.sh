@@ -5,7 +5,7 @@
 #   tools/setup.sh [test|servers|vm]
 #
 # Can be repeated and interrupted; says nothing and takes a second where there is nothing to do.
-# `test` adds what only tests need, `servers` rsyslog, strace and libfaketime, and `vm` QEMU.
+# `test` adds what only tests need, `servers` rsyslog and strace, and `vm` QEMU.
 # An engine that answers on DOCKER_HOST or the machine's socket is used as it is, otherwise (or with LAB_ENGINE=own) one is
 # started for the lab alone. What other tools need to know is written to .cache/env.
 set -euo pipefail
@@ -57,11 +57,11 @@ packages() {
   fi
   # The apps' tests start servers of their own.
   if [ "$purpose" = test ]; then
-    want+=(nftables rsync wrk redis-server redis-sentinel prometheus prometheus-alertmanager haproxy)
+    want+=(libfaketime nftables rsync wrk redis-server redis-sentinel prometheus prometheus-alertmanager haproxy)
     command -v mvn >/dev/null || want+=(maven)
     command -v java >/dev/null || want+=(default-jre-headless)
   fi
-  [ "$purpose" != servers ] || want+=(rsyslog rsyslog-relp strace libfaketime)
+  [ "$purpose" != servers ] || want+=(rsyslog rsyslog-relp strace)
   [ "$purpose" != vm ] || want+=(qemu-system-x86 e2fsprogs)
   for name in "${want[@]}"; do installed "$name" || missing+=("$name"); done
   [ ${#missing[@]} -gt 0 ] || return 0

@@ -12,8 +12,16 @@
       loop: "{{ platform_kubernetes | list }}"
       register: __cluster_asked
 
-    - name: Note the applications to remove
+    - name: Refuse settings that would hide data
+      ansible.builtin.fail:
+        msg: Nothing was changed. {{ __cluster_refusals | join(' ') }}
+      when: __cluster_refusals | length > 0
+      vars:
+        __cluster_refusals: "{{ __cluster_asked.results | map(attribute='refusals') | flatten }}"
+
+    - name: Note the applications, and those to remove
       ansible.builtin.set_fact:
+        app_kubernetes_running: "{{ __cluster_asked.results | items2dict(key_name='item', value_name='records') }}"
         app_kubernetes_left: "{{ __cluster_asked.results | map(attribute='leftovers') | flatten }}"
 
     - name: Say what is removed after the rollout

@@ -5,3 +5,7 @@ backup_home: "{{ backup_directory | default((platform_root | default('/srv/platf
 # The options of a restore, and what follows from them. The lookup needs the role platform.
 restore_tiers: "{{ restore_tier | default('') | split(',') | select | list }}"
 restore_plan: "{{ lookup('novacorrente.platform.backups', 'restore', tiers=restore_tiers, only=restore_only | default('', true)) }}"
+# Why internal/tasks/hold.yml has failed. Over SSH, the errors of a raw command are part of its output.
+hold_cause: >-
+  {{ ansible_failed_result.stdout | default('') | trim or ansible_failed_result.stderr | default('') | trim
+     or __rollout_cause }}

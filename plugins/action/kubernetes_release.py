@@ -13,16 +13,20 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL, UNKNOWN
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import REFUSED, ClusterError
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import client_certificate
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import client_certificate, ownership
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, Applications, access_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbook_options import names_in
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import access, objects
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import Cluster
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, Result, Wanted, api_of, deployed
 
 STATES = ["staged", "before_deploy", "active", "reverted", "retired", "restricted", "proven", "reported", "removed", "leftovers"]
+STATES += ["stopped", "noted"]
+# The keys of an application's record that a cluster stores.
+NOTED = ("data_name", "origin", "data", "accounts")
 ARGUMENTS = {
     "state": {"type": "str", "choices": STATES, "default": "staged"},
     "tier": {"type": "str", "default": ""},
@@ -48,7 +52,8 @@ class ActionModule(ActionBase):
         if name not in clusters:
             raise AnsibleActionFail(f"tier is {args['tier']!r} and cluster is {name!r}. Accepted is an application on a cluster of platform_kubernetes.")
         try:
-            found = self._leftovers(clusters[name]) if args["state"] == "leftovers" else self._act(args, clusters[name])
+            of_all = {"leftovers": self._leftovers, "noted": self._note}.get(args["state"])
+            found = of_all(clusters[name]) if of_all else self._act(args, clusters[name])
         except ClusterError as error:
             # A cluster that cannot be asked says nothing against a release.
             verdict = FAIL if error.code == REFUSED else UNKNOWN
@@ -59,14 +64,38 @@ class ActionModule(ActionBase):
         return str((self._applications.catalog.get(tier, {}).get("remote") or {}).get("name", ""))
 
     def _leftovers(self, cluster: Cluster) -> Result:
-        left = {name: state for name, state in deployed(api_of(cluster), cluster).items() if self._cluster_of(name) != cluster["name"]}
+        states = deployed(api_of(cluster), cluster)
+        left = {name: state for name, state in states.items() if self._cluster_of(name) != cluster["name"]}
         rows = [{"name": name, "cluster": cluster["name"], "uses": state["uses"], "networks": cluster["networks"]} for name, state in left.items()]
-        return {"changed": False, "leftovers": rows}
+        records = {name: state.get("record", {}) for name, state in states.items()}
+        return {"changed": False, "leftovers": rows, "records": records, "refusals": self._refusals(records)}
+
+    def _refusals(self, records: t.Mapping[str, ownership.Values]) -> list[str]:
+        """Why the inventory would let applications of a cluster go on without their data."""
+        if not any(records.values()):
+            return []
+        applications = self._applications
+        wanted = {name: applications.wanted(name, None) for name in applications.outlines}
+        # The applications on hosts are known too, so that none of them counts as new.
+        others = {host: dict.fromkeys(report["apps"], {}) for host, report in applications.reports.items()}
+        allowed = names_in(applications.inventory.value("leave_data", ""))
+        found = ownership.problems({**others, "": records}, wanted, allowed)
+        return [f"{problem.variable} {problem.problem}. {problem.fix} ({problem.code})" for problem, _host in found]
+
+    def _note(self, cluster: Cluster) -> Result:
+        api, changed = api_of(cluster), False
+        for name in () if self._task.check_mode else self._applications.outlines:
+            if self._cluster_of(name) == cluster["name"]:
+                wanted = self._applications.wanted(name, None)
+                changed |= Member(api, cluster, name).note(plain({key: wanted[key] for key in NOTED}))
+        return {"changed": changed}
 
     def _act(self, args: dict[str, t.Any], cluster: Cluster) -> Result:
         state, tier, dry = args["state"], str(args["tier"]), bool(self._task.check_mode)
         member = Member(api_of(cluster), cluster, tier)
         if state == "staged":
+            if refusals := self._refusals({tier: member.state.get("record", {})}):
+                raise ClusterError(REFUSED, " ".join(refusals))
             found = member.stage(self._wanted(member), args["restarted"])
             # A real run reports the change when it makes it.
             return {**found, "changed": found["state"] != CURRENT and (dry or bool(self._task.diff))}
@@ -74,6 +103,8 @@ class ActionModule(ActionBase):
             return member.remove(dry)
         if state == "reported" or dry:
             return member.report()
+        if state == "stopped":
+            return member.stop()
         if state == "restricted":
             return member.restrict()
         if state == "before_deploy":

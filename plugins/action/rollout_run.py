@@ -54,7 +54,8 @@ class ActionModule(RolloutAction):
             return {"failed": True, "msg": answer["msg"]}
         record.clear()
         deployed = self.inputs.deployed
-        record.add(self.host, locked=time.time(), former=deployed.former(), to_resume=deployed.to_resume())
+        known = {"former": deployed.former(), "to_resume": deployed.to_resume(), "narrowed": deployed.is_narrowed()}
+        record.add(self.host, locked=time.time(), **known)
         named = {"run": answer["run"], "started": answer.get("since") or time.time()}
         return {**named, "keeper": keeper, "keeper_root": root, "taken_over": bool(answer.get("taken_over"))}
 

@@ -19,11 +19,13 @@ options:
       - V(restore) tells whether O(tiers) can be restored, and which tiers must act afterwards.
       - V(logins) gives the logins that may write to O(tiers). They are secret.
       - V(recovery) tells by tier since when its data are back after a disaster, or null where they are missing.
-      - V(users) names the applications that have data in O(tiers), and V(hold) gives the commands that hold O(apps).
+      - V(users) names what has to wait for O(tiers), and for the tiers that are null in O(before).
+      - V(closing), V(stopping), V(unmarking) and V(opening) give this host's command for a step in holding O(apps).
+        V(in clusters) names those that it stops in a cluster.
     type: list
     elements: str
   apps:
-    description: For V(hold), the applications.
+    description: The applications that are held.
     type: list
     elements: str
     default: []
@@ -41,7 +43,7 @@ options:
     type: dict
     default: {}
   before:
-    description: For V(recovery), the answer of an earlier attempt, with what it has brought back since.
+    description: For V(recovery) and V(users), the answer of an earlier attempt, with what it has brought back since.
     type: dict
     default: {}
 """
@@ -90,16 +92,21 @@ class LookupModule(LookupBase):
         self.set_options(direct=kwargs)
         catalog, tiers, only = catalog_of(known, self._templar), self.get_option("tiers"), self.get_option("only")
 
-        if terms == ["hold"]:
-            host, apps = known["inventory_hostname"], self.get_option("apps")
-            root = t.cast(t.Any, self._templar).template(known["platform_root"])
-            commands = {"stopping": hold.stopping(catalog, host, apps), "unmarking": hold.unmarking(apps)}
-            commands.update(closing=hold.closing(catalog, host, root, apps))
-            return [{**commands, "opening": hold.opening(catalog, host, root, apps)}]
-        if terms == ["users"]:
-            reports = reported_by(known).values()
-            records = {name: record for report in reports for name, record in report["apps"].items()}
-            return [hold.users(catalog, tiers, only, records)]
+        host, apps = known.get("inventory_hostname", ""), self.get_option("apps")
+        match terms:
+            case ["closing" | "opening" as step]:
+                root = t.cast(t.Any, self._templar).template(known["platform_root"])
+                return [(hold.closing if step == "closing" else hold.opening)(catalog, host, root, apps)]
+            case ["stopping"]:
+                return [hold.stopping(catalog, host, apps)]
+            case ["in clusters"]:
+                return [hold.in_clusters(catalog, host, apps)]
+            case ["unmarking"]:
+                return [hold.unmarking(apps)]
+            case ["users"]:
+                reports = reported_by(known).values()
+                records = {name: record for report in reports for name, record in report["apps"].items()}
+                return [hold.users(catalog, hold.not_whole(tiers, self.get_option("before")), only, records)]
 
         def holds(name: str) -> bool:
             if name not in known:
@@ -122,4 +129,5 @@ class LookupModule(LookupBase):
                 return [stores.logins(catalog, tiers, variable)]
             case ["recovery"]:
                 return [stores.recovery(found, self.get_option("running"), self.get_option("before"), tiers, time.time())]
-        raise AnsibleError(f"The lookup backups has no question {terms!r}. Accepted are restore, logins, recovery, users, hold, or none.")
+        accepted = "restore, logins, recovery, users, closing, stopping, in clusters, unmarking, opening, or none"
+        raise AnsibleError(f"The lookup backups has no question {terms!r}. Accepted are {accepted}.")

@@ -207,6 +207,9 @@ class Questions(Inputs):
     def ask_former(self) -> Values:
         return self.run.record.former
 
+    def ask_narrowed(self) -> bool:
+        return self.run.record.narrowed
+
     def ask_to_resume(self) -> Values:
         return self.run.record.to_resume if self.run.succeeded() else {}
 

@@ -38,8 +38,10 @@ options:
       - V(retired) ends a switch, and removes old releases. V(proven) records the current release as the last known good one.
       - V(restricted) replaces the pods by ones that admit only the edge.
       - V(leftovers) lists the applications in O(cluster) that the inventory no longer has there. V(removed) removes one.
+      - V(stopped) ends all its pods for a restore. V(noted) records which data the applications in O(cluster) have.
     type: str
-    choices: [staged, before_deploy, active, reverted, retired, restricted, proven, reported, removed, leftovers]
+    choices: [staged, before_deploy, active, reverted, retired, restricted, proven, reported, removed, leftovers,
+              stopped, noted]
     default: staged
   tier:
     description: Name of the application.
@@ -77,7 +79,7 @@ EXAMPLES = r"""
 RETURN = r"""
 state:
   description: V(new), V(changed), V(drifted), V(reload) for new certificates or a new registry login only, or V(current).
-  returned: unless O(state) is V(before_deploy), V(removed) or V(leftovers)
+  returned: unless O(state) is V(before_deploy), V(removed), V(leftovers), V(stopped) or V(noted)
   type: str
 reasons:
   description: What differs.
@@ -97,6 +99,15 @@ proven:
   returned: with RV(state)
   type: list
   elements: dict
+records:
+  description: By application, what V(noted) has recorded.
+  returned: for O(state=leftovers)
+  type: dict
+refusals:
+  description: A message for each application that would go on without data that it has.
+  returned: for O(state=leftovers)
+  type: list
+  elements: str
 unrestricted:
   description: Whether the pods admit anyone, because the edge may not have its client certificate yet.
   returned: when O(state=staged)

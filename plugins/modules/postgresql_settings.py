@@ -57,6 +57,12 @@ options:
       database:
         description: Its database, which is created.
         type: str
+      former_databases:
+        description: Databases in which it keeps the rights that it has. It loses those in any other.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.4.0
       extensions:
         description: Extensions to create in that database.
         type: list
@@ -125,6 +131,7 @@ def main() -> None:
         "password": {"type": "str", "no_log": True},
         "kind": {"type": "str", "choices": list(accounts.KINDS), "default": accounts.OWNER},
         "database": {"type": "str"},
+        "former_databases": {"type": "list", "elements": "str", "default": []},
         "extensions": {"type": "list", "elements": "str", "default": []},
         "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
     }

@@ -24,19 +24,22 @@ from store_servers import REPOSITORY, MongoDB, Server
 RELEASE = "4380a3c6"
 PROGRAMS = "novacorrente-lab/backup-programs"
 RECIPE = """FROM novacorrente-lab/debian:trixie-slim
-RUN apt-get update && apt-get install -y --no-install-recommends restic rclone
+RUN apt-get update && apt-get install -y --no-install-recommends restic restic-rest-server rclone
 """
 SECONDS = 900
+# The program, and what its symbolic links lead to.
+PROGRAM = ("roles/backup/files", "plugins")
 
 
 def programs() -> pathlib.Path:
-    """A directory with restic and rclone in the versions that the hosts have."""
+    """A directory with restic, its server and rclone in the versions that the hosts have."""
     folder = REPOSITORY / ".cache/backup-programs"
-    if not (folder / "rclone").exists():
+    if not (folder / "restic-rest-server").exists():
         folder.mkdir(parents=True, exist_ok=True)
         options = ["--quiet", "--network=host", "--force-rm", "--build-arg=http_proxy", "--build-arg=https_proxy"]
         subprocess.run(["docker", "build", *options, f"--tag={PROGRAMS}", "-"], input=RECIPE, text=True, check=True)
-        docker("run", "--rm", f"--volume={folder}:/out", PROGRAMS, "cp", "/usr/bin/restic", "/usr/bin/rclone", "/out")
+        files = [f"/usr/bin/{name}" for name in ("restic", "rclone", "restic-rest-server")]
+        docker("run", "--rm", f"--volume={folder}:/out", PROGRAMS, "cp", "--remove-destination", *files, "/out")
     return folder
 
 
@@ -61,9 +64,9 @@ class BackupHost:
         folder = self.folder / self.commit
         if not folder.exists():
             folder.mkdir()
-            archive = subprocess.check_output(["git", "archive", f"{self.commit}:roles/backup/files"], cwd=REPOSITORY)
+            archive = subprocess.check_output(["git", "archive", self.commit, *PROGRAM], cwd=REPOSITORY)
             subprocess.run(["tar", "x", "-C", folder], input=archive, check=True)
-        return folder
+        return folder / PROGRAM[0]
 
     def start(self, *arguments: str, pause_at: str = "") -> subprocess.Popen[str]:
         repositories = [self.folder / "repository"]

@@ -4,6 +4,6 @@
 - name: End the maintenance page, and let jobs run
   ansible.builtin.raw: "{{ hold_command }}"
   vars:
-    hold_command: "{{ lookup('novacorrente.platform.backups', 'hold', apps=hold_apps).opening }}"
+    hold_command: "{{ lookup('novacorrente.platform.backups', 'opening', apps=hold_apps) }}"
   when: hold_command | length > 0
   changed_when: true

@@ -136,7 +136,21 @@ def group_of(user: Json) -> str:
     return {POOLER: LOGIN_READER, MONITOR: "pg_monitor", SUPERUSER: ""}.get(user["kind"], owner_of(user["database"] or ""))
 
 
-def user_changes(user: Json, role: Role | None, verifier: t.Callable[[str], str]) -> t.Iterator[Change]:
+def former_changes(user: Json, have: Role, databases: t.Container[str]) -> t.Iterator[Change]:
+    """A user leaves its former databases, or goes on acting as their owner there."""
+    name, who = user["name"], quoted(user["name"])
+    for former in (each for each in have.groups if each.startswith("owner_") and each != group_of(user)):
+        database = former.removeprefix("owner_")
+        inside = f"ALTER ROLE {who} IN DATABASE {quoted(database)}"
+        if database not in user.get("former_databases", ()):
+            reset = f"{inside} RESET role; " if database in databases else ""
+            revoke = f"REVOKE {quoted(former)} FROM {who} GRANTED BY postgres"
+            yield Change(f"user {name}: leaves {former}", reset + revoke)
+        elif have.acts_as == former and database in databases:
+            yield Change(f"user {name}: stays {former} in {database}", f"{inside} SET role = {quoted(former)}")
+
+
+def user_changes(user: Json, role: Role | None, databases: t.Container[str], verifier: t.Callable[[str], str]) -> t.Iterator[Change]:
     name, kind, group = user["name"], user["kind"], group_of(user)
     who, have = quoted(name), role or Role()
     superuser, replication = kind == SUPERUSER, kind in (SUPERUSER, BACKUP)
@@ -145,8 +159,7 @@ def user_changes(user: Json, role: Role | None, verifier: t.Callable[[str], str]
         yield Change(f"user {name}: {'rights' if role else 'created'}", f"{'ALTER' if role else 'CREATE'} ROLE {who} {options}")
     if not matches(have.verifier, user["password"]):
         yield Change(f"user {name}: password", f"ALTER ROLE {who} PASSWORD '{verifier(user['password'])}'")
-    for former in (each for each in have.groups if each.startswith("owner_") and each != group):
-        yield Change(f"user {name}: leaves {former}", f"REVOKE {quoted(former)} FROM {who} GRANTED BY postgres")
+    yield from former_changes(user, have, databases)
     if group and group not in have.groups:
         yield Change(f"user {name}: joins {group}", f"GRANT {quoted(group)} TO {who} GRANTED BY postgres")
     if kind in (OWNER, BACKUP) and have.acts_as != group:
@@ -167,7 +180,9 @@ def changes(users: t.Sequence[Json], roles: t.Mapping[str, Role], databases: t.M
             found.append(Change(f"database {name}: owner", f"ALTER {what} OWNER TO {quoted(owner)}"))
         if name not in databases or databases[name].public:
             found.append(Change(f"database {name}: closed to other users", f"REVOKE ALL ON {what} FROM PUBLIC"))
-    return found + [change for user in present for change in user_changes(user, roles.get(user["name"]), verifier)]
+    for user in present:
+        found += user_changes(user, roles.get(user["name"]), databases, verifier)
+    return found
 
 
 def extensions_of(users: t.Sequence[Json]) -> dict[str, list[str]]:

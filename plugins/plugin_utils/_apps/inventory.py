@@ -23,6 +23,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
     compose,
     image,
     maintenance,
+    ownership,
     records,
     references,
     relatives,
@@ -69,13 +70,15 @@ def resolve(reference: str, access: image.Access) -> image.ImageConfig:
 
 
 def reported_by(variables: t.Mapping[str, t.Any]) -> dict[str, t.Mapping[str, t.Any]]:
-    """What each host has said of its applications, to validation or in its facts. The others are left out."""
+    """What each host has said of its applications, to validation or in its facts, and what each cluster has."""
     found, hostvars = {}, variables.get("hostvars")
     for host in variables["groups"]["all"] if hostvars is not None else ():
         own = getattr(hostvars, "raw_get", t.cast(t.Any, hostvars).get)(host) or {}
         report = (own.get("validate_asked") or {}).get("applications") or fact_of(own)
         if "apps" in report:
             found[host] = plain(report)
+        for cluster, apps in own.get("app_kubernetes_running", {}).items():
+            found[f"cluster {cluster}"] = {"apps": plain(apps)}
     return found
 
 
@@ -93,6 +96,10 @@ class Applications:
     @property
     def outlines(self) -> dict[str, spec.App]:
         return {name: self.outline(name) for name in self.data_names}
+
+    @functools.cached_property
+    def reports(self) -> dict[str, t.Mapping[str, t.Any]]:
+        return reported_by(self.inventory.variables)
 
     def is_separate(self, service: str) -> bool:
         return bool(self.settings_of(service).get("separate"))
@@ -232,7 +239,7 @@ class Applications:
     def stored_as(self, names: t.Sequence[str]) -> list[str]:
         """The data names of applications that only the hosts still know."""
         found = {name: name for name in names}
-        for report in reported_by(self.inventory.variables).values() if names else ():
+        for report in self.reports.values() if names else ():
             found.update({name: each.get("data_name", name) for name, each in report["apps"].items() if name in found})
         return list(dict.fromkeys(found.values()))
 
@@ -240,10 +247,32 @@ class Applications:
         """By data name, the options of the accounts that applications on the hosts have, or have had."""
         known = dict(plain(fact_of(self.inventory.variables).get("former", {})))
         forgotten = names_in(self.inventory.value("forget_data", ""))
-        for report in reported_by(self.inventory.variables).values():
+        for report in self.reports.values():
             known.update({each["data_name"]: each for each in report["apps"].values() if "accounts" in each})
         found = {name: each["accounts"][service] for name, each in known.items() if service in each["accounts"]}
         return {name: found[name] for name in sorted(found) if name not in forgotten}
+
+    def earlier_records(self, name: str) -> list[t.Mapping[str, t.Any]]:
+        """What the application has left without an owner, and what its releases have that still run."""
+        stored_as, value = self.data_names[name], self.inventory.value
+        former = plain(fact_of(self.inventory.variables).get("former", {}))
+        found = [former[stored_as]] if stored_as in former.keys() - names_in(value("forget_data", "")) else []
+        for report in () if value("__platform_releases_ended", False) else self.reports.values():
+            found += [each for each in report["apps"].values() if each.get("data_name") == stored_as]
+        return found
+
+    def account(self, name: str, service: str, given: t.Mapping[str, t.Any]) -> t.Any:
+        """It keeps its rights in data that the application leaves, until the old release has stopped."""
+        provider, fields = self.providers[service], self.fields(name, service, given)
+        offer, earlier = provider["offers"], self.earlier_records(name)
+        found = services.account_of(offer, fields)
+        if not earlier or not offer["data"]:
+            return found
+        present = services.fill(offer["data"]["rights"], fields)
+        for options in ownership.left_options(provider["name"], service, earlier, self.wanted(name, None)):
+            if (rights := services.fill(offer["data"]["rights"], self.fields(name, service, options))) != present:
+                found = services.extended(found, rights)
+        return found
 
     def accounts(self, service: str) -> list[t.Any]:
         """The accounts that a service must have, and those that it must no longer have."""
@@ -252,7 +281,7 @@ class Applications:
         offer, value = self.providers[service]["offers"], self.inventory.value
         uses = {name: self.read(name, spec.SHAPING)["uses"] for name in self.inventory.applications()}
         users = {name: given[service] for name, given in uses.items() if service in given}
-        found = [services.account_of(offer, self.fields(name, service, given)) for name, given in users.items()]
+        found = [self.account(name, service, given) for name, given in users.items()]
         logins = ["__platform_login", "__platform_other_login"][: 2 if offer["two_logins"] else 1]
         in_use = {self.data_names[name] for name in users}
         if offer["keeps_accounts"]:

@@ -49,6 +49,10 @@ def with_leftovers(catalog: t.Mapping[str, Entry], facts: Facts, remote: t.Itera
         name = f"{row['name']} in {row['cluster']}"
         found[name] = {**entry_of(Source(name, "", "", {"kind": "application", "remote": {"networks": row["networks"]}}, hosts=()), {}), "clients": []}
         admit(name, row["uses"])
+    for fact in facts.values():
+        for name, stored in fact.get("apps", {}).items():
+            if name in catalog and not catalog[name]["remote"]:
+                admit(name, [used for used in stored["uses"] if used in found and name not in found[used]["clients"]])
     for host, left in leftovers(catalog, facts).items():
         for name in left["members"]:
             stored = facts[host]["apps"][name]

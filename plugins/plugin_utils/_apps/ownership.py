@@ -47,7 +47,7 @@ def described(item: Values, host: str) -> str:
 
 def successor_of(old: Values, running: Running, wanted: Wanted) -> str:
     """The new application that is this one by another name, as it has its code or takes one of its routes."""
-    routes = {(each["host"], each["path"]) for each in old["routes"]}
+    routes = {(each["host"], each["path"]) for each in old.get("routes", ())}
     new = {name: record for name, record in wanted.items() if not any(name in apps for apps in running.values())}
     for name, record in new.items():
         if record["data_name"] == old["data_name"] or routes & {(one["host"], one["path"]) for one in record["routes"]}:
@@ -115,9 +115,34 @@ def former_after(before: t.Iterable[Former], running: Running, wanted: Wanted, f
         accounts = kept_accounts(record, wanted)
         if (data or accounts) and record["data_name"] not in forgotten:
             entry = found.setdefault(record["data_name"], {"data": [], "accounts": {}})
-            entry["data"] += [item for item in data if item not in entry["data"]]
+            known = {described(item, item["host"]) for item in entry["data"]}
+            entry["data"] += [item for item in data if described(item, item["host"]) not in known]
             entry["accounts"].update(accounts)
     return found
+
+
+def left_options(tier: str, service: str, earlier: t.Iterable[Values], new: Values) -> list[Values]:
+    """The options with which ``earlier`` records of an application reach what the ``new`` one does not."""
+    names, found = {item["name"] for item in new["data"] if item["tier"] == tier}, []
+    for record in earlier:
+        items = [item for item in record["data"] if item["tier"] == tier]
+        found += [item["options"] for item in items if item["name"] not in names and "options" in item]
+        # A cache has no data to keep, and its account still has to serve.
+        if not items and service in record["accounts"] and "origin" in record:
+            found.append(record["accounts"][service])
+    return found
+
+
+def is_narrowed(running: Running, wanted: Wanted, uses: t.Mapping[str, t.Collection[str]]) -> bool:
+    """Whether a release that runs has rights that its successor lacks. ``uses`` has the tiers of each application."""
+    for host, apps in running.items():
+        for name in apps.keys() & wanted.keys():
+            old = apps[name]
+            if set(old.get("uses", ())) - set(uses[name]):
+                return True
+            if not all(has(wanted[name], item, host) for item in old.get("data", ()) if item["tier"] != VOLUMES):
+                return True
+    return False
 
 
 def warnings_of(former: Former) -> list[str]:

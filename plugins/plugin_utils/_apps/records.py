@@ -19,12 +19,16 @@ VOLUMES = "volumes"
 
 
 class Data(t.TypedDict):
-    """A database, bucket or volume. ``tier`` is the name for a restore, and ``keep`` the setting that leads to it."""
+    """A database, bucket or volume. ``tier`` is the name for a restore, and ``keep`` the setting that leads to it.
+
+    ``options`` are those of the service that give the rights in it.
+    """
 
     tier: str
     name: str
     what: str
     keep: str
+    options: dict[str, t.Any]
 
 
 class Record(t.TypedDict):
@@ -50,21 +54,30 @@ def origin_of(app: App) -> str:
     return re.sub(r"(:[^:/@]*)?(@.*)?$", "", str(app["image"] or ""), count=1)
 
 
-def in_services(app: App, providers: services.Providers, separate: t.Callable[[str], bool]) -> list[Data]:
-    """``separate`` tells of a service whether each application has a numbered database of its own by default."""
-    found = []
+def pinned(app: App, providers: services.Providers, separate: t.Callable[[str], bool]) -> t.Iterator[tuple[t.Mapping[str, t.Any], services.Fields]]:
+    """Each provider with options that lead to the same data whatever the service's default is.
+
+    ``separate`` tells of a service whether each application has a numbered database of its own by default.
+    """
     for provider, options in services.valid_options(app, providers):
-        offer = provider["offers"]
-        rule, fields = offer["data"], dict(options)
-        if not rule or any(options[key] == value for key, value in rule["unless"].items()):
-            continue
-        if offer["numbered"]:
-            name = numbered.name_of(app["data_name"], options[offer["numbered"]["option"]], separate(offer["name"]))
-            fields.update(number=numbered.number_of(name), database=name)
-        keep = f"uses.{offer['name']}: {services.fill(rule['keep'], fields)}"
-        for name in services.fill([rule["name"]], fields):
-            what = f"the {rule['noun']} {name} of {provider['title']}"
-            found.append(Data(tier=provider["name"], name=name, what=what, keep=keep))
+        if rule := provider["offers"]["numbered"]:
+            is_separate = separate(provider["offers"]["name"])
+            options[rule["option"]] = numbered.name_of(app["data_name"], options[rule["option"]], is_separate)
+        yield provider, options
+
+
+def in_service(provider: t.Mapping[str, t.Any], options: services.Fields) -> list[Data]:
+    offer, fields = provider["offers"], dict(options)
+    rule = offer["data"]
+    if not rule or any(options[key] == value for key, value in rule["unless"].items()):
+        return []
+    if offer["numbered"]:
+        fields["number"] = numbered.number_of(options[offer["numbered"]["option"]])
+    keep, found = f"uses.{offer['name']}: {services.fill(rule['keep'], fields)}", []
+    for name in services.fill([rule["name"]], fields):
+        own = {key: [name] for key, value in options.items() if isinstance(value, list) and rule["name"] == f"{{{key}}}"}
+        what = f"the {rule['noun']} {name} of {provider['title']}"
+        found.append(Data(tier=provider["name"], name=name, what=what, keep=keep, options={**options, **own}))
     return found
 
 
@@ -73,7 +86,8 @@ def in_volumes(app: App, declared: t.Iterable[str], data_names: t.Mapping[str, s
     for name, volume in ({} if app["kubernetes"] else {**volumes.of_image(app, declared), **app["volumes"]}).items():
         owner = data_names.get(volume["from"], volume["from"]) or app["data_name"]
         keep = f"volumes.{name}: {volume['path']}"
-        found.append(Data(tier=VOLUMES, name=f"{owner}/{name}", what=f"the volume {owner}/{name}", keep=keep))
+        whole = f"{owner}/{name}"
+        found.append(Data(tier=VOLUMES, name=whole, what=f"the volume {whole}", keep=keep, options={}))
     return found
 
 
@@ -95,11 +109,12 @@ def wanted_of(
     domain: str,
 ) -> dict[str, t.Any]:
     """A Record, and what ownership.py needs beside it. ``declared`` has the volumes of the image, if they are known."""
-    providers, accounts = services.providers_of(catalog), {}
-    for provider, options in services.valid_options(app, providers):
+    accounts, data = {}, []
+    for provider, options in pinned(app, services.providers_of(catalog), separate):
+        data += in_service(provider, options)
         if provider["offers"]["keeps_accounts"]:
             accounts[provider["offers"]["name"]] = options
-    data = in_services(app, providers, separate) + in_volumes(app, declared or (), data_names_of(catalog))
+    data += in_volumes(app, declared or (), data_names_of(catalog))
     public = public_requests(app, domain)
     record = Record(
         data_name=app["data_name"],

@@ -123,6 +123,13 @@ def account_of(offer: t.Mapping[str, t.Any], fields: Fields, state: str = "prese
     return fill(offer["account"], {**fields, "state": state})
 
 
+def extended(account: t.Any, rights: t.Any) -> t.Any:
+    """An account with further items in its lists."""
+    if isinstance(rights, t.Mapping):
+        return {**(account or {}), **{key: extended((account or {}).get(key), rights[key]) for key in rights}}
+    return [*(account or ()), *(item for item in rights if item not in (account or ()))]
+
+
 def problems(app: App, providers: Providers) -> t.Iterator[AppProblem]:
     """What is wrong with an application's `uses`."""
     name = app["name"]

@@ -102,7 +102,7 @@ def remote_source(app: App, path: str, groups: Groups, others: Catalog, provider
         "gate": {"scope": "member", "findings": [{"code": f"KUBERNETES_{code}", "fixed": True} for code in FIXED]},
         "healing": {"enabled": False},
     }
-    hooks = ("main", "gate", "switch", "retire", *["migrate"] * app["migrates"], *["restored"] * (app["kind"] != "job"))
+    hooks = ("main", "gate", "switch", "retire", *["migrate"] * app["migrates"], "restored")
     role, folder = f"{ROLE.rpartition('.')[0]}.{KUBERNETES_ROLE}", os.path.join(os.path.dirname(path), KUBERNETES_ROLE)
     return Source(app["name"], role, folder, descriptor, hooks, prefix_of(app["name"]), acting_host(groups, others))
 
@@ -161,7 +161,7 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
         "gate": {"scope": "member"},
         "backup": {
             "data_name": app["data_name"],
-            "after": [each["name"] for each in used if each["backup"]["restart_clients"]],
+            "after": [each["name"] for each in used if each["backup"]["restart_clients"] and app["kind"] != "job"],
         },
         "alerts": job_alerts(app["name"]) if app["kind"] == "job" else [],
     }

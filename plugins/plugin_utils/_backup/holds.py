@@ -35,8 +35,11 @@ def is_named(name: str, only: str) -> bool:
 
 
 def users(catalog: Catalog, tiers: t.Collection[str], only: str, records: Values) -> list[str]:
-    """The applications with data in these tiers. Without its record, one may have any data of its services."""
-    found = []
+    """The applications with data in these tiers, and the tiers themselves if visitors reach them directly.
+
+    Without its record, an application may have any data of its services.
+    """
+    found = [name for name in catalog if name in tiers and catalog[name]["routes"]]
     for name in data_names_of(catalog):
         entry, data = catalog[name], records.get(name, {}).get("data")
         if data is None:
@@ -50,24 +53,38 @@ def users(catalog: Catalog, tiers: t.Collection[str], only: str, records: Values
     return found
 
 
+def not_whole(restoring: t.Iterable[str], recovery: Values) -> list[str]:
+    """The tiers that a restore may have half replaced, and those that a recovery has not brought back."""
+    return [*restoring, *(name for name, since in recovery.items() if since is None)]
+
+
 def page_of(catalog: Catalog, host: str, root: str, name: str) -> list[str]:
     edges = [entry["name"] for entry in catalog.values() if entry["kind"] == "edge" and host in entry["hosts"]]
     return [shlex.quote(f"{root}/{edge}/{PAGE}{name}") for edge in edges]
 
 
-def closing(catalog: Catalog, host: str, root: str, names: t.Iterable[str]) -> str:
+def applications(catalog: Catalog, host: str, names: t.Container[str]) -> list[str]:
+    """Those of them that a host runs, or looks after in a cluster."""
+    return [name for name in data_names_of(catalog) if name in names and host in catalog[name]["hosts"]]
+
+
+def in_clusters(catalog: Catalog, host: str, names: t.Container[str]) -> list[str]:
+    return [name for name in applications(catalog, host, names) if catalog[name]["remote"]]
+
+
+def closing(catalog: Catalog, host: str, root: str, names: t.Collection[str]) -> str:
     """The shell command that marks the applications on a host. The host may be so empty that it has no Python."""
-    files = [f"{HELD}/{name}" for name in names if host in catalog[name]["hosts"]]
+    files = [f"{HELD}/{name}" for name in applications(catalog, host, names)]
     files += [page for name in names if catalog[name]["routes"] for page in page_of(catalog, host, root, name)]
     lines = [f'mkdir -p "$(dirname {file})" && touch {file} && sync {file} "$(dirname {file})"' for file in files]
     return "\n".join(["set -e; umask 022", *lines]) if lines else ""
 
 
-def stopping(catalog: Catalog, host: str, names: t.Iterable[str]) -> str:
+def stopping(catalog: Catalog, host: str, names: t.Container[str]) -> str:
     lines = []
-    for name in names:
+    for name in applications(catalog, host, names):
         entry = catalog[name]
-        if host not in entry["hosts"] or entry["remote"]:
+        if entry["remote"]:
             continue
         if "restored" in entry["hooks"]:
             lines.append(STOP.format(name=name))

@@ -311,19 +311,41 @@ class Member:
             return f"it {ended[0]}" if ended and failed.get("reason") != "DeadlineExceeded" else str(failed.get("message"))
         return "; ".join(reason.text for pod in pods for reason in gate.pod_reasons(pod, {}) if reason.verdict == FAIL)
 
+    def note(self, record: Object) -> bool:
+        """Stores which data the application has. Returns whether that is new."""
+        changed = bool(self.state["current"]) and self.state.get("record") != record
+        if changed:
+            self.save(record=record)
+        return changed
+
+    def end_pods(self, running: t.Iterable[Object]) -> None:
+        for item in running:
+            self.api.delete(*key_of(item))
+        labels = {**owned_by(self.cluster), LABEL_APP: self.name}
+        graces = [pod["spec"]["terminationGracePeriodSeconds"] for pod in self.api.find("Pod", labels)]
+        deadline = time.monotonic() + 120 + max(graces, default=0)
+        while self.api.find("Pod", labels):
+            if time.monotonic() > deadline:
+                raise ClusterError(REFUSED, "its pods have not stopped. Check their nodes, and run again")
+            time.sleep(1)
+
+    def stop(self) -> Result:
+        """Ends all pods for a restore. The Service keeps its address, and the next switch makes the rest again."""
+        if not self.state["current"]:
+            return {"changed": False}
+        # The restored data may lack a migration.
+        self.save(before_deploy="")
+        found = [*self.objects().values(), *self.api.find("Job", self.labels)]
+        running = [item for item in found if item["kind"] in ("Deployment", "CronJob", "Job", *gate.AUTOSCALERS)]
+        self.end_pods(running)
+        return {"changed": bool(running)}
+
     def remove(self, dry: bool) -> Result:
         """The pods finish their work before their secrets go. The state is last."""
         found = [*self.objects().values(), *self.api.find("Job", self.labels), *self.api.find("ConfigMap", self.labels)]
         running = [item for item in found if item["kind"] not in ("Secret", "ConfigMap", "NetworkPolicy")]
         if not dry:
-            for item in running:
-                self.api.delete(*key_of(item))
-            labels = {**owned_by(self.cluster), LABEL_APP: self.name}
-            deadline = time.monotonic() + 120 + max((pod["spec"]["terminationGracePeriodSeconds"] for pod in self.api.find("Pod", labels)), default=0)
-            while self.api.find("Pod", labels):
-                if time.monotonic() > deadline:
-                    raise ClusterError(REFUSED, "its pods have not stopped. Check their nodes, and run again")
-                time.sleep(1)
+            self.end_pods(running)
             for item in (item for item in found if item not in running):
                 self.api.delete(*key_of(item))
         return {"changed": bool(found), "diff": [changes.diff((item, None)) for item in found if part_of(item) in (MEMBER, LIVE)]}

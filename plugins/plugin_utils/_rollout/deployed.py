@@ -16,6 +16,7 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import ownership, relatives
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications, reported_by
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.records import data_names_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbook_options import names_in
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Values
 
@@ -64,9 +65,12 @@ class Deployed:
     def to_resume(self) -> dict[str, list[str]]:
         """By host, the marks and maintenance pages that have to go."""
         found = {}
+        # The public routes of a service stay closed with the applications that use it.
+        used = {tier for name in self.held for tier in self.inputs.catalog[name]["uses"]}
+        waiting = {*self.held, *used.difference(data_names_of(self.inputs.catalog))}
         for host, report in self.reports.items():
             names = {*report.get("held", ()), *report.get("closed", ())}
-            if names := names - set(self.held):
+            if names := names - waiting:
                 found[host] = sorted(names)
         return found
 
@@ -78,11 +82,15 @@ class Deployed:
         former = ownership.former_after(noted.values(), self.running, self.validated, self.option("forget_data"))
         return {host: former for host, own in noted.items() if own != former and host in self.inputs.managed}
 
+    def is_narrowed(self) -> bool:
+        """Whether accounts and firewalls have to be narrowed once the old releases have stopped."""
+        uses = {name: entry["uses"] for name, entry in self.inputs.catalog.items()}
+        return ownership.is_narrowed(self.running, self.validated or {}, uses)
+
     def groups(self) -> Values:
         """The applications that are one release, and the `order` that each entry states."""
-        entries = self.inputs.catalog.values()
-        migrating = [entry for entry in entries if entry["prefix"] != entry["name"] and "migrate" in entry["hooks"]]
-        if not migrating or self.inputs.run.back_to:
+        catalog = self.inputs.catalog
+        if not any("migrate" in catalog[name]["hooks"] for name in data_names_of(catalog)) or self.inputs.run.back_to:
             return {"relatives": [], "orders": {}}
         apps = self.applications.outlines
         marks = {name: self.applications.marks(name) for name in apps}

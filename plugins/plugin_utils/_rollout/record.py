@@ -50,9 +50,10 @@ class Record:
     # By host, the list of data without an owner that it has to get, and the applications that are no longer held.
     former: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     to_resume: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+    narrowed: bool = False
 
     def apply(self, host: str, event: t.Mapping[str, t.Any]) -> None:
-        for name in ("rollout", "prober", "locked", "relatives", "orders", "former", "to_resume"):
+        for name in ("rollout", "prober", "locked", "relatives", "orders", "former", "to_resume", "narrowed"):
             setattr(self, name, event.get(name, getattr(self, name)))
         self.tests.update(event.get("tests", {}))
         if "unchanged" in event:

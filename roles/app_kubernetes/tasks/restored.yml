@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Replaces the pods after the restore of a service whose drivers remember the data from before.
+# Starts new pods after a restore. The old ones were stopped for it, or their drivers remember the data from before.
 - name: Read the application's release
   novacorrente.platform.kubernetes_release: {state: reported, tier: "{{ tier }}"}
   register: __app_kubernetes_reported

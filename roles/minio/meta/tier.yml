@@ -66,7 +66,21 @@ offers:
     access_key: "{username}"
     secret_key: "{password}"
     region: "{region}"
-  data: {noun: bucket, name: "{buckets}", keep: "{{buckets: {buckets}}}"}
+  data:
+    noun: bucket
+    name: "{buckets}"
+    keep: "{{buckets: {buckets}}}"
+    rights:
+      policy:
+        statements:
+          - &listing
+            Effect: Allow
+            Action: [s3:ListBucket, s3:GetBucketLocation, s3:ListBucketMultipartUploads]
+            Resource: ["arn:aws:s3:::{buckets}"]
+          - &objects
+            Effect: Allow
+            Action: ["{actions}"]
+            Resource: ["arn:aws:s3:::{buckets}/*"]
   copy: {user: restored, values: {public_url: "http://s3:9000", public_endpoint: "s3:9000"}}
   account:
     state: "{state}"
@@ -76,12 +90,8 @@ offers:
       name: "{username}"
       state: "{state}"
       statements:
-        - Effect: Allow
-          Action: [s3:ListBucket, s3:GetBucketLocation, s3:ListBucketMultipartUploads]
-          Resource: ["arn:aws:s3:::{buckets}"]
-        - Effect: Allow
-          Action: ["{actions}"]
-          Resource: ["arn:aws:s3:::{buckets}/*"]
+        - *listing
+        - *objects
         # No older version is removed or overwritten.
         - {Effect: Deny, Action: [s3:DeleteObjectVersion], Resource: ["arn:aws:s3:::*"]}
         - {Effect: Deny, Action: [s3:PutObject], Resource: ["arn:aws:s3:::*"], Condition: {StringLike: {"s3:versionid": ["?*"]}}}

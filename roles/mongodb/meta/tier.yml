@@ -43,7 +43,11 @@ offers:
     database: "{database}"
     username: "{username}"
     password: "{password}"
-  data: {noun: database, name: "{database}", keep: "{{database: {database}}}"}
+  data:
+    noun: database
+    name: "{database}"
+    keep: "{{database: {database}}}"
+    rights: {roles: [{role: readWrite, db: "{database}"}, {role: dbAdmin, db: "{database}"}]}
   copy:
     values: {url: "mongodb://{username}:{password}@mongodb:27017/{database}?directConnection=true&authSource=admin"}
   account:

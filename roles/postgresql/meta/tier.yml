@@ -62,7 +62,11 @@ offers:
     database: "{database}"
     username: "{username}"
     password: "{password}"
-  data: {noun: database, name: "{database}", keep: "{{database: {database}}}"}
+  data:
+    noun: database
+    name: "{database}"
+    keep: "{{database: {database}}}"
+    rights: {former_databases: ["{database}"]}
   copy: {}
   account: {name: "{username}", password: "{password}", database: "{database}", extensions: ["{extensions}"], state: "{state}"}
   # Every member leads to the primary. One that is being drained answers 404, and keeps its connections.

@@ -50,7 +50,12 @@ offers:
     database: "{number}"
     username: "{username}"
     password: "{password}"
-  data: {noun: database, name: "{number}", keep: "{{instance: queue, database: {database}}}", unless: {instance: cache}}
+  data:
+    noun: database
+    name: "{number}"
+    keep: "{{instance: queue, database: {database}}}"
+    unless: {instance: cache}
+    rights: {former_instances: ["{instance}"], former_rules: ["+select|{number}"]}
   keeps_accounts: true
   copy: {}
   account:

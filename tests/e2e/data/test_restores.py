@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Nothing serves before its data are there."""
 
+import glob
 import shutil
 
 import pytest
@@ -20,6 +21,22 @@ def test_visitors_get_the_maintenance_page_during_a_restore(notes):
     assert "Restored postgresql to" in shown and "To undo it: corrente restore volumes --to" in shown, shown
     with notes.unnoticed("after a restore"):
         notes.corrente("status")
+
+
+def test_tls_works_without_a_person_after_a_renewal_a_year_ahead(notes):
+    lab_hosts.docker("cp", "--follow-link", *glob.glob("/usr/lib/*/faketime/libfaketime.so.1"), f"{HOST}:/faketime.so")
+    unit = "platform-certificates.service"
+    settings = f"/run/systemd/system/{unit}.d/clock.conf"
+    ahead = "[Service]\\nEnvironment=LD_PRELOAD=/faketime.so FAKETIME=+365d FAKETIME_DONT_FAKE_MONOTONIC=1\\n"
+    notes.site.on_host(f"systemctl stop platform-certificates.timer; mkdir -p $(dirname {settings})")
+    notes.site.on_host(f"printf '{ahead}' >{settings}; systemctl daemon-reload; systemctl start {unit} || true")
+    assert "not yet valid" in notes.read(0)[1]
+    # The hosts share one clock, so the timer's first run stands in for the one at a change of the clock.
+    notes.site.on_host(f"rm {settings}; systemctl daemon-reload; systemctl start platform-certificates.timer")
+    support.wait_for("TLS works again", lambda: notes.write(0)[0] == 200, 600, 5)
+    support.wait_for("the renewal ends", lambda: not notes.site.on_host(f"systemctl list-jobs --no-legend {unit}"), 600)
+    with notes.unnoticed("after the clock was ahead"):
+        notes.corrente("backups", "--now")
 
 
 def test_a_disaster_recovery_at_the_old_address_loses_no_write_that_it_acknowledged(notes, tmp_path):

@@ -49,6 +49,25 @@ def test_the_platform_stays_locked_where_a_restore_may_go_on(tmp_path: pathlib.P
     assert not (tmp_path / "journal/lock.json").exists()
 
 
+@pytest.mark.parametrize("stops", [True, False])
+def test_nothing_is_restored_unless_the_applications_have_stopped(tmp_path: pathlib.Path, stops: bool) -> None:
+    apps = {"nightly": {"image": "r/job:1", "hosts": "ops", "schedule": "0 3 * * *", "uses": ["redis"]}}
+    variables = {**HERE, "platform_root": str(tmp_path), "redis_admin_password": "r", "platform_apps": apps}
+    groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", "redis")}
+    # The marks of a hold are below /var/lib, which this test leaves alone.
+    programs = {f"bin/{name}": "#!/bin/sh\n" for name in ("touch", "sync")}
+    programs["bin/mkdir"] = '#!/bin/sh\ncase "$*" in *platform-applications*) ;; *) exec /bin/mkdir "$@" ;; esac\n'
+    refusal = "" if stops else '[ "$*" != "stop platform-job-nightly.service" ] || { echo It hangs >&2; exit 1; }'
+    programs["bin/systemctl"] = f"#!/bin/sh\n{refusal}\n"
+    programs["bin/platform-backup"] = f"#!/bin/sh\ncat > {tmp_path}/restored\n"
+    write_files(tmp_path, {"hosts.json": {"all": {"vars": variables, "children": groups}}, **programs})
+    asked = "restore_tier=redis restore_to=newest restore_confirm=novacorrente"
+    code, shown = run_playbook(tmp_path, "playbooks/restore.yml", "-e", asked)
+    assert (code == 0, (tmp_path / "restored").exists()) == (stops, stops), shown
+    assert ("ops1 could not be stopped: It hangs" in shown) == (not stops), shown
+    assert not (tmp_path / "journal/lock.json").exists()
+
+
 def test_a_restore_that_cannot_be_done_is_refused_before_the_lock(tmp_path: pathlib.Path) -> None:
     groups = {name: {"hosts": {"ops1": {}}} for name in ("backup", "mongodb")}
     write_files(tmp_path, {"hosts.json": {"all": {"vars": {**HERE, "platform_root": str(tmp_path)}, "children": groups}}})
@@ -108,6 +127,7 @@ def test_a_person_is_told_that_no_backup_was_made(tmp_path: pathlib.Path, put_of
     write_files(tmp_path, {"hosts.json": inventory, "bin/platform-backup": f"#!/bin/sh\necho '{json.dumps(answer)}'\n"})
     code, shown = run_playbook(tmp_path, "playbooks/backup.yml")
     assert (code != 0, "No backup was made of redis. A rollout works on redis." in shown) == (put_off, put_off), shown
+    assert ("Backed up minio to 1 repository." in shown, "Backed up redis" in shown) == (True, not put_off), shown
 
 
 NOW = time.time()

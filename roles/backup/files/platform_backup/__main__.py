@@ -38,6 +38,7 @@ from .replacement import into_place, out_of_reach
 from .restore import everywhere
 from .retention import make_room, prune
 from .settings import FILE, Failure, Json, Settings
+from .space import mark_if_full
 
 COMMANDS = ["run", "base", "ledger", "status", "reach", "prune", "make-room", "drill", "beside", "end", "restore"]
 COMMANDS += ["try-upgrade"]
@@ -116,6 +117,7 @@ def main(arguments: t.Sequence[str]) -> int:
         problems += escrow.spread(settings)
     elif given.command == "make-room":
         answer, problems = make_room(settings, tiers)
+        mark_if_full(settings)
     elif given.command == "drill":
         answer = drill(settings, tiers, given.to, start_applications)
         problems = answer["wrong"]

@@ -17,6 +17,7 @@ from .drivers import optional
 from .order import iso, next_number
 from .repository import Repository
 from .settings import Failure, Json, Settings, locked, read, write
+from .space import demand_server_space
 
 CLOCK = 60.0  # seconds by which this host's clock may differ from a system's
 
@@ -143,6 +144,8 @@ def store(settings: Settings, tier: str, manifest: Json, state: Json) -> list[st
     problems, number = [], take_number(settings, tier)
     for path in settings.repositories:
         try:
+            if path.startswith("rest:") and path != settings.repositories[0]:
+                demand_server_space(settings, path)
             repository = Repository(settings, tier, path)
             summary = repository.add(settings.set_of(tier), manifest["from"], manifest["to"], number)
         except Failure as exc:

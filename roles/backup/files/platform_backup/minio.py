@@ -213,4 +213,6 @@ def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, logi
     damaged, notes = copy_buckets(target, ca_file, home, [only] if only else [*there, config["ledger"]])
     if unexpected := [finding for bucket, finding in damaged.items() if bucket not in revived.damaged]:
         raise Failure("FAILED", f"MinIO is partly restored. {'; '.join(unexpected)}")
+    for bucket in () if only else sorted(backed_up.keys() - {*there, config["ledger"]}):
+        notes.append(f"The bucket {bucket} is left out, because no application has it. restore_beside.yml shows it")
     return notes

@@ -7,15 +7,21 @@ repositories still do. The sets stop last, at the reserve that stays for the ser
 
 from __future__ import annotations
 
+import base64
 import contextlib
+import http.client
 import pathlib
 import shutil
+import ssl
 import threading
 import typing as t
+import urllib.request
 
-from .settings import Failure, demand_space, reserve
+from .settings import Failure, Settings, demand_space, reserve
 
 POLL_SECONDS = 0.5
+# Beside the repositories. restic's server shows no file under another name.
+MARK = "full/config"
 
 
 def is_crowded(total: int, free: int) -> bool:
@@ -31,6 +37,32 @@ def demand_repository_space(folder: pathlib.Path) -> None:
             f"The repository in {folder} takes no backup: its disk has {disk.free >> 20} MiB free, and keeps "
             f"{kept >> 20} MiB for the databases. Enlarge the disk, lower backup_keep, or move backup_directory.",
         )
+
+
+def mark_if_full(settings: Settings) -> None:
+    """Tells the host that makes the backups whether this host's repository may still grow."""
+    mark = settings.directory / "repositories" / settings.username / MARK
+    try:
+        demand_repository_space(settings.directory)
+    except Failure:
+        mark.parent.mkdir(parents=True, exist_ok=True)
+        mark.parent.chmod(0o755)
+        mark.touch()
+    else:
+        shutil.rmtree(mark.parent, ignore_errors=True)
+
+
+def demand_server_space(settings: Settings, path: str) -> None:
+    """Raises Failure if another backup host has marked its repository as full. restic reports any other fault."""
+    login = base64.b64encode(f"{settings.username}:{settings.password}".encode()).decode()
+    url = f"{path.removeprefix('rest:').rstrip('/')}/{MARK}"
+    request = urllib.request.Request(url, headers={"Authorization": f"Basic {login}"}, method="HEAD")
+    try:
+        trust = ssl.create_default_context(cafile=settings.ca_file) if url.startswith("https:") else None
+        urllib.request.urlopen(request, timeout=5, context=trust).close()
+    except (OSError, http.client.HTTPException):
+        return
+    raise Failure("FULL", f"{path} takes no backup, because that host keeps the rest of its disk for the databases.")
 
 
 @contextlib.contextmanager

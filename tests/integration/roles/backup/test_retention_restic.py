@@ -7,12 +7,15 @@ import dataclasses
 import datetime
 import os
 import shutil
+import subprocess
 import types
 
 import pytest
 import s3_server
 from authority import Authority
+from backup_host import programs
 from backup_program import Failure, code, part, settings_in
+from ports import free_ports
 
 pytestmark = [pytest.mark.servers, pytest.mark.skipif(not shutil.which("restic"), reason="needs restic")]
 
@@ -127,6 +130,28 @@ def test_a_repository_that_would_fill_its_disk_takes_no_backup_and_the_others_do
     assert ([problem[:4] for problem in problems], state["kept"], days(local(settings))) == (["FULL"], 1, ALL)
     ((copy, _snapshot),) = part("restore").find(settings, "redis", None).copies
     assert copy.where == f"{places[1]}/redis"
+
+
+def test_another_backup_host_takes_no_backup_while_its_disk_is_full(settings, tmp_path, monkeypatch):
+    (port,), other = free_ports(1), settings_in(tmp_path / "other")
+    url, served = f"http://127.0.0.1:{port}", other.directory / "repositories"
+    settings = dataclasses.replace(settings, repositories=(str(tmp_path / "own"), f"rest:{url}/backup"))
+    settings.set_of("redis").mkdir(parents=True)
+    (settings.set_of("redis") / "data").write_text("new")
+    served.mkdir(parents=True)
+    command = [programs() / "restic-rest-server", "--no-auth", "--append-only", f"--path={served}"]
+    with subprocess.Popen([*command, f"--listen=127.0.0.1:{port}"]) as server:
+        try:
+            s3_server.wait_for_port("127.0.0.1", port)
+            for free, kept, refusals in ((150_000, 1, ["FULL"]), (900_000, 2, [])):
+                with monkeypatch.context() as patch:
+                    with_free_disk(patch, lambda free=free: free)
+                    part("space").mark_if_full(other)
+                state = {"kept": 0}
+                problems = part("jobs").store(settings, "redis", {"from": 1, "to": 1}, state)
+                assert ([problem[:4] for problem in problems], state["kept"]) == (refusals, kept), problems
+        finally:
+            server.terminate()
 
 
 def test_a_crowded_disk_loses_the_snapshots_between_the_hours(settings, tmp_path, monkeypatch):

@@ -239,6 +239,26 @@ def test_a_removed_user_leaves_its_data(platform):
     platform.sql("DROP DATABASE reports WITH (FORCE)")
 
 
+def test_a_user_works_in_its_former_database_until_that_is_no_longer_listed(platform):
+    def settle(**keys):
+        user = {"name": "mover", "password": "of mover", **keys}
+        platform.play(("pg1", [hook("settle", vars={"postgresql_accounts": [user]})]))
+
+    def role_in(database):
+        url = re.sub(r"//.*@(.*)/shop", rf"//mover:of%20mover@\1/{database}", platform.url("session"))
+        return ask(url, "CREATE TABLE IF NOT EXISTS kept ()", "SELECT current_user")[0][0]
+
+    settle(database="one")
+    settle(database="two", former_databases=["one", "never"])
+    assert (role_in("one"), role_in("two")) == ("owner_one", "owner_two")
+    settle(database="two")
+    assert platform.sql("SELECT has_database_privilege('mover', 'one', 'CONNECT')") == [(False,)]
+    assert role_in("two") == "owner_two"
+    settle(state="absent")
+    for database in ("one", "two"):
+        platform.sql(f"DROP DATABASE {database} WITH (FORCE)")
+
+
 def test_a_changed_collation_is_reported_until_its_indexes_are_rebuilt(platform):
     def warned():
         """The statements that the run asks for, by database."""

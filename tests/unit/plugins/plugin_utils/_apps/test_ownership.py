@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import ownership, records, relatives, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import leftovers, ownership, records, relatives, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import APP_ROLE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds
@@ -120,6 +120,28 @@ def test_data_without_an_owner_are_listed_until_they_have_one_or_are_forgotten()
 
 
 @pytest.mark.parametrize(
+    ("after", "narrowed"),
+    [
+        ({"web": WEB}, False),
+        (using(s3={"buckets": ["web", "more"]}), False),
+        ({"web": {**WEB, "volumes": {}}}, False),
+        (using(mongodb={"database": "new"}), True),
+        (using(redis=None), True),
+    ],
+)
+def test_rights_are_narrowed_after_a_release_that_had_more(after, narrowed):
+    uses = {name: entry["uses"] for name, entry in catalog_of(after).items()}
+    assert ownership.is_narrowed({"a": wanted({"web": WEB})}, wanted(after), uses) == narrowed
+
+
+def test_the_firewall_admits_an_old_release_to_a_service_that_its_successor_drops():
+    catalog = catalog_of(using(redis=None))
+    for uses, clients in ((["redis"], ["web"]), ([], [])):
+        found = leftovers.with_leftovers(catalog, {"a": {"apps": {"web": {"uses": uses}}}})
+        assert [name for name in found["redis"]["clients"] if name == "web"] == clients
+
+
+@pytest.mark.parametrize(
     ("one", "other", "related"),
     [
         ({"image": "r/shop:1"}, {"image": "r/shop:2"}, True),
@@ -160,6 +182,15 @@ def test_who_is_held_for_a_restore(tiers, only, held):
     apps = {"web": WEB, "worker": WORKER, "blog": BLOG}
     assert set(holds.users(catalog_of(apps), tiers, only, wanted(apps))) == set(held)
     assert set(held) <= set(holds.users(catalog_of(apps), tiers, only, {}))
+
+
+def test_a_public_bucket_has_the_maintenance_page_and_its_server_runs_on():
+    apps = using(s3={"public_host": "files.example"})
+    held = holds.users(catalog := catalog_of(apps), ["minio"], "", wanted(apps))
+    closing = holds.closing(catalog, "a", "/srv", held)
+    assert held == ["minio", "web"] and "held-minio" in closing and "held/minio" not in closing
+    assert "minio" not in holds.stopping(catalog, "a", held)
+    assert holds.users(catalog, ["postgresql"], "", wanted(apps)) == ["web"]
 
 
 def test_the_marks_of_a_hold_are_made_and_removed_on_an_empty_host(tmp_path, monkeypatch):

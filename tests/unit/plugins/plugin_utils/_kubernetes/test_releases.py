@@ -155,3 +155,23 @@ def test_a_file_is_mounted_at_its_path_from_the_release_s_secret():
     (mount,) = (each for each in pod["containers"][0]["volumeMounts"] if each["mountPath"] == "/etc/shop.ini")
     (item,) = next(each for each in pod["volumes"] if each["name"] == mount["name"])["secret"]["items"]
     assert (item["path"], of_kind(release, "Secret")["data"][item["key"]]) == (mount["subPath"], objects.encoded({"": "host = example.org"})[""])
+
+
+def test_a_restore_stops_the_pods_and_the_same_release_comes_back(api):
+    release = wanted(kubernetes=SCALED)
+    assert not member(api).stop()["changed"] and api.objects == {}
+    roll_out(api, release)
+    before = set(api.objects)
+    member(api).stop()
+    assert {kind for kind, _name in before - set(api.objects)} == {"Deployment", "HorizontalPodAutoscaler"}
+    assert member(api).stage(release)["state"] == "drifted"
+    member(api).activate(release.id, None, "a restore")
+    assert set(api.objects) == before and running(api) == ("shop:1", 2)
+
+
+def test_the_data_of_a_deployed_application_are_recorded_once(api):
+    record = {"data": [{"name": "shop"}]}
+    assert not member(api).note(record)
+    roll_out(api, wanted())
+    assert [member(api).note(record), member(api).note(record)] == [True, False]
+    assert deployed(api, CLUSTER)["my_shop"]["record"] == record

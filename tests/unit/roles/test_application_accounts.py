@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An application keeps its rights in the data that it leaves, until its old release has stopped."""
+
+import json
+
+import pytest
+from templates import evaluate, inventory, render
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
+
+TIERS = ("all", "edge", "redis", "postgresql", "mongodb", "minio")
+OLD = {"postgresql": {"database": "old"}, "mongodb": {"database": "old"}, "redis": {"database": "7"}}
+OLD["s3"] = {"buckets": ["old", "kept"]}
+NEW = {"postgresql": {"database": "new"}, "mongodb": {"database": "new"}, "redis": {"database": "8"}}
+NEW["s3"] = {"buckets": ["kept"], "access": "read"}
+SIGNS = {"postgresql": '"old"', "mongodb": '"db": "old"', "redis": "+select|7", "s3": ":::old/*"}
+
+
+def variables(uses, running=None, former=None, **more):
+    groups, hostvars = inventory()
+    groups = {**{name: groups[name] for name in TIERS if name in groups}, "postgresql": groups["redis"]}
+    facts = {"ansible_local": {"platform": {"apps": {"web": running} if running else {}, "former": former or {}}}}
+    hostvars = {host: {**values, "ansible_facts": facts} for host, values in hostvars.items()}
+    apps = {"web": {"image": "images.example.org/shop:1", "hosts": "edge", "uses": uses}}
+    given = {"groups": groups, "hostvars": hostvars, "ansible_facts": facts, "platform_apps": apps}
+    return {**given, "platform_postgresql": True, "platform_ca_passphrase": "of-the-ca", **more}
+
+
+@pytest.fixture
+def record(monkeypatch):
+    def of(uses):
+        monkeypatch.setattr(Applications, "image_of", lambda *_: ImageConfig("shop:1", ["serve"]))
+        return evaluate("redis", "{{ lookup('novacorrente.platform.app', 'web', part='record') }}", **variables(uses))
+
+    return of
+
+
+def account(service, *given, **more):
+    asked = f"{{{{ query('novacorrente.platform.app_accounts', '{service}') }}}}"
+    (found,) = evaluate("redis", asked, **variables(*given, **more))
+    return found
+
+
+@pytest.mark.parametrize("service", SIGNS)
+def test_the_rights_last_as_long_as_the_old_release_or_the_data(record, service):
+    plain, old = account(service, NEW), record(OLD)
+    assert SIGNS[service] not in json.dumps(plain)
+    assert account(service, NEW, record(NEW)) == plain
+    wider = account(service, NEW, old)
+    assert SIGNS[service] in json.dumps(wider)
+    assert account(service, NEW, old, __platform_releases_ended=True) == plain
+    former = {"web": {"data": old["data"], "accounts": {}}}
+    assert account(service, NEW, record(NEW), former) == wider
+    assert account(service, NEW, record(NEW), former, forget_data="web") == plain
+
+
+def test_a_bucket_that_stays_gets_only_its_new_rights(record):
+    statements = account("s3", NEW, record(OLD))["policy"]["statements"]
+    writable = [each["Resource"] for each in statements if each["Effect"] == "Allow" and "s3:PutObject" in each["Action"]]
+    assert writable == [["arn:aws:s3:::old/*"]]
+
+
+@pytest.mark.parametrize(("old", "new"), [("queue", "cache"), ("cache", "queue"), ("cache", "cache")])
+def test_redis_keeps_the_account_at_the_instance_of_the_old_release(record, old, new):
+    given = variables({"redis": {"instance": new, "database": "8"}}, record({"redis": {"instance": old, "database": "7"}}))
+    for instance in (old, new):
+        (line,) = [line for line in render("redis", f"secrets/{instance}.acl", **given).splitlines() if "app_web" in line]
+        assert {"+select|7", "+select|8"} <= set(line.split())
