@@ -28,7 +28,7 @@ RUN apt-get update && apt-get install -y --no-install-recommends restic restic-r
 """
 SECONDS = 900
 # The program, and what its symbolic links lead to.
-PROGRAM = ("roles/backup/files", "plugins")
+SOURCES = ("roles/backup/files", "plugins")
 
 
 def programs() -> pathlib.Path:
@@ -64,9 +64,9 @@ class BackupHost:
         folder = self.folder / self.commit
         if not folder.exists():
             folder.mkdir()
-            archive = subprocess.check_output(["git", "archive", self.commit, *PROGRAM], cwd=REPOSITORY)
+            archive = subprocess.check_output(["git", "archive", self.commit, *SOURCES], cwd=REPOSITORY)
             subprocess.run(["tar", "x", "-C", folder], input=archive, check=True)
-        return folder / PROGRAM[0]
+        return folder / SOURCES[0]
 
     def start(self, *arguments: str, pause_at: str = "") -> subprocess.Popen[str]:
         repositories = [self.folder / "repository"]

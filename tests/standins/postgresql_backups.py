@@ -16,7 +16,7 @@ import sys
 import typing as t
 
 import postgresql_servers as servers
-from backup_host import PROGRAM
+from backup_host import SOURCES
 from plays import REPOSITORY
 
 PROGRAM = os.environ.get("BACKUP_TEST_COMMIT", "")
@@ -96,7 +96,7 @@ class Backups:
         root = self.home / self.commit if self.commit else REPOSITORY
         if not root.exists():
             root.mkdir()
-            archive = subprocess.check_output(["git", "archive", self.commit, *PROGRAM], cwd=REPOSITORY)
+            archive = subprocess.check_output(["git", "archive", self.commit, *SOURCES], cwd=REPOSITORY)
             subprocess.run(["tar", "x", "-C", root], input=archive, check=True)
         return root / "roles/backup/files"
 

@@ -21,10 +21,11 @@ def variables(uses, running=None, former=None, **more):
     groups, hostvars = inventory()
     groups = {**{name: groups[name] for name in TIERS if name in groups}, "postgresql": groups["redis"]}
     facts = {"ansible_local": {"platform": {"apps": {"web": running} if running else {}, "former": former or {}}}}
-    hostvars = {host: {**values, "ansible_facts": facts} for host, values in hostvars.items()}
+    own = {"ansible_facts": facts, "platform_postgresql": True}
+    hostvars = {host: {**values, **own} for host, values in hostvars.items()}
     apps = {"web": {"image": "images.example.org/shop:1", "hosts": "edge", "uses": uses}}
-    given = {"groups": groups, "hostvars": hostvars, "ansible_facts": facts, "platform_apps": apps}
-    return {**given, "platform_postgresql": True, "platform_ca_passphrase": "of-the-ca", **more}
+    given = {"groups": groups, "hostvars": hostvars, "platform_apps": apps}
+    return {**given, **own, "platform_ca_passphrase": "of-the-ca", **more}
 
 
 @pytest.fixture
