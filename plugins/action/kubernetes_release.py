@@ -77,7 +77,8 @@ class ActionModule(ActionBase):
         applications = self._applications
         wanted = {name: applications.wanted(name, None) for name in applications.outlines}
         # The applications on hosts are known too, so that none of them counts as new.
-        others = {host: dict.fromkeys(report["apps"], {}) for host, report in applications.reports.items()}
+        unknown: ownership.Values = {}
+        others = {host: dict.fromkeys(report["apps"], unknown) for host, report in applications.reports.items()}
         allowed = names_in(applications.inventory.value("leave_data", ""))
         found = ownership.problems({**others, "": records}, wanted, allowed)
         return [f"{problem.variable} {problem.problem}. {problem.fix} ({problem.code})" for problem, _host in found]

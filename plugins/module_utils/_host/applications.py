@@ -11,6 +11,7 @@ from __future__ import annotations
 import glob
 import json
 import os
+import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
@@ -28,10 +29,19 @@ def former() -> dict[str, t.Any]:
     return dict(json.loads(read_file(FORMER) or b"{}"))
 
 
+def record_of(member: str) -> dict[str, t.Any]:
+    """One of format version 3 names no data. It gets the `number` of the database that its proxy selects."""
+    record = dict(json.loads(read_file(os.path.join(member, "live", "app.json")) or b"{}"))
+    if "data" not in record and (proxy := read_file(os.path.join(member, "current", "config", "proxy", "proxy.cfg"))):
+        greeting = re.search(rb'lua\.greet ".* (\d+)"$', proxy, re.MULTILINE)
+        record["number"] = int(greeting[1]) if greeting else 0
+    return record
+
+
 def report(root: str) -> dict[str, t.Any]:
     apps = {}
     for path in sorted(glob.glob(os.path.join(glob.escape(root), "*", "live", "app.json"))):
-        apps[path.split(os.sep)[-3]] = json.loads(read_file(path) or b"{}")
+        apps[path.split(os.sep)[-3]] = record_of(os.path.dirname(os.path.dirname(path)))
     pages = glob.glob(os.path.join(glob.escape(root), "*", f"{PAGE}*"))
     held = sorted(os.listdir(HELD)) if os.path.isdir(HELD) else []
     return {"apps": apps, "former": former(), "held": held, "closed": sorted(page.split(PAGE)[-1] for page in pages)}

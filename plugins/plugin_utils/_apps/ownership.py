@@ -19,7 +19,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.volume
 Values = t.Mapping[str, t.Any]
 # Records by host and application. One of format version 3 has no key `data`.
 Running = t.Mapping[str, t.Mapping[str, Values]]
-# Records by application. Each also has its `hosts`, `stops_first`, and whether its image is known (`has_image`).
+# Records by application. Each also has its `hosts`, `stops_first`, whether its image is known (`has_image`), and by
+# tier the number of a numbered database with the key that sets it (`numbers`).
 Wanted = t.Mapping[str, Values]
 # By data name, the `data` and `accounts` that no application has any more.
 Former = dict[str, dict[str, t.Any]]
@@ -71,29 +72,55 @@ def way_to_keep(name: str, old: Values, new: Values, host: str, items: t.Sequenc
     return f"set {' and '.join(dict.fromkeys(item['keep'] for item in items))} in the entry of {name}"
 
 
+def refusal(name: str, subject: str, data: str, way: str) -> AppProblem:
+    fix = f"To keep the data, {way}. To go on without them, run corrente deploy --leave-data {name}, or site.yml -e leave_data={name}. They are not deleted."
+    return AppProblem(name, "", None, f"{subject} go on without {data}", "settings that lead to its data", CODE, fix=fix)
+
+
+def suspicions(former_name: str, old: Values, running: Running, wanted: Wanted) -> t.Iterator[AppProblem]:
+    """What can be told from a record of format version 3, which has only the tiers in use and a `number`."""
+    heir = next((name for name, new in wanted.items() if new["data_name"] == former_name), "")
+    for tier, (number, key) in wanted[heir]["numbers"].items() if heir else ():
+        if tier in old["uses"] and old.get("number", number) != number:
+            way = f"set {key}: '{old['number']}' in the entry of {heir}"
+            yield refusal(heir, "would", f"the database {old['number']} of {tier}", way)
+    for name, new in () if heir else wanted.items():
+        is_new = not any(name in apps for apps in running.values())
+        tiers = {item["tier"] for item in new["data"]}
+        if name == former_name or (is_new and tiers and tiers - {VOLUMES} <= set(old["uses"])):
+            subject = "would" if name == former_name else f"may replace {former_name}, and would"
+            way = f"set data_name: {former_name} in the entry of {name}"
+            yield refusal(name, subject, f"the data of {former_name}", way)
+
+
+def losses(former_name: str, old: Values, host: str, running: Running, wanted: Wanted) -> t.Iterator[AppProblem]:
+    name = former_name if former_name in wanted else successor_of(old, running, wanted)
+    if name and (items := left_behind(old, wanted[name], host, wanted)):
+        subject = "would" if name == former_name else f"replaces {former_name}, and would"
+        data = ", ".join(described(item, host) for item in items)
+        yield refusal(name, subject, data, way_to_keep(name, old, wanted[name], host, items))
+
+
+def clashes(former_name: str, old: Values, wanted: Wanted) -> t.Iterator[AppProblem]:
+    for name, new in () if former_name in wanted else wanted.items():
+        if new["stops_first"] and new["data_name"] == old.get("data_name", former_name):
+            problem = f"has strategy: stop_first, and would run beside {former_name} on the same data"
+            fix = f"Deploy once without both entries, and then add {name} again with its data_name."
+            yield AppProblem(name, "", None, problem, "a rename in two deployments", CODE, fix=fix)
+
+
 def problems(running: Running, wanted: Wanted, allowed: t.Container[str]) -> t.Iterator[tuple[AppProblem, str]]:
     """Each with the host that has shown it. ``allowed`` has the applications that may leave their data."""
     for host, apps in running.items():
         for former_name, old in apps.items():
-            if "data" not in old:
-                continue
-            name = former_name if former_name in wanted else successor_of(old, running, wanted)
-            if not name:
-                continue
-            new = wanted[name]
-            if name != former_name and new["stops_first"] and new["data_name"] == old["data_name"]:
-                problem = f"has strategy: stop_first, and would run beside {former_name} on the same data"
-                fix = f"Deploy once without both entries, and then add {name} again with its data_name."
-                yield AppProblem(name, "", None, problem, "a rename in two deployments", CODE, fix=fix), host
-            items = [] if name in allowed or former_name in allowed else left_behind(old, new, host, wanted)
-            if items:
-                subject = "would" if name == former_name else f"replaces {former_name}, and would"
-                problem = f"{subject} go on without {', '.join(described(item, host) for item in items)}"
-                fix = (
-                    f"To keep the data, {way_to_keep(name, old, new, host, items)}. To go on without them, run "
-                    f"corrente deploy --leave-data {name}, or site.yml -e leave_data={name}. They are not deleted."
-                )
-                yield AppProblem(name, "", None, problem, "settings that lead to its data", CODE, fix=fix), host
+            found: list[AppProblem] = []
+            if "data" in old:
+                found += losses(former_name, old, host, running, wanted)
+            elif "uses" in old:
+                found += suspicions(former_name, old, running, wanted)
+            found = [problem for problem in found if problem.app not in allowed and former_name not in allowed]
+            for problem in (*clashes(former_name, old, wanted), *found) if old else ():
+                yield problem, host
 
 
 def kept_accounts(record: Values, wanted: Wanted) -> dict[str, t.Any]:

@@ -109,9 +109,11 @@ def wanted_of(
     domain: str,
 ) -> dict[str, t.Any]:
     """A Record, and what ownership.py needs beside it. ``declared`` has the volumes of the image, if they are known."""
-    accounts, data = {}, []
+    accounts, numbers, data = {}, {}, []
     for provider, options in pinned(app, services.providers_of(catalog), separate):
-        data += in_service(provider, options)
+        data += (own := in_service(provider, options))
+        if own and (rule := provider["offers"]["numbered"]):
+            numbers[provider["name"]] = [int(own[0]["name"]), f"uses.{provider['offers']['name']}.{rule['option']}"]
         if provider["offers"]["keeps_accounts"]:
             accounts[provider["offers"]["name"]] = options
     data += in_volumes(app, declared or (), data_names_of(catalog))
@@ -126,4 +128,4 @@ def wanted_of(
     )
     hosts = [] if app["kubernetes"] else list(catalog[app["name"]]["hosts"])
     stops_first = app["strategy"] == "stop_first"
-    return {**record, "hosts": hosts, "stops_first": stops_first, "has_image": declared is not None}
+    return {**record, "hosts": hosts, "stops_first": stops_first, "has_image": declared is not None, "numbers": numbers}

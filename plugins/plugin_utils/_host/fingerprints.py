@@ -137,13 +137,12 @@ def host_inputs(common: t.Mapping[str, str], catalog: Catalog, host: str, pki: s
 
 def undisturbed(catalog: Catalog, wanted: t.Mapping[str, Values], seen: t.Mapping[str, Values]) -> list[str]:
     """The applications for which nothing but their own release has changed since the last run that succeeded."""
-
-    def is_same(host: str, name: str) -> bool:
-        now = json.loads(wanted.get(host, {}).get(SURROUNDINGS, "{}"))
+    same = set()
+    for host, parts in wanted.items():
+        now = json.loads(parts.get(SURROUNDINGS, "{}"))
         before = json.loads(seen.get(host, {}).get(SURROUNDINGS, {}).get("inputs", "{}"))
-        return name in now and before.get(name) == now[name]
-
-    return [name for name, entry in catalog.items() if all(is_same(host, name) for host in entry["hosts"])]
+        same |= {(host, name) for name in now if before.get(name) == now[name]}
+    return [name for name, entry in catalog.items() if all((host, name) in same for host in entry["hosts"])]
 
 
 def leave_alone(found: Unchanged, entry: Values, seen: t.Mapping[str, Values]) -> None:

@@ -6,8 +6,10 @@ from __future__ import annotations
 import subprocess
 
 import pytest
+from plays import write_files
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import leftovers, ownership, records, relatives, spec
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import applications
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import leftovers, numbered, ownership, records, relatives, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import APP_ROLE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds
@@ -94,8 +96,26 @@ def test_the_default_of_redis_and_the_volumes_of_an_image_count_too():
     assert refusals(before, wanted({"web": WEB}, declared=None)) == ""
 
 
-def test_a_member_of_format_version_3_refuses_nothing():
-    assert refusals({"web": {"ports": [], "uses": ["postgresql"]}}, wanted({"shop": WEB})) == ""
+@pytest.mark.parametrize(
+    ("greeting", "after", "separate", "way"),
+    [
+        ("", {"web": WEB}, False, ""),
+        ("", {"web": WEB}, True, "set uses.redis.database: '0' in the entry of web"),
+        ("", using(redis={"database": "0"}), True, ""),
+        (numbered.number_of("web"), {"web": WEB}, True, ""),
+        (numbered.number_of("web"), {"shop": {**WEB, "data_name": "web"}}, False, "set uses.redis.database: '"),
+        ("", {"shop": WEB}, False, "set data_name: web in the entry of shop"),
+        ("", {"web": {**WEB, "data_name": "other"}}, False, "set data_name: web in the entry of web"),
+        ("", {"page": {"image": "page", "hosts": "app"}}, False, ""),
+    ],
+)
+def test_a_member_of_format_version_3_is_known_by_its_name_and_its_proxy(tmp_path, greeting, after, separate, way):
+    proxy = f'    tcp-request content lua.greet "AUTH app_web ${{REDIS_PASSWORD}}|SELECT {greeting}"\n' * bool(greeting)
+    record = {"ports": [], "uses": ["postgresql", "mongodb", "minio", "redis"]}
+    write_files(tmp_path, {"live/app.json": record, "current/config/proxy/proxy.cfg": f"listen redis\n{proxy}"})
+    before, after = {"web": applications.record_of(str(tmp_path))}, wanted(after, separate)
+    assert way in refusals(before, after) and bool(way) == bool(refusals(before, after))
+    assert refusals(before, after, after) == ""
 
 
 def test_two_releases_that_must_not_run_together_are_not_renamed_at_once():
