@@ -42,3 +42,6 @@ bugfixes:
   - >-
     redis - if the Sentinels took more than 12 seconds for a planned change of the master, the old master took writes
     again, which the change then discarded.
+  - >-
+    applications - a release that got another database, bucket or Redis number, or dropped a service, took the rights
+    from the old release while that still served.
