@@ -19,6 +19,9 @@ security_fixes:
     data are not masked. List the servers that these may reach in ``copies.outgoing_unmasked``.
 bugfixes:
   - >-
+    redis - a restart of the queue dropped the transactions and scripts in its append-only file, and could put later
+    writes into another application's database. This lost data on one host, and wherever all members had stopped.
+  - >-
     applications - a worker could get its new code before the migration of the application with which it shares a
     build, an image or a database.
   - >-

@@ -43,7 +43,8 @@ def test_a_setting_of_redis_that_hides_keys_is_refused(notes):
 def test_a_release_that_leaves_its_data_replaces_one_that_keeps_its_rights(notes):
     uses = {"postgresql": {"database": "second"}, "redis": {"database": "second"}}
     notes.edit(lambda apps: apps["other"].update(uses=uses))
-    with visitors.traffic(notes.count, 3) as counts:
+    # Redis restarts for the new rights, while both applications write to it.
+    with notes.unnoticed("a restart of Redis"), visitors.traffic(notes.count, 2) as counts:
         notes.corrente("deploy", "--leave-data", "other")
     counts.assert_none_failed("other data")
     assert {answer.split()[0] for answer in counts.answers.values()} == {"other", "second"}
@@ -62,10 +63,11 @@ def test_a_removed_application_answers_until_its_route_is_gone(notes):
     redis = "docker ps --quiet --filter label=novacorrente.tier=redis"
     before = notes.site.on_host(redis)
     notes.edit(lambda apps: apps.pop("other"))
-    with notes.unnoticed("a removal"), visitors.traffic(notes.count, 2) as counts:
-        shown = notes.corrente("deploy").stdout.decode()
-    # The site then has the path, and does not know it.
-    assert counts.answers and all(": 404 " in each for each in counts.failures), counts.failures[:10]
+    with notes.unnoticed("a removal"):
+        with visitors.traffic(notes.count, 2) as counts:
+            shown = notes.corrente("deploy").stdout.decode()
+        # The site then has the path, and does not know it.
+        assert counts.answers and all(": 404 " in each for each in counts.failures), counts.failures[:10]
     assert "| other |" in shown, shown
     assert notes.site.on_host(redis) == before and not notes.site.container_of("other")
     assert "the database second of PostgreSQL" in "".join(notes.ownerless())
