@@ -35,7 +35,7 @@ def test_transactions_and_scripts_are_replayed_and_nobody_is_the_default_user(tm
     with started(tmp_path, port) as (one, two):
         one.set("plain", 1)
         two.pipeline(transaction=True).set("a", 1).set("b", 1).execute()
-        # The file selects the second database inside that transaction.
+        # Redis 8 selects the second database inside that transaction.
         two.set("after", 1)
         one.eval("redis.call('set', 'c', 1) redis.call('set', 'd', 1)", 0)
     with started(tmp_path, port) as (one, two):
