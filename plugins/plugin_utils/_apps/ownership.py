@@ -123,6 +123,25 @@ def problems(running: Running, wanted: Wanted, allowed: t.Container[str]) -> t.I
                 yield problem, host
 
 
+def emptied(tiers: t.Iterable[str], running: Running, wanted: Wanted, allowed: t.Container[str]) -> list[str]:
+    """Why these tiers must not start without a member that has their data."""
+    found = []
+    for tier in tiers:
+        names = set()
+        for host, apps in running.items():
+            for old in apps.values():
+                data = [item for item in old.get("data", ()) if item["tier"] == tier]
+                names |= {name for name, new in wanted.items() if any(has(new, item, host) for item in data)}
+        if users := sorted(name for name in names if name not in allowed):
+            found.append(
+                f"{tier} would start empty, because no host of its group has a member, and {', '.join(users)} had data "
+                f"in it ({CODE}). To keep the data, put a former host back into the group, or run disaster_recovery.yml "
+                f"-e restore_tier={tier}. To go on without them, run corrente deploy --leave-data {','.join(users)}, "
+                f"or site.yml -e leave_data={','.join(users)}."
+            )
+    return found
+
+
 def kept_accounts(record: Values, wanted: Wanted) -> dict[str, t.Any]:
     owners = [each for each in wanted.values() if each["data_name"] == record["data_name"]]
     used = {service for each in owners for service in each["accounts"]}

@@ -14,6 +14,7 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import NEW
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import ownership, relatives
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications, reported_by
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.records import data_names_of
@@ -96,14 +97,29 @@ class Deployed:
         marks = {name: self.applications.marks(name) for name in apps}
         return {"relatives": relatives.groups_of(marks), "orders": {name: app["order"] for name, app in apps.items()}}
 
+    def starts_empty(self, name: str) -> bool:
+        """Whether no member of a service has ever run. One whose data follow from another tier fills itself."""
+        entry = self.inputs.catalog[name]
+        follows = entry["backup"]["follows"]
+        if follows and follows["tier"] in self.inputs.catalog and self.inputs.flag(follows["when"], True):
+            return False
+        members = [self.inputs.run.staged(name, host) for host in entry["hosts"]]
+        return all(member.get("state") == NEW and not member.get("current") for member in members)
+
     def refusals(self, plan: Plan) -> list[str]:
         """Validation may not have run, and may not have known the volumes that an image declares."""
         changing = [name for name, planned in plan["tiers"].items() if planned["new"] or planned["roll"]]
         found = [f"{name} {HELD}" for name in changing if name in self.held]
         run = self.inputs.run
-        if run.back_to or run.apart or not set(changing) & set(self.applications.outlines):
+        if run.back_to or run.apart:
             return found
-        wanted = {name: self.applications.wanted(name, None) for name in self.applications.outlines}
+        apps = self.applications.outlines
+        empty = [name for name in changing if name not in apps and self.starts_empty(name)]
+        if not empty and not apps.keys() & changing:
+            return found
+        wanted = {name: self.applications.wanted(name, None) for name in apps}
+        asked = {*self.option("leave_data"), *self.held, *filter(self.is_resumed, apps)}
+        found += ownership.emptied(empty, self.running, wanted, asked)
         for name in wanted.keys() & changing:
             # Staging has reported an image that cannot be had.
             with contextlib.suppress(AnsibleError):

@@ -54,3 +54,15 @@ def test_a_disaster_recovery_at_the_old_address_loses_no_write_that_it_acknowled
         notes.corrente("playbook", "disaster_recovery", "-e", f"restore_confirm={notes.platform_name()}")
     assert any("Down for Maintenance" in each for each in writes.failures) and len(notes.acknowledged) > before
     notes.assert_none_lost("a disaster recovery")
+
+
+def test_a_lost_service_does_not_start_empty_and_is_recovered_as_the_plan_advises(notes):
+    notes.corrente("backups", "--now")
+    containers = "$(docker ps --all --quiet --filter label=novacorrente.tier=redis)"
+    notes.site.on_host(f"docker rm --force {containers}; rm -r /srv/platform/redis")
+    shown = notes.refused("deploy")
+    assert "redis would start empty" in shown and "--leave-data other,web,worker" in shown, shown
+    options = ("-e", "restore_tier=redis", "-e", f"restore_confirm={notes.platform_name()}")
+    notes.corrente("playbook", "disaster_recovery", *options)
+    with notes.unnoticed("after the recovery of Redis"):
+        pass

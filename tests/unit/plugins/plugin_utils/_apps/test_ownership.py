@@ -118,6 +118,21 @@ def test_a_member_of_format_version_3_is_known_by_its_name_and_its_proxy(tmp_pat
     assert refusals(before, after, after) == ""
 
 
+@pytest.mark.parametrize(
+    ("tier", "before", "allowed", "named"),
+    [
+        ("postgresql", {"web": WEB, "worker": WORKER}, [], "web,worker"),
+        ("postgresql", {"web": WEB, "worker": WORKER}, ["web"], "worker"),
+        ("mongodb", {"web": WEB, "worker": WORKER}, ["web"], ""),
+        ("mongodb", {"worker": WORKER}, [], ""),
+        ("postgresql", {}, [], ""),
+    ],
+)
+def test_a_service_does_not_start_empty_under_applications_that_had_data_in_it(tier, before, allowed, named):
+    found = ownership.emptied([tier], {"a": wanted(before)}, wanted({"web": WEB, "worker": WORKER}), allowed)
+    assert [text.rpartition("leave_data=")[2] for text in found] == [f"{named}."] * bool(named)
+
+
 def test_two_releases_that_must_not_run_together_are_not_renamed_at_once():
     after = wanted({"shop": {**WEB, "data_name": "web", "strategy": "stop_first"}})
     assert "Deploy once without both" in refusals(wanted({"web": WEB}), after, ["shop"])
