@@ -62,7 +62,6 @@ options:
         type: list
         elements: str
         default: []
-        version_added: 0.4.0
       extensions:
         description: Extensions to create in that database.
         type: list

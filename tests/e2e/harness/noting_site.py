@@ -44,15 +44,20 @@ keys = redis.Redis.from_url(os.environ["REDIS_URL"], decode_responses=True).smem
 print(json.dumps({"rows": [name for name, in cursor], "keys": list(keys), "files": os.listdir("/files")}))
 """
 COUNTER = """import http.server, os
-import psycopg2, redis
+import psycopg2, redis, redis.backoff, redis.retry
+
+# On one host, a restart of Redis is an outage of a few seconds that the plan announces.
+RETRY = {"retry": redis.retry.Retry(redis.backoff.ConstantBackoff(1), 8), "retry_on_error": [redis.ConnectionError]}
 
 
 class Counter(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         connection = psycopg2.connect(os.environ["DATABASE_URL"])
         with connection, connection.cursor() as cursor:
-            cursor.execute("CREATE TABLE IF NOT EXISTS visits (); INSERT INTO visits DEFAULT VALUES")
-        answer = f"{connection.info.dbname} {redis.Redis.from_url(os.environ['REDIS_URL']).incr('visits')}".encode()
+            cursor.execute("SELECT pg_advisory_xact_lock(1); CREATE TABLE IF NOT EXISTS visits ()")
+            cursor.execute("INSERT INTO visits DEFAULT VALUES")
+        visits = redis.Redis.from_url(os.environ["REDIS_URL"], **RETRY).incr("visits")
+        answer = f"{connection.info.dbname} {visits}".encode()
         connection.close()
         self.send_response(200)
         self.send_header("Content-Length", len(answer))
@@ -60,7 +65,7 @@ class Counter(http.server.BaseHTTPRequestHandler):
         self.wfile.write(answer)
 
 
-http.server.HTTPServer(("", 8000), Counter).serve_forever()
+http.server.ThreadingHTTPServer(("", 8000), Counter).serve_forever()
 """
 
 
