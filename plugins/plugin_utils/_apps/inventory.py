@@ -252,24 +252,24 @@ class Applications:
         found = {name: each["accounts"][service] for name, each in known.items() if service in each["accounts"]}
         return {name: found[name] for name in sorted(found) if name not in forgotten}
 
-    def earlier_records(self, name: str) -> list[t.Mapping[str, t.Any]]:
-        """What the application has left without an owner, and what its releases have that still run."""
-        stored_as, value = self.data_names[name], self.inventory.value
-        former = plain(fact_of(self.inventory.variables).get("former", {}))
+    def earlier_records(self, stored_as: str) -> list[t.Mapping[str, t.Any]]:
+        """What an application has left without an owner, and what its releases have that still run."""
+        value, former = self.inventory.value, plain(fact_of(self.inventory.variables).get("former", {}))
         found = [former[stored_as]] if stored_as in former.keys() - names_in(value("forget_data", "")) else []
         for report in () if value("__platform_releases_ended", False) else self.reports.values():
             found += [each for each in report["apps"].values() if each.get("data_name") == stored_as]
         return found
 
     def account(self, name: str, service: str, given: t.Mapping[str, t.Any]) -> t.Any:
-        """It keeps its rights in data that the application leaves, until the old release has stopped."""
+        """With its rights in the data that it has left. ``name`` is the data name if the application is gone."""
         provider, fields = self.providers[service], self.fields(name, service, given)
-        offer, earlier = provider["offers"], self.earlier_records(name)
+        offer, earlier = provider["offers"], self.earlier_records(self.data_names.get(name, name))
         found = services.account_of(offer, fields)
         if not earlier or not offer["data"]:
             return found
         present = services.fill(offer["data"]["rights"], fields)
-        for options in ownership.left_options(provider["name"], service, earlier, self.wanted(name, None)):
+        data = self.wanted(name, None)["data"] if name in self.data_names else []
+        for options in ownership.left_options(provider["name"], service, earlier, data):
             if (rights := services.fill(offer["data"]["rights"], self.fields(name, service, options))) != present:
                 found = services.extended(found, rights)
         return found
@@ -287,7 +287,7 @@ class Applications:
         if offer["keeps_accounts"]:
             for stored_as, options in self.kept_accounts(service).items():
                 if stored_as not in in_use:
-                    found.append(services.account_of(offer, self.fields(stored_as, service, options)))
+                    found.append(self.account(stored_as, service, options))
             # Such a service restarts when its list of accounts changes, so their order must not follow the inventory.
             found.sort(key=lambda account: account["name"])
         removed = self.stored_as(value("__platform_removed_apps", []))

@@ -167,9 +167,9 @@ def former_after(before: t.Iterable[Former], running: Running, wanted: Wanted, f
     return found
 
 
-def left_options(tier: str, service: str, earlier: t.Iterable[Values], new: Values) -> list[Values]:
-    """The options with which ``earlier`` records of an application reach what the ``new`` one does not."""
-    names, found = {item["name"] for item in new["data"] if item["tier"] == tier}, []
+def left_options(tier: str, service: str, earlier: t.Iterable[Values], data: t.Iterable[Values]) -> list[Values]:
+    """The options with which ``earlier`` records of an application reach anything but its present ``data``."""
+    names, found = {item["name"] for item in data if item["tier"] == tier}, []
     for record in earlier:
         items = [item for item in record["data"] if item["tier"] == tier]
         found += [item["options"] for item in items if item["name"] not in names and "options" in item]

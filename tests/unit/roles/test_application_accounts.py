@@ -56,6 +56,14 @@ def test_the_rights_last_as_long_as_the_old_release_or_the_data(record, service)
     assert account(service, NEW, record(NEW), former, forget_data="web") == plain
 
 
+def test_redis_needs_no_restart_when_an_application_with_such_rights_is_removed(record):
+    old, new = record(OLD), record(NEW)
+    before = account("redis", NEW, new, {"web": {"data": old["data"], "accounts": {}}})
+    former = {"web": {"data": old["data"] + new["data"], "accounts": new["accounts"]}}
+    for running in (new, None):
+        assert account("redis", NEW, running, former, platform_apps={}) == before
+
+
 def test_a_bucket_that_stays_gets_only_its_new_rights(record):
     statements = account("s3", NEW, record(OLD))["policy"]["statements"]
     writable = [each["Resource"] for each in statements if each["Effect"] == "Allow" and "s3:PutObject" in each["Action"]]
