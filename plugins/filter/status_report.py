@@ -88,7 +88,7 @@ _value:
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import image_name
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import ownership
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import left_data
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import place
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.tables import aligned
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
@@ -111,7 +111,7 @@ def status_report(
     repositories: t.Sequence[str] = (),
     backup_problems: t.Sequence[str] = (),
     alerting: Values | None = None,
-    former: ownership.Former | None = None,
+    former: left_data.Former | None = None,
 ) -> dict[str, t.Any]:
     clusters = {tier: clusters_of(tier, gates.get(tier) or {"msg": "no member of it could be asked"}) for tier in wanted}
     members = [
@@ -121,7 +121,7 @@ def status_report(
     ]
     tiers = {tier: {name: cluster(result) for name, result in found.items()} for tier, found in clusters.items()}
     ok = all(not item["faults"] for item in members) and all(gate["verdict"] == "pass" for found in tiers.values() for gate in found.values())
-    warnings = [*backup_problems, *ownership.warnings_of(former or {})]
+    warnings = [*backup_problems, *left_data.warnings_of(former or {})]
     if catalog and (warning := place.warning_of(catalog, repositories, with_volumes(catalog, hosts))):
         warnings.append(f"{warning} {place.FIX}")
     if alerting is not None and (warning := channels.warning_of(alerting, "prometheus" in alerting["group_names"])):

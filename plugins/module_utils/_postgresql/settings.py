@@ -150,7 +150,12 @@ def former_changes(user: Json, have: Role, databases: t.Container[str]) -> t.Ite
             yield Change(f"user {name}: stays {former} in {database}", f"{inside} SET role = {quoted(former)}")
 
 
-def user_changes(user: Json, role: Role | None, databases: t.Container[str], verifier: t.Callable[[str], str]) -> t.Iterator[Change]:
+def user_changes(
+    user: Json,
+    role: Role | None,
+    databases: t.Container[str],
+    verifier: t.Callable[[str], str],
+) -> t.Iterator[Change]:
     name, kind, group = user["name"], user["kind"], group_of(user)
     who, have = quoted(name), role or Role()
     superuser, replication = kind == SUPERUSER, kind in (SUPERUSER, BACKUP)

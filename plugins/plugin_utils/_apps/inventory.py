@@ -22,8 +22,8 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import (
     compose,
     image,
+    left_data,
     maintenance,
-    ownership,
     records,
     references,
     relatives,
@@ -269,7 +269,7 @@ class Applications:
             return found
         present = services.fill(offer["data"]["rights"], fields)
         data = self.wanted(name, None)["data"] if name in self.data_names else []
-        for options in ownership.left_options(provider["name"], service, earlier, data):
+        for options in left_data.left_options(provider["name"], service, earlier, data):
             if (rights := services.fill(offer["data"]["rights"], self.fields(name, service, options))) != present:
                 found = services.extended(found, rights)
         return found

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which data would lose their application, and which have lost it. Pure.
+"""Refuses settings with which an application would go on without its data. Pure.
 
 It compares the records (records.py) of what the hosts run with those that the inventory asks for.
 
@@ -22,8 +22,6 @@ Running = t.Mapping[str, t.Mapping[str, Values]]
 # Records by application. Each also has its `hosts`, `stops_first`, whether its image is known (`has_image`), and by
 # tier the number of a numbered database with the key that sets it (`numbers`).
 Wanted = t.Mapping[str, Values]
-# By data name, the `data` and `accounts` that no application has any more.
-Former = dict[str, dict[str, t.Any]]
 CODE = "APP_DATA_LEFT"
 
 
@@ -72,9 +70,14 @@ def way_to_keep(name: str, old: Values, new: Values, host: str, items: t.Sequenc
     return f"set {' and '.join(dict.fromkeys(item['keep'] for item in items))} in the entry of {name}"
 
 
+def both_ways(keep: str, names: str) -> str:
+    leave = f"corrente deploy --leave-data {names}, or site.yml -e leave_data={names}"
+    return f"To keep the data, {keep}. To go on without them, run {leave}. Nothing is deleted."
+
+
 def refusal(name: str, subject: str, data: str, way: str) -> AppProblem:
-    fix = f"To keep the data, {way}. To go on without them, run corrente deploy --leave-data {name}, or site.yml -e leave_data={name}. They are not deleted."
-    return AppProblem(name, "", None, f"{subject} go on without {data}", "settings that lead to its data", CODE, fix=fix)
+    problem, accepted = f"{subject} go on without {data}", "settings that lead to its data"
+    return AppProblem(name, "", None, problem, accepted, CODE, fix=both_ways(way, name))
 
 
 def suspicions(former_name: str, old: Values, running: Running, wanted: Wanted) -> t.Iterator[AppProblem]:
@@ -133,70 +136,7 @@ def emptied(tiers: t.Iterable[str], running: Running, wanted: Wanted, allowed: t
                 data = [item for item in old.get("data", ()) if item["tier"] == tier]
                 names |= {name for name, new in wanted.items() if any(has(new, item, host) for item in data)}
         if users := sorted(name for name in names if name not in allowed):
-            found.append(
-                f"{tier} would start empty, because no host of its group has a member, and {', '.join(users)} had data "
-                f"in it ({CODE}). To keep the data, put a former host back into the group, or run disaster_recovery.yml "
-                f"-e restore_tier={tier}. To go on without them, run corrente deploy --leave-data {','.join(users)}, "
-                f"or site.yml -e leave_data={','.join(users)}."
-            )
-    return found
-
-
-def kept_accounts(record: Values, wanted: Wanted) -> dict[str, t.Any]:
-    owners = [each for each in wanted.values() if each["data_name"] == record["data_name"]]
-    used = {service for each in owners for service in each["accounts"]}
-    return {service: options for service, options in record["accounts"].items() if service not in used}
-
-
-def former_after(before: t.Iterable[Former], running: Running, wanted: Wanted, forgotten: t.Container[str]) -> Former:
-    """What has no owner once the inventory is deployed. ``before`` is what each host has noted."""
-    records = [{**record, "data_name": name} for former in before for name, record in former.items()]
-    for host, apps in running.items():
-        for record in (each for each in apps.values() if "data" in each):
-            data = [{**item, "host": host if item["tier"] == VOLUMES else ""} for item in record["data"]]
-            records.append({**record, "data": data})
-    found: Former = {}
-    for record in records:
-        data = [item for item in record["data"] if not is_owned(item, item["host"], wanted)]
-        accounts = kept_accounts(record, wanted)
-        if (data or accounts) and record["data_name"] not in forgotten:
-            entry = found.setdefault(record["data_name"], {"data": [], "accounts": {}})
-            known = {described(item, item["host"]) for item in entry["data"]}
-            entry["data"] += [item for item in data if described(item, item["host"]) not in known]
-            entry["accounts"].update(accounts)
-    return found
-
-
-def left_options(tier: str, service: str, earlier: t.Iterable[Values], data: t.Iterable[Values]) -> list[Values]:
-    """The options with which ``earlier`` records of an application reach anything but its present ``data``."""
-    names, found = {item["name"] for item in data if item["tier"] == tier}, []
-    for record in earlier:
-        items = [item for item in record["data"] if item["tier"] == tier]
-        found += [item["options"] for item in items if item["name"] not in names and "options" in item]
-        # A cache has no data to keep, and its account still has to serve.
-        if not items and service in record["accounts"] and "origin" in record:
-            found.append(record["accounts"][service])
-    return found
-
-
-def is_narrowed(running: Running, wanted: Wanted, uses: t.Mapping[str, t.Collection[str]]) -> bool:
-    """Whether a release that runs has rights that its successor lacks. ``uses`` has the tiers of each application."""
-    for host, apps in running.items():
-        for name in apps.keys() & wanted.keys():
-            old = apps[name]
-            if set(old.get("uses", ())) - set(uses[name]):
-                return True
-            if not all(has(wanted[name], item, host) for item in old.get("data", ()) if item["tier"] != VOLUMES):
-                return True
-    return False
-
-
-def warnings_of(former: Former) -> list[str]:
-    found = []
-    for name, record in sorted(former.items()):
-        if data := ", ".join(described(item, item["host"]) for item in record["data"]):
-            found.append(
-                f"No application has {data} any more. It stays in the backups. Once you have removed it, run "
-                f"corrente deploy --forget-data {name}, or site.yml -e forget_data={name}."
-            )
+            cause = f"no host of its group has a member, and {', '.join(users)} had data in it"
+            keep = f"put a former host back into the group, or run disaster_recovery.yml -e restore_tier={tier}"
+            found.append(f"{tier} would start empty, because {cause} ({CODE}). {both_ways(keep, ','.join(users))}")
     return found

@@ -54,7 +54,11 @@ def origin_of(app: App) -> str:
     return re.sub(r"(:[^:/@]*)?(@.*)?$", "", str(app["image"] or ""), count=1)
 
 
-def pinned(app: App, providers: services.Providers, separate: t.Callable[[str], bool]) -> t.Iterator[tuple[t.Mapping[str, t.Any], services.Fields]]:
+def pinned(
+    app: App,
+    providers: services.Providers,
+    separate: t.Callable[[str], bool],
+) -> t.Iterator[tuple[t.Mapping[str, t.Any], services.Fields]]:
     """Each provider with options that lead to the same data whatever the service's default is.
 
     ``separate`` tells of a service whether each application has a numbered database of its own by default.
@@ -75,7 +79,7 @@ def in_service(provider: t.Mapping[str, t.Any], options: services.Fields) -> lis
         fields["number"] = numbered.number_of(options[offer["numbered"]["option"]])
     keep, found = f"uses.{offer['name']}: {services.fill(rule['keep'], fields)}", []
     for name in services.fill([rule["name"]], fields):
-        own = {key: [name] for key, value in options.items() if isinstance(value, list) and rule["name"] == f"{{{key}}}"}
+        own = {key: [name] for key in options if isinstance(options[key], list) and rule["name"] == f"{{{key}}}"}
         what = f"the {rule['noun']} {name} of {provider['title']}"
         found.append(Data(tier=provider["name"], name=name, what=what, keep=keep, options={**options, **own}))
     return found

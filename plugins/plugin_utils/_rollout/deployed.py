@@ -15,7 +15,7 @@ import typing as t
 from ansible.errors import AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import NEW
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import ownership, relatives
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import left_data, ownership, relatives
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications, reported_by
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.records import data_names_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbook_options import names_in
@@ -75,18 +75,18 @@ class Deployed:
                 found[host] = sorted(names)
         return found
 
-    def former(self) -> dict[str, ownership.Former]:
+    def former(self) -> dict[str, left_data.Former]:
         """The new list of data without an owner, for each host that has another."""
         if self.validated is None:
             return {}
         noted = {host: report.get("former", {}) for host, report in self.reports.items()}
-        former = ownership.former_after(noted.values(), self.running, self.validated, self.option("forget_data"))
+        former = left_data.former_after(noted.values(), self.running, self.validated, self.option("forget_data"))
         return {host: former for host, own in noted.items() if own != former and host in self.inputs.managed}
 
     def is_narrowed(self) -> bool:
         """Whether accounts and firewalls have to be narrowed once the old releases have stopped."""
         uses = {name: entry["uses"] for name, entry in self.inputs.catalog.items()}
-        return ownership.is_narrowed(self.running, self.validated or {}, uses)
+        return left_data.is_narrowed(self.running, self.validated or {}, uses)
 
     def groups(self) -> Values:
         """The applications that are one release, and the `order` that each entry states."""

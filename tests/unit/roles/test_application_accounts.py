@@ -66,13 +66,15 @@ def test_redis_needs_no_restart_when_an_application_with_such_rights_is_removed(
 
 def test_a_bucket_that_stays_gets_only_its_new_rights(record):
     statements = account("s3", NEW, record(OLD))["policy"]["statements"]
-    writable = [each["Resource"] for each in statements if each["Effect"] == "Allow" and "s3:PutObject" in each["Action"]]
-    assert writable == [["arn:aws:s3:::old/*"]]
+    allowed = [each for each in statements if each["Effect"] == "Allow"]
+    assert [each["Resource"] for each in allowed if "s3:PutObject" in each["Action"]] == [["arn:aws:s3:::old/*"]]
 
 
 @pytest.mark.parametrize(("old", "new"), [("queue", "cache"), ("cache", "queue"), ("cache", "cache")])
 def test_redis_keeps_the_account_at_the_instance_of_the_old_release(record, old, new):
-    given = variables({"redis": {"instance": new, "database": "8"}}, record({"redis": {"instance": old, "database": "7"}}))
+    running = record({"redis": {"instance": old, "database": "7"}})
+    given = variables({"redis": {"instance": new, "database": "8"}}, running)
     for instance in (old, new):
-        (line,) = [line for line in render("redis", f"secrets/{instance}.acl", **given).splitlines() if "app_web" in line]
+        lines = render("redis", f"secrets/{instance}.acl", **given).splitlines()
+        (line,) = [line for line in lines if "app_web" in line]
         assert {"+select|7", "+select|8"} <= set(line.split())

@@ -9,7 +9,7 @@ import pytest
 from plays import write_files
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import applications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import leftovers, numbered, ownership, records, relatives, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import left_data, leftovers, numbered, ownership, records, relatives, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import APP_ROLE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds
@@ -130,7 +130,7 @@ def test_a_member_of_format_version_3_is_known_by_its_name_and_its_proxy(tmp_pat
 )
 def test_a_service_does_not_start_empty_under_applications_that_had_data_in_it(tier, before, allowed, named):
     found = ownership.emptied([tier], {"a": wanted(before)}, wanted({"web": WEB, "worker": WORKER}), allowed)
-    assert [text.rpartition("leave_data=")[2] for text in found] == [f"{named}."] * bool(named)
+    assert [text.rpartition("leave_data=")[2] for text in found] == [f"{named}. Nothing is deleted."] * bool(named)
 
 
 def test_two_releases_that_must_not_run_together_are_not_renamed_at_once():
@@ -146,12 +146,12 @@ def test_a_data_name_that_another_application_has_is_refused():
 
 def test_data_without_an_owner_are_listed_until_they_have_one_or_are_forgotten():
     left = wanted({"worker": WORKER})
-    former = ownership.former_after([], {"a": wanted({"web": WEB, "worker": WORKER})}, left, ())
+    former = left_data.former_after([], {"a": wanted({"web": WEB, "worker": WORKER})}, left, ())
     assert [item["tier"] for item in former["web"]["data"]] == ["mongodb", "minio", "redis", "volumes"]
-    assert list(former["web"]["accounts"]) == ["redis"] and "web/files on a" in ownership.warnings_of(former)[0]
-    assert ownership.former_after([former, {}], {"a": left}, left, ()) == former
-    assert ownership.former_after([former], {"a": left}, left, ["web"]) == {}
-    assert ownership.former_after([former], {"a": left}, wanted({"shop": {**WEB, "data_name": "web"}}), ()) == {}
+    assert list(former["web"]["accounts"]) == ["redis"] and "web/files on a" in left_data.warnings_of(former)[0]
+    assert left_data.former_after([former, {}], {"a": left}, left, ()) == former
+    assert left_data.former_after([former], {"a": left}, left, ["web"]) == {}
+    assert left_data.former_after([former], {"a": left}, wanted({"shop": {**WEB, "data_name": "web"}}), ()) == {}
 
 
 @pytest.mark.parametrize(
@@ -166,7 +166,7 @@ def test_data_without_an_owner_are_listed_until_they_have_one_or_are_forgotten()
 )
 def test_rights_are_narrowed_after_a_release_that_had_more(after, narrowed):
     uses = {name: entry["uses"] for name, entry in catalog_of(after).items()}
-    assert ownership.is_narrowed({"a": wanted({"web": WEB})}, wanted(after), uses) == narrowed
+    assert left_data.is_narrowed({"a": wanted({"web": WEB})}, wanted(after), uses) == narrowed
 
 
 def test_the_firewall_admits_an_old_release_to_a_service_that_its_successor_drops():
