@@ -43,11 +43,19 @@ cursor.execute("SELECT name FROM notes")
 keys = redis.Redis.from_url(os.environ["REDIS_URL"], decode_responses=True).smembers("notes")
 print(json.dumps({"rows": [name for name, in cursor], "keys": list(keys), "files": os.listdir("/files")}))
 """
-COUNTER = """import http.server, os
-import psycopg2, redis, redis.backoff, redis.retry
+COUNTER = """import http.server, os, time
+import psycopg2, redis
 
-# On one host, a restart of Redis is an outage of a few seconds that the plan announces.
-RETRY = {"retry": redis.retry.Retry(redis.backoff.ConstantBackoff(1), 8), "retry_on_error": [redis.ConnectionError]}
+
+def count(tries=8):
+    # On one host, a restart of Redis is an outage of a few seconds that the plan announces.
+    try:
+        return redis.Redis.from_url(os.environ["REDIS_URL"]).incr("visits")
+    except redis.ConnectionError:
+        if not tries:
+            raise
+        time.sleep(1)
+        return count(tries - 1)
 
 
 class Counter(http.server.BaseHTTPRequestHandler):
@@ -56,8 +64,7 @@ class Counter(http.server.BaseHTTPRequestHandler):
         with connection, connection.cursor() as cursor:
             cursor.execute("SELECT pg_advisory_xact_lock(1); CREATE TABLE IF NOT EXISTS visits ()")
             cursor.execute("INSERT INTO visits DEFAULT VALUES")
-        visits = redis.Redis.from_url(os.environ["REDIS_URL"], **RETRY).incr("visits")
-        answer = f"{connection.info.dbname} {visits}".encode()
+        answer = f"{connection.info.dbname} {count()}".encode()
         connection.close()
         self.send_response(200)
         self.send_header("Content-Length", len(answer))
