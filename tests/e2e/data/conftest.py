@@ -17,7 +17,7 @@ def notes():
         made = noting_site.Notes(project)
         if not project.inventory().exists():
             made.init()
-        made.edit(lambda apps: apps.update(other=made.counter()))
+        made.edit(lambda apps: apps.setdefault("other", made.counter()))
         made.commit()
         made.corrente("deploy")
         yield made

@@ -27,10 +27,10 @@ def test_tls_works_without_a_person_after_a_renewal_a_year_ahead(notes):
     lab_hosts.docker("cp", "--follow-link", *glob.glob("/usr/lib/*/faketime/libfaketime.so.1"), f"{HOST}:/faketime.so")
     unit = "platform-certificates.service"
     settings = f"/run/systemd/system/{unit}.d/clock.conf"
-    ahead = "[Service]\\nEnvironment=LD_PRELOAD=/faketime.so FAKETIME=+365d FAKETIME_DONT_FAKE_MONOTONIC=1\\n"
+    ahead = "[Service]\\nEnvironment=LD_PRELOAD=/faketime.so FAKETIME=+365d\\n"
     notes.site.on_host(f"systemctl stop platform-certificates.timer; mkdir -p $(dirname {settings})")
-    notes.site.on_host(f"printf '{ahead}' >{settings}; systemctl daemon-reload; systemctl start {unit} || true")
-    assert "not yet valid" in notes.read(0)[1]
+    notes.site.on_host(f"printf '{ahead}' >{settings}; systemctl daemon-reload; systemctl start {unit}")
+    support.wait_for("the certificate is not valid yet", lambda: "not yet valid" in notes.read(0)[1], 60)
     # The hosts share one clock, so the timer's first run stands in for the one at a change of the clock.
     notes.site.on_host(f"rm {settings}; systemctl daemon-reload; systemctl start platform-certificates.timer")
     support.wait_for("TLS works again", lambda: notes.write(0)[0] == 200, 600, 5)
