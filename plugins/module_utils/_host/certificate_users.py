@@ -122,7 +122,9 @@ class Service:
 
 
 def is_leaf(content: bytes) -> bool:
-    return certificate_series.with_first(content) != content
+    """Whether it has a certificate or a key of a series. After a clock was ahead, that may be the first one again."""
+    leaves = [leaf for series in certificate_series.stored_series() for leaf in series.leaves]
+    return any(leaf.certificate.encode() in content or leaf.key.encode() in content for leaf in leaves)
 
 
 def is_running(reaction: t.Mapping[str, t.Any]) -> bool:

@@ -37,6 +37,8 @@ def test_tls_works_without_a_person_after_a_renewal_a_year_ahead(notes):
     support.wait_for("the renewal ends", lambda: not notes.site.on_host(f"systemctl list-jobs --no-legend {unit}"), 600)
     with notes.unnoticed("after the clock was ahead"):
         notes.corrente("backups", "--now")
+    notes.corrente("status", "--full")
+    notes.corrente("playbook", "restore_drill")
 
 
 def test_a_disaster_recovery_at_the_old_address_loses_no_write_that_it_acknowledged(notes, tmp_path):

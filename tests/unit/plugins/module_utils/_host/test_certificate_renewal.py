@@ -95,8 +95,9 @@ def test_a_valid_certificate_comes_back_after_the_clock_was_a_year_ahead(host, t
     valid = host.file.read_bytes()
     host.on_day(today + 365)
     assert host.file.read_bytes() != valid
+    host.reloads.unlink()
     assert host.on_day(today).renewed == ["registry"]
-    assert host.file.read_bytes() == valid
+    assert host.file.read_bytes() == valid and host.reloads.exists()
 
 
 @pytest.mark.parametrize("day", [59.99, -30, -20000])
