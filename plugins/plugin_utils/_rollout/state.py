@@ -155,7 +155,7 @@ class Run:
     def problems(self) -> list[str]:
         """Everything that makes the run fail."""
         told = [*self.added("rollout_problems"), *self.record.problems]
-        lost = [f"{subject}: {host} cannot be reached any more." for subject, host in self.abandoned]
+        lost = [f"{name.removesuffix(EXPANSION)}: {host} cannot be reached any more." for name, host in self.abandoned]
         return list(dict.fromkeys([*told, *lost, *self.plan["refused"], *self.plan["left"], *self.not_applied()]))
 
     def not_applied(self) -> list[str]:
