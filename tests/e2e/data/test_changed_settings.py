@@ -44,7 +44,7 @@ def test_a_release_that_leaves_its_data_replaces_one_that_keeps_its_rights(notes
     uses = {"postgresql": {"database": "second"}, "redis": {"database": "second"}}
     notes.edit(lambda apps: apps["other"].update(uses=uses))
     # Redis restarts for the new rights, while both applications write to it.
-    with notes.unnoticed("a restart of Redis"), visitors.traffic(notes.count, 2) as counts:
+    with notes.restarting_redis("other data"), visitors.traffic(notes.count, 2) as counts:
         notes.corrente("deploy", "--leave-data", "other")
     counts.assert_none_failed("other data")
     assert {answer.split()[0] for answer in counts.answers.values()} == {"other", "second"}
@@ -75,7 +75,7 @@ def test_a_removed_application_answers_until_its_route_is_gone(notes):
 
 
 def test_forgotten_data_leave_the_status(notes):
-    with notes.unnoticed("forgetting data"):
+    with notes.restarting_redis("forgetting data"):
         notes.corrente("deploy", "--forget-data", "other")
     assert not notes.ownerless()
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The journey's site with a task that needs a schema: it writes a row, a Redis key and a file for each note."""
 
+import contextlib
 import json
 import secrets
 
@@ -132,6 +133,17 @@ class Notes(journey_site.Journey):
     def lost(self):
         stored = json.loads(self.site.python("worker", STORED))
         return {(store, name) for store, names in stored.items() for name in self.acknowledged - set(names)}
+
+    @contextlib.contextmanager
+    def restarting_redis(self, what):
+        """Its only member is away for a moment, as the plan announces. Nothing else fails, and no write is lost."""
+        with self.visited() as (reads, writes):
+            yield
+        reads.assert_none_failed(f"{what}, reads")
+        print(f"{what}, writes: {len(writes.failures)} of {len(writes.answers) + len(writes.failures)} requests failed")
+        assert len(writes.failures) <= 20, writes.failures
+        assert all("ConnectionError" in each for each in writes.failures), writes.failures
+        self.assert_none_lost(what)
 
     def refused(self, *words):
         done = self.corrente(*words, status=None)

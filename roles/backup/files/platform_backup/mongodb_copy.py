@@ -31,6 +31,7 @@ STAGING = "platform-restoring."
 UNCHECKED = "--bypassDocumentValidation"
 # WT_ROLLBACK, the code with which the storage engine gives up a write.
 CACHE_FULL = "-31800"
+TRIES = 10
 INTERNAL = {"admin", "config", "local"}
 
 
@@ -147,17 +148,21 @@ def load(image: str, home: pathlib.Path, target: Target, parts: list[Part]) -> N
                 client("mongorestore", image, command, mounts, target.network)
             except Failure:
                 # A server with a small cache refuses large documents that arrive at the same time.
-                load_slowly(image, [*command, "--numParallelCollections=1"], mounts, target.network)
+                load_slowly(image, [*command, "--numParallelCollections=1"], mounts, target, patterns is staged)
 
 
-def load_slowly(image: str, command: list[str], mounts: t.Mapping[str, str], network: str) -> None:
-    try:
-        client("mongorestore", image, command, mounts, network)
-    except Failure as exc:
-        if CACHE_FULL not in str(exc):
-            raise
-        # On a busy host, even the documents of one request can be too much.
-        client("mongorestore", image, [*command, "--batchSize=1"], mounts, network)
+def load_slowly(image: str, command: list[str], mounts: t.Mapping[str, str], target: Target, has_ids: bool) -> None:
+    """On a busy host the cache can refuse even one document. If documents have ids, a later try skips those it has."""
+    for left in reversed(range(TRIES)):
+        try:
+            client("mongorestore", image, command, mounts, target.network)
+            return
+        except Failure as exc:
+            if CACHE_FULL not in str(exc) or not left:
+                raise
+        target.server.admin.command("fsync")
+        dropped = ("--batchSize=1", *(("--drop", "--stopOnError") if has_ids else ()))
+        command = [*(word for word in command if word not in dropped), "--batchSize=1"]
 
 
 def exchange(server: Client, parts: list[Part]) -> None:
