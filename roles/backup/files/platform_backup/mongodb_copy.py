@@ -161,6 +161,7 @@ def load_slowly(image: str, command: list[str], mounts: t.Mapping[str, str], tar
             if CACHE_FULL not in str(exc) or not left:
                 raise
         target.server.admin.command("fsync")
+        # mongorestore then ignores a request with a duplicate, so a request must have no second document.
         dropped = ("--batchSize=1", *(("--drop", "--stopOnError") if has_ids else ()))
         command = [*(word for word in command if word not in dropped), "--batchSize=1"]
 
