@@ -49,8 +49,8 @@ def test_the_platform_stays_locked_where_a_restore_may_go_on(tmp_path: pathlib.P
     assert not (tmp_path / "journal/lock.json").exists()
 
 
-@pytest.mark.parametrize("stops", [True, False])
-def test_nothing_is_restored_unless_the_applications_have_stopped(tmp_path: pathlib.Path, stops: bool) -> None:
+@pytest.mark.parametrize(("playbook", "stops"), [("restore", True), ("restore", False), ("rebuild", False)])
+def test_nothing_is_replaced_unless_the_applications_have_stopped(tmp_path, playbook, stops):
     apps = {"nightly": {"image": "r/job:1", "hosts": "ops", "schedule": "0 3 * * *", "uses": ["redis"]}}
     variables = {**HERE, "platform_root": str(tmp_path), "redis_admin_password": "r", "platform_apps": apps}
     groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", "redis")}
@@ -61,11 +61,12 @@ def test_nothing_is_restored_unless_the_applications_have_stopped(tmp_path: path
     programs["bin/systemctl"] = f"#!/bin/sh\n{refusal}\n"
     programs["bin/platform-backup"] = f"#!/bin/sh\ncat > {tmp_path}/restored\n"
     write_files(tmp_path, {"hosts.json": {"all": {"vars": variables, "children": groups}}, **programs})
+    write_files(tmp_path, {"backup/repositories/backup/config": "", "redis/releases/one": ""})
     asked = "restore_tier=redis restore_to=newest restore_confirm=novacorrente"
-    code, shown = run_playbook(tmp_path, "playbooks/restore.yml", "-e", asked)
+    code, shown = run_playbook(tmp_path, f"playbooks/{playbook}.yml", "-e", asked)
     assert (code == 0, (tmp_path / "restored").exists()) == (stops, stops), shown
     assert ("ops1 could not be stopped: It hangs" in shown) == (not stops), shown
-    assert not (tmp_path / "journal/lock.json").exists()
+    assert "Stop each member" not in shown and not (tmp_path / "journal/lock.json").exists(), shown
 
 
 def test_a_restore_that_cannot_be_done_is_refused_before_the_lock(tmp_path: pathlib.Path) -> None:
