@@ -41,12 +41,15 @@ def demand_repository_space(folder: pathlib.Path) -> None:
 
 def mark_if_full(settings: Settings) -> None:
     """Tells the host that makes the backups whether this host's repository may still grow."""
-    mark = settings.directory / "repositories" / settings.username / MARK
+    served = settings.directory / "repositories"
+    mark = served / settings.username / MARK
     try:
         demand_repository_space(settings.directory)
     except Failure:
-        mark.parent.mkdir(parents=True, exist_ok=True)
-        mark.parent.chmod(0o755)
+        # The server has to read these, and to make its repositories in the first.
+        for folder in (mark.parents[1], mark.parent):
+            folder.mkdir(exist_ok=True)
+            shutil.chown(folder, served.stat().st_uid, served.stat().st_gid)
         mark.touch()
     else:
         shutil.rmtree(mark.parent, ignore_errors=True)
