@@ -22,6 +22,7 @@ import typing as t
 import yaml
 from authority import Authority
 from plays import HERE, REPOSITORY, start_playbook, write_files
+from s3_server import wait_for_port
 from templates import evaluate
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract
@@ -221,6 +222,7 @@ class Platform:
             mounts = [f"--volume={self.home / mode}:/etc/platform:ro", f"--volume={self.authority.file}:/.platform/ca.crt:ro"]
             options = ["--detach", f"--name={PREFIX}-proxy-{mode}", "--network=host", *CONFINED, *mounts]
             docker("run", *options, IMAGE, "/usr/sbin/haproxy", "-db", "-f", "/etc/platform/proxy.cfg")
+            wait_for_port(address, PROXY_PORT)
 
     def url(self, mode: str) -> str:
         """${postgresql.url}, with the address that its name has in the application's container."""
