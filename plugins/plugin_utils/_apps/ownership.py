@@ -44,10 +44,14 @@ def described(item: Values, host: str) -> str:
     return str(item["what"]) + (f" on {host}" if item["tier"] == VOLUMES else "")
 
 
+def is_new(name: str, running: Running) -> bool:
+    return not any(name in apps for apps in running.values())
+
+
 def successor_of(old: Values, running: Running, wanted: Wanted) -> str:
     """The new application that is this one by another name, as it has its code or takes one of its routes."""
     routes = {(each["host"], each["path"]) for each in old.get("routes", ())}
-    new = {name: record for name, record in wanted.items() if not any(name in apps for apps in running.values())}
+    new = {name: record for name, record in wanted.items() if is_new(name, running)}
     for name, record in new.items():
         if record["data_name"] == old["data_name"] or routes & {(one["host"], one["path"]) for one in record["routes"]}:
             return name
@@ -88,9 +92,8 @@ def suspicions(former_name: str, old: Values, running: Running, wanted: Wanted) 
             way = f"set {key}: '{old['number']}' in the entry of {heir}"
             yield refusal(heir, "would", f"the database {old['number']} of {tier}", way)
     for name, new in () if heir else wanted.items():
-        is_new = not any(name in apps for apps in running.values())
         tiers = {item["tier"] for item in new["data"]}
-        if name == former_name or (is_new and tiers and tiers - {VOLUMES} <= set(old["uses"])):
+        if name == former_name or (is_new(name, running) and tiers and tiers - {VOLUMES} <= set(old["uses"])):
             subject = "would" if name == former_name else f"may replace {former_name}, and would"
             way = f"set data_name: {former_name} in the entry of {name}"
             yield refusal(name, subject, f"the data of {former_name}", way)

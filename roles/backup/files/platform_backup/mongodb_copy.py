@@ -153,6 +153,9 @@ def load(image: str, home: pathlib.Path, target: Target, parts: list[Part]) -> N
 
 def load_slowly(image: str, command: list[str], mounts: t.Mapping[str, str], target: Target, has_ids: bool) -> None:
     """On a busy host the cache can refuse even one document. If documents have ids, a later try skips those it has."""
+    kept = [word for word in command if not has_ids or word not in ("--drop", "--stopOnError")]
+    # Without --stopOnError, mongorestore ignores a request with a duplicate, so it must have no second document.
+    again = [*kept, "--batchSize=1"]
     for left in reversed(range(TRIES)):
         try:
             client("mongorestore", image, command, mounts, target.network)
@@ -161,9 +164,7 @@ def load_slowly(image: str, command: list[str], mounts: t.Mapping[str, str], tar
             if CACHE_FULL not in str(exc) or not left:
                 raise
         target.server.admin.command("fsync")
-        # mongorestore then ignores a request with a duplicate, so a request must have no second document.
-        dropped = ("--batchSize=1", *(("--drop", "--stopOnError") if has_ids else ()))
-        command = [*(word for word in command if word not in dropped), "--batchSize=1"]
+        command = again
 
 
 def exchange(server: Client, parts: list[Part]) -> None:
