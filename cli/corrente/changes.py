@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Writes an edit of the inventory, and rolls it out."""
+"""Rolls out what the inventory says: directly if only releases of applications differ, and otherwise by site.yml."""
 
 from __future__ import annotations
 
@@ -7,31 +7,72 @@ import os
 import typing as t
 
 import click
+from ansible.errors import AnsibleError
 
-from corrente import playbooks
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
+from corrente import playbooks, summary
+from corrente.direct import runs
+from corrente.direct.inspection import Invalid
+from corrente.direct.site import Unsuited
 from corrente.edits import Entries
+from corrente.errors import Failure
+from corrente.inventory import Inventory
 from corrente.project import Project
+
+
+class Deployment:
+    """``options`` are those of site.yml. ``advice`` is for a failure."""
+
+    def __init__(self, inventory: Inventory, advice: str, **options: t.Any) -> None:
+        self.inventory, self.project, self.advice, self.options = inventory, inventory.project, advice, options
+        self.is_valid = False
+
+    def directly(self) -> bool:
+        """Returns False, with nothing changed, if it needs site.yml."""
+        try:
+            runs.deploy(self.inventory, self.options, self.advice, lambda: setattr(self, "is_valid", True))
+        except Unsuited as reason:
+            click.echo(f"Running site.yml, because {reason}.")
+            return False
+        except (AnsibleError, Problem):
+            # The playbook's validation names all that is wrong.
+            if self.is_valid:
+                raise
+            return False
+        return True
+
+    def by_playbook(self) -> None:
+        playbooks.play(self.project, "site", advice=self.advice, **self.options)
+        click.echo("\n".join(["Deployed.", *summary.deployed(self.inventory, self.options.get("deploy_app", ""))]))
 
 
 def apply(
     project: Project,
     entries: Entries,
     app: str,
-    prepare: t.Callable[[], None] | None = None,
+    prepare: t.Callable[[], object] | None = None,
+    full: bool = False,
     **variables: t.Any,
 ) -> None:
-    """An edit that validation refuses is undone. After that it stays, since some hosts may have it."""
+    """Writes an edit, and rolls it out. One that validation refuses is undone. After that some hosts may have it."""
     file = os.path.relpath(entries.path, project.root)
+    advice = f"{file} keeps the change. Undo it there, or fix the cause and run {project.command('deploy')}."
+    undone, deployment = f"Nothing was changed, and {file} is as it was.", None
     entries.save()
     try:
         if prepare:
             prepare()
-        allowed = {name: value for name, value in variables.items() if name == "leave_data"}
-        advice = f"Nothing was changed, and {file} is as it was."
-        playbooks.play(project, "validate", quiet=True, advice=advice, **allowed)
-    except BaseException:
-        entries.restore()
+        deployment = Deployment(project.read(), advice, deploy_app=app, **variables)
+        is_done = not full and deployment.directly()
+        if not deployment.is_valid:
+            allowed = {name: value for name, value in variables.items() if name == "leave_data"}
+            playbooks.play(project, "validate", quiet=True, advice=undone, **allowed)
+    except BaseException as error:
+        if not (deployment and deployment.is_valid):
+            entries.restore()
+            if isinstance(error, Invalid):
+                raise Failure(error.report, undone, error.status) from None
         raise
-    advice = f"{file} keeps the change. Undo it there, or fix the cause and run {project.command('deploy')}."
-    playbooks.play(project, "site", advice=advice, deploy_app=app, **variables)
+    if not is_done:
+        deployment.by_playbook()
     click.echo(f"The change is in {file}. Commit it.")

@@ -8,11 +8,15 @@ import re
 import yaml
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, write_file
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError, image_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.locking import lock_images
 from corrente.edits import Entries, Template
 from corrente.errors import Failure
 from corrente.inventory import Inventory
+from corrente.progress import Progress
 
 
 def with_tag(image: str, tag: str) -> str:
@@ -49,3 +53,16 @@ def lock_image(inventory: Inventory, name: str, image: str) -> None:
     destination = images.Destination(inventory.value("platform_registry", ""), inventory.value("registry_push_to", ""))
     text = images.text_of(images.variables_of(locked, destination))
     write_file(str(path.resolve()), TreeFile(path.name, text.encode(), "0644"), None)
+
+
+def lock(inventory: Inventory, update: list[str], app: str) -> bool:
+    """Does what playbooks/images.yml does. Returns whether the lock file has changed."""
+    view = inventory.view("", "registry")
+    arguments = {name: plain(view.value(f"registry_{name}", "")) for name in ("sources", "push_to", "architecture")}
+    arguments.update(inventory=str(inventory.project.directory), update=update, application=app)
+    arguments["registry"] = inventory.value("platform_registry", "") if inventory.groups.get("registry") else ""
+    try:
+        with Progress() as progress:
+            return bool(lock_images(view, arguments, show=progress.show)["changed"])
+    except (ImageError, OSError, Problem) as error:
+        raise Failure(str(error), "Nothing was deployed.", 2) from None

@@ -8,8 +8,11 @@ import functools
 import os
 import pathlib
 import sysconfig
+import time
 
 DEFAULT_COLLECTIONS = "~/.ansible/collections:/usr/share/ansible/collections"
+# When the command began, on the monotonic clock. This module is among the first that it imports.
+STARTED = time.monotonic()
 
 
 def collections() -> pathlib.Path:

@@ -83,7 +83,8 @@ class Inventory:
         self.groups: dict[str, list[str]] = plain(manager.get_groups_dict())
         if not self.groups.get("all"):
             raise Failure(f"{project.directory} has no hosts, or cannot be parsed.", "Correct its hosts.yml.")
-        self.hostvars = HostVars(manager, VariableManager(self.loader, manager), self.loader)
+        self.variable_manager = VariableManager(self.loader, manager)
+        self.hostvars = HostVars(manager, self.variable_manager, self.loader)
         self.view = functools.cache(self._view)
 
     def _view(self, host: str = "", role: str = "platform") -> load.Inventory:

@@ -4,15 +4,13 @@
 
 from __future__ import annotations
 
-import json
-import time
 import typing as t
 
-from ansible.module_utils.urls import open_url
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tunnel import divert
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import silences
 
 ARGUMENTS = {
     "url": {"type": "str", "required": True},
@@ -26,22 +24,6 @@ ARGUMENTS = {
     "password": {"type": "str", "no_log": True},
     "ca_file": {"type": "path"},
 }
-WAIT_TIMEOUT = 5  # seconds, for an Alertmanager that does not answer: a rollout waits for it
-
-
-def moment(seconds: float) -> str:
-    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
-
-
-def silence(args: dict[str, t.Any], now: float) -> dict[str, t.Any]:
-    """What Alertmanager's API takes for a silence."""
-    return {
-        "matchers": [{"name": name, "value": str(value), "isRegex": False, "isEqual": True} for name, value in args["labels"].items()],
-        "startsAt": moment(now),
-        "endsAt": moment(now + args["seconds"]),
-        "createdBy": args["created_by"],
-        "comment": args["comment"],
-    }
 
 
 class ActionModule(ActionBase):
@@ -54,28 +36,7 @@ class ActionModule(ActionBase):
         _unused, args = self.validate_argument_spec(
             argument_spec=ARGUMENTS, required_if=[("state", "made", ["labels"]), ("state", "expired", ["id"])], required_together=[("username", "password")]
         )
-        made = args["state"] == "made"
-        result.update(changed=True, id="")
         if self._task.check_mode:
-            return result
+            return {**result, "changed": True, "id": ""}
         divert(Inventory(task_vars or {}, self._templar).value("__platform_tunnel", ""))
-        path, method = ("silences", "POST") if made else (f"silence/{args['id']}", "DELETE")
-        try:
-            answer = open_url(
-                f"{args['url']}/api/v2/{path}",
-                method=method,
-                data=json.dumps(silence(args, time.time())) if made else None,
-                headers={"Content-Type": "application/json"},
-                timeout=WAIT_TIMEOUT,
-                url_username=args["username"],
-                url_password=args["password"],
-                force_basic_auth=args["username"] is not None,
-                ca_path=args["ca_file"],
-            ).read()
-            if made:
-                result["id"] = json.loads(answer)["silenceID"]
-        except Exception as exc:
-            # Whatever it is, a rollout goes on. Errors name the address and no password.
-            then = "alerts may come while it is worked on" if made else "it ends by itself"
-            result.update(changed=False, warnings=[f"Alertmanager did not {'make' if made else 'end'} a silence ({exc}): {then}."])
-        return result
+        return {**result, **silences.ask(args)}

@@ -4,20 +4,15 @@
 
 from __future__ import annotations
 
-import os
 import typing as t
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import records, relatives, spec
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build, image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of, outline_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, survey
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.locking import lock_images
 
 ARGUMENTS = {
     "inventory": {"type": "path", "required": True},
@@ -30,18 +25,6 @@ ARGUMENTS = {
 }
 
 
-def builds_of(inventory: Inventory) -> dict[str, Build]:
-    """By the name of the image."""
-    found = {}
-    for name in inventory.applications():
-        app, problems = spec.parse(name, inventory.application(name, ["build"]), ["build"])
-        if wrong := [str(problem) for problem in problems if problem.key.startswith("build")]:
-            raise AnsibleActionFail("\n".join(wrong))
-        if app["build"]:
-            found[image_name(name)] = Build(**plain(app["build"]))
-    return found
-
-
 class ActionModule(ActionBase):
     """Writes the lock file of an inventory on the controller."""
 
@@ -50,26 +33,8 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result = super().run(tmp, task_vars)
         args = plain(self.validate_argument_spec(argument_spec=ARGUMENTS)[1])
-        if problems := images.source_problems(args["sources"], "registry_sources"):
-            return {**result, "failed": True, "msg": problems}
-        if args["push_to"] and not images.PUSH_TO.fullmatch(args["push_to"]):
-            raise AnsibleActionFail(f"registry_push_to is {args['push_to']!r}. Accepted is a registry and a path, such as ghcr.io/team.")
-        inventory = Inventory(task_vars or {}, self._templar)
-        # An application may name an image that is not locked yet. Validation reports its other problems.
-        catalog, _problems = survey(inventory, all_images=True)
-        destination = images.Destination(args["registry"], args["push_to"], args["architecture"])
-        access = access_of({name: plain(inventory.value(name, "")) for name in REGISTRY_VARIABLES})
-        in_use = plain(inventory.value("platform_images", {}))
-        builds, only = builds_of(inventory), words(args["application"])
-        if only:
-            apps = {name: outline_of(inventory, name) for name in records.data_names_of(catalog)}
-            only += relatives.companions(only[0], apps)
-        only = [image_name(name) for name in only]
-        update = [image_name(name) if image_name(name) in builds else name for name in words(args["update"])]
-        choices = images.choices_of(catalog, in_use, [*update, *args["sources"]])
         try:
-            sources = images.wanted(choices, {**args["sources"], **images.sources_of(builds)}, destination)
-            locked = images_fetch.lock(args["inventory"], os.getcwd(), sources, destination, access, update, in_use, self._task.check_mode, builds, only)
+            locked = lock_images(Inventory(task_vars or {}, self._templar), args, self._task.check_mode)
         except (ImageError, OSError) as error:
             raise AnsibleActionFail(str(error)) from None
         return {**result, **locked}

@@ -13,12 +13,8 @@ import time
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import watched_routes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
-
-PROGRAMS = os.path.join(ROLES, "probe", "files")
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.probing import PROGRAMS, config_of, plan_of, waiting_in
 
 
 class ActionModule(RolloutAction):
@@ -39,12 +35,6 @@ class ActionModule(RolloutAction):
         folder = PROGRAMS if self._task.delegate_to == "localhost" else directory
         return [self.variables["probe_python"], f"{folder}/{name}"]
 
-    def plan(self) -> Result:
-        deployed, plan = self.inputs.deployed, plain(self.variables["__probe_plan"])
-        if deployed.validated is None:
-            return dict(plan)
-        return watched_routes.extended(plan, deployed.running, plain(deployed.validated), deployed.held)
-
     def do_start(self, directory: str, baseline: int) -> Result:
         if self._task.check_mode:
             return {"skipped": True}
@@ -52,10 +42,9 @@ class ActionModule(RolloutAction):
             self.shell(["mkdir", "-p", directory])
             for name in ("client.py", "assets.py", "content.py", "stop.py"):
                 self._transfer_file(f"{PROGRAMS}/{name}", f"{directory}/{name}")
-        config = {**self.plan(), **self.variables["__probe_systems"], "directory": directory}
-        answer = self.shell([*self.program("client.py", directory), "start"], config | self.variables["__probe_client"])
-        if waiting := [f"{kind} ({cause})" for kind, cause in json.loads(answer)["waiting"].items()]:
-            self._display.display(f"Measured from its first success on: {', '.join(waiting)}.")
+        answer = self.shell([*self.program("client.py", directory), "start"], config_of(self.inputs, plan_of(self.inputs)))
+        for line in waiting_in(json.loads(answer)):
+            self._display.display(line)
         time.sleep(baseline)
         return {"changed": True}
 
@@ -67,7 +56,7 @@ class ActionModule(RolloutAction):
         if self._task.delegate_to != "localhost":
             os.makedirs(question["directory"], exist_ok=True)
             self._connection.fetch_file(f"{directory}/samples.jsonl", f"{question['directory']}/samples.jsonl")
-        words, text = [sys.executable, f"{PROGRAMS}/report.py"], json.dumps(self.plan() | question)
+        words, text = [sys.executable, f"{PROGRAMS}/report.py"], json.dumps(plan_of(self.inputs) | question)
         done = subprocess.run(words, input=text, capture_output=True, text=True, check=False)
         if done.returncode != 0:
             raise AnsibleActionFail(done.stderr.strip())

@@ -5,12 +5,8 @@
 from __future__ import annotations
 
 import contextlib
-import getpass
 import json
 import os
-import pathlib
-import platform
-import secrets
 import shlex
 import time
 import typing as t
@@ -19,47 +15,9 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import lock_path
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder
 
-PROC = pathlib.Path("/proc")
-MACHINE_ID = pathlib.Path("/etc/machine-id")
 NOT_HELD = 73  # an exit code that neither ssh nor sudo has
-
-
-def machine() -> str:
-    """What tells whether a process number of another run can be looked up here: this machine, since its last start, and this container."""
-    try:
-        boot = (PROC / "sys/kernel/random/boot_id").read_text("ascii").strip()
-        return f"{boot} {os.readlink(PROC / 'self/ns/pid')}"
-    except OSError:
-        return ""
-
-
-def computer() -> str:
-    """What stays the same when this machine reboots; empty where it has no such name, as in most containers."""
-    try:
-        name = MACHINE_ID.read_text("ascii").strip()
-    except OSError:
-        return ""
-    return f"{name} {platform.node()}" if name else ""
-
-
-def started(pid: int) -> int:
-    """When a process started, in ticks since the machine did; 0 where there is no such process, or only what is left of it."""
-    try:
-        fields = (PROC / str(pid) / "stat").read_text("utf-8", "replace").rpartition(")")[2].split()
-    except OSError:
-        return 0
-    return 0 if fields[0] in "ZX" else int(fields[19])
-
-
-def is_gone(holder: dict[str, t.Any]) -> bool:
-    """Whether a holder's process ran on this machine and does no more. A number that was given to another process is recognised."""
-    if not machine():
-        return False
-    if holder["machine"] == machine():
-        return bool(started(holder["pid"]) != holder["pid_started"])
-    # Nothing has outlived a new start of the machine.
-    return bool(computer() and holder.get("computer") == computer() and holder["machine"].split()[:1] != machine().split()[:1])
 
 
 class ActionModule(CachedModuleAction):
@@ -75,24 +33,14 @@ class ActionModule(CachedModuleAction):
             result.update(still)
             return result
         # Actions run in a worker; its parent lives as long as the playbook.
-        pid = os.getppid()
-        args["holder"] = {
-            "user": os.environ.get("SUDO_USER") or getpass.getuser(),
-            "controller": platform.node(),
-            "machine": machine(),
-            "computer": computer(),
-            "pid": pid,
-            "pid_started": started(pid),
-        }
+        args["holder"] = holder.described(os.getppid())
         if args.get("state", "taken") == "taken":
-            args["run"] = f"{time.strftime('%Y%m%dT%H%M%S', time.gmtime())}-{secrets.token_hex(2)}"
+            args["run"] = holder.new_run()
 
-        def ask(**more: str) -> dict[str, t.Any]:
-            return dict(self._execute_module(module_name="novacorrente.platform.rollout_lock", module_args={**args, **more}, task_vars=task_vars))
+        def ask(given: dict[str, t.Any]) -> dict[str, t.Any]:
+            return dict(self._execute_module("novacorrente.platform.rollout_lock", given, task_vars=task_vars))
 
-        answer = ask()
-        if answer.get("refused") and args.get("state", "taken") == "taken" and is_gone(answer["held_by"]):
-            answer = ask(dead=answer["held_by"]["run"])
+        answer = holder.ask_for_lock(ask, args)
         if answer.pop("refused", False):
             if self._task.check_mode:
                 answer["warnings"] = [*answer.get("warnings", []), answer["msg"]]
@@ -111,7 +59,7 @@ class ActionModule(CachedModuleAction):
             return
         try:
             due = time.monotonic() + seconds
-            while not is_gone(args["holder"]):
+            while not holder.is_gone(args["holder"]):
                 if time.monotonic() >= due:
                     # The lock host may be away for a while, as when it is rebooted.
                     with contextlib.suppress(AnsibleError, OSError):

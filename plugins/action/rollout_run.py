@@ -6,13 +6,12 @@ from __future__ import annotations
 
 import json
 import pathlib
-import shlex
 import time
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import playbook_options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import notifications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import outcome, record, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, outcome, record, results, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import UNCLEAR, selected
@@ -44,14 +43,8 @@ class ActionModule(RolloutAction):
         """On the lock host. Returns the variable `rollout`."""
         keeper, root = self._task.delegate_to, self.root_of(self._task.delegate_to)
         answer = self.action("rollout_lock", root=root, heartbeat=self.variables.get("lock_heartbeat", 30))
-        if answer.get("lost"):
-            answer["msg"] = (
-                f"{keeper} keeps the platform's lock and cannot be reached. Nothing was changed. Bring it back. If it "
-                "is lost and nobody else can be at work, choose another lock host by -e rollout_keeper=<host>, in all "
-                "runs until it is back."
-            )
         if answer.get("failed"):
-            return {"failed": True, "msg": answer["msg"]}
+            return {"failed": True, "msg": results.without_lock(keeper, answer)}
         record.clear()
         deployed = self.inputs.deployed
         known = {"former": deployed.former(), "to_resume": deployed.to_resume(), "narrowed": deployed.is_narrowed()}
@@ -63,11 +56,11 @@ class ActionModule(RolloutAction):
         """Undoes what a dead rollout left open. A host that does not answer is left to the plan."""
         root, left = self.variables["platform_root"], self.inputs.left_open(self.host)
         if left is None:
-            listed = self.execute(Call(command=f"ls -A {shlex.quote(root)}/journal/open"))
+            listed = self.execute(calls.list_left_open(root))
             left = listed.get("stdout", "").strip()
             if listed.get("lost"):
                 self._display.warning(f"{self.host} cannot be reached.")
-        answer = self.execute(Call("journal", {"state": "repaired", "root": root})) if left else {}
+        answer = self.execute(calls.repair(root)) if left else {}
         if answer.get("failed") and not answer.get("lost"):
             self.do_record(f"{self.host}: what a dead rollout left open could not be undone. {answer['msg']}")
         return {} if answer.get("failed") else answer
@@ -119,17 +112,17 @@ class ActionModule(RolloutAction):
         """Records the releases that passed, which a rollback leads to. Returns the host's journal for the report."""
         run, root, changed = self.inputs.run, self.variables["platform_root"], False
         for tier in run.passed(self.host):
-            passed = {"state": "proven", "tier": tier, "set": run.back_to or self.inputs.raw["rollout"]["run"]}
-            remote, call = run.catalog[tier]["remote"], Call("release", {**passed, "root": root})
-            answer = self.action("kubernetes_release", **passed) if remote else self.execute(call)
+            call = calls.record_as_good(run, tier, root)
+            if run.catalog[tier]["remote"]:
+                answer = self.action("kubernetes_release", state="proven", tier=tier, set=call.arguments["set"])
+            else:
+                answer = self.execute(call)
             changed = changed or bool(answer.get("changed"))
             if answer.get("failed") and not answer.get("lost"):
-                self.do_record(f"{tier} on {self.host} was not recorded as last known good: {answer['msg']}")
+                self.do_record(results.not_recorded(tier, self.host, answer))
         if not run.record.prober or self.host not in run.witnesses():
             return {"changed": changed}
-        # A large journal is rotated, also during a rollout.
-        command = f"cd {shlex.quote(root)}/journal && cat journal.jsonl.1 journal.jsonl 2>/dev/null | tail -n 1000"
-        return {"changed": changed, "stdout": self.execute(Call(command=command)).get("stdout", "")}
+        return {"changed": changed, "stdout": self.execute(calls.read_journal(root)).get("stdout", "")}
 
     def do_unlock(self) -> Result:
         """On the lock host. People have to be notified above all if that is lost."""
@@ -149,6 +142,9 @@ class ActionModule(RolloutAction):
             run.record.problems.append(f"What users noticed is not known: {report['msg']}")
         elif report:
             self._display.display(pathlib.Path(report["directory"], "report.md").read_text(encoding="utf-8"))
+        for (tier, member), lines in run.record.logs.items():
+            archive = f"{self.variables['rollout_reports']}/{tier}-{member}.tar.gz"
+            self._display.display("\n    ".join([f"Last lines of {tier} on {member} (more in {archive}):", *lines]))
         if host := self._task.delegate_to:
             reports, name = self.variables["rollout_reports"], self.inputs.raw["rollout"]["run"]
             self.action("state", step="report", reports=reports, run=name, root=self.root_of(host))

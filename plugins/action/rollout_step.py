@@ -1,83 +1,110 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-
 from __future__ import annotations
 
 import time
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, outcome, record, tasks
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.silences import login_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, outcome, record, results, steps, tasks
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.reports import save_diagnostics
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.staging import staging_call
+
+
+class Progress(t.NamedTuple):
+    """Of a step: all its calls, the engine that gives them out, and the one that is due."""
+
+    calls: list[Call]
+    engine: t.Generator[Call, Values, Values]
+    due: Call
 
 
 class ActionModule(RolloutAction):
-    """The steps of a turn. Its begin, its switch and its end are registered as `rollout_switched`."""
+    """Ansible's driver of the engine. It makes the calls of a step, and hands over the result."""
 
-    def do_begin(self) -> Result:
-        record.add(self.host, begins=[self.inputs.turn.subject, time.time()])
-        return {"begins": True}
+    # All items of a loop run in one process.
+    progress: t.ClassVar[dict[str, Progress]] = {}
 
-    def do_lock(self) -> Result:
-        return {**self.do_begin(), **self.do_renew()}
+    def do_stage(self) -> Result:
+        """In the role app."""
+        call = staging_call(self.inputs, self._loader, self.variables["tier"], self.variables.get("rollout", {}))
+        return self.execute(call)
 
-    def do_switch(self) -> Result:
-        return self.execute(calls.switch(self.inputs.step, self.variables))
+    def do_call(self, number: int = 0) -> Result:
+        """The item ``number`` of a loop over the step's calls, delegated to that call's host."""
+        try:
+            if number == 0:
+                made = calls.of(self.inputs.task, self.inputs)
+                engine = results.perform(self.inputs.task, made)
+                self.progress[self.host] = Progress(made, engine, next(engine))
+            progress = self.progress.get(self.host)
+            if not progress or progress.calls[number] is not progress.due:
+                return {"skipped": True}
+            answer = self.make(progress.due)
+            self.progress[self.host] = progress._replace(due=progress.engine.send(answer))
+        except StopIteration as ended:
+            self.progress.pop(self.host, None)
+            return self.finish(ended.value)
+        return {"changed": bool(answer.get("changed"))}
 
-    def do_call(self, call: Result) -> Result:
-        made, step = Call(**call), self.inputs.step
-        gate = self.inputs.gate(step.tier, self.host) if made.after_failure else None
-        if (made.after_failure and (gate or {}).get("verdict") != FAIL) or (made.command and self._task.check_mode):
-            return {"skipped": True}
-        answer = self.execute(made)
-        if made.module == "app_gate":
-            self.note_gate(answer)
-        if answer.get("lost") and (made.host or made.optional or step.unchecked):
-            record.add(self.host, silent=[made.host or self.host])
-            self._display.warning(f"{made.host or self.host} cannot be reached. The rollout goes on without it.")
+    def make(self, call: Call) -> Values:
+        if call.command and self._task.check_mode:
             return {}
-        if made.command and (said := answer["stdout"].strip()):
-            self._display.display(said)
-        return {"changed": bool(answer.get("changed"))} if made.optional else answer
+        if call.module == "alert_silence":
+            return self.action(call.module, **call.arguments, **login_of(self.variables))
+        if call.module == "rollout_lock":
+            return self.action(call.module, **call.arguments)
+        if call.module == "diagnostics":
+            return save_diagnostics(self.execute(call), self.variables["rollout_reports"], call, self.host)
+        return self.execute(call)
 
-    def note_gate(self, answer: Result) -> None:
-        step, notes = self.inputs.step, []
-        if step.hook == "local_canary" and not answer.get("failed"):
-            canary = f"{step.tier} on {self.host}, canary of {round(answer['elapsed'])} s"
-            notes.append(f"{canary}: {answer['observed']['evidence']}")
-            self._display.display(notes[0])
-        kept = {name: answer[name] for name in ("verdict", "reasons", "margin", "observed", "msg") if name in answer}
-        record.add(self.host, gates={step.tier: kept}, notes=notes)
-
-    def do_silence(self) -> Result:
-        """Each Prometheus has its own Alertmanager. The silence of a run that dies ends by itself."""
-        step, made = self.inputs.step, {}
-        if step.state == "made":
-            for url in self.variables["platform_alertmanager_urls"]:
-                made[url] = self.action("alert_silence", url=url, **calls.silence(step, self.host, self.variables)).get("id")
-        else:
-            for url, name in self.inputs.run.record.silences.get(self.host, {}).items():
-                self.action("alert_silence", url=url, id=name, **calls.silence(step, self.host, self.variables))
-        record.add(self.host, silences={url: name for url, name in made.items() if name})
+    def do_finish(self) -> Result:
+        """After a hook. The play ignores an unreachable host, so only registered results tell of one."""
+        step = self.inputs.task.step
+        if not step.unchecked and self.is_unreachable(step):
+            return dict(results.LOST)
+        found = {}
+        if isinstance(step, steps.Switch):
+            found = plain(self.variables["rollout_switched"])
+        elif isinstance(step, steps.Work):
+            found["waits"] = str(self.variables.get("host_waits") or "")
+            if self.variables.get("host_reboot", {}).get("rebooted"):
+                found["rebooted"] = self.variables["host_maintained"]["time"]
+        self.finish(found)
         return {}
 
-    def do_end(self) -> Result:
-        self.end(outcome.after_success(self.inputs.turn, self.host, self.variables))
-        return {"begins": True}
+    def is_unreachable(self, step: steps.Step) -> bool:
+        names = ["rollout_switched", "host_maintained", "host_reboot"]
+        names += [f"{step.prefix}_{hook}" for hook in ("gate", "drain", "trial")]
+        lost = any((self.variables.get(name) or {}).get("unreachable") for name in names)
+        return lost or bool((self.variables.get("host_reboot") or {}).get("failed"))
 
-    def do_decide(self, checked: t.Sequence[Result]) -> Result:
-        """After a failure. Returns the steps that follow, and whether the member is then reverted."""
-        turn, silent = self.inputs.turn, [each["item"] for each in checked if each.get("unreachable")]
-        decision = outcome.after_failure(turn, self.host, self.inputs.failure(silent))
-        self.end(decision)
-        found = {"diagnose": decision.diagnose, "undrain": decision.undrain, "always": turn.always}
-        return {**{name: tasks.titled(steps, turn.who) for name, steps in found.items()}, "revert": decision.revert}
+    def finish(self, result: Values) -> Result:
+        """A failure reaches the engine by the rescue, as that of a hook does."""
+        task = self.inputs.task
+        for line in [*result.get("said", ()), *result.get("notes", ())]:
+            self._display.display(line)
+        if events := results.events(task, result, record.read(), time.time()):
+            record.add(self.host, **events)
+        if "position" in self.inputs.raw["rollout_do"]:
+            tasks.set_results(self.host, [*self.inputs.results, *([] if result.get("failed") else [result])])
+        return dict(result)
 
-    def end(self, decision: outcome.Decision) -> None:
-        turn, now = self.inputs.turn, time.time()
-        _subject, begun = self.inputs.run.record.begun.get(self.host, ("", now))
-        outcomes = {turn.subject: decision.outcome} if decision.outcome else {}
-        times = outcome.timed(turn, begun, now)
-        record.add(self.host, ends=True, outcomes=outcomes, problems=list(decision.problems), times=times)
+    def do_failed(self) -> Result:
+        """In the rescue of a turn."""
+        earlier = tasks.results_of(self.host)
+        failure = outcome.Failure(plain(self.variables["ansible_failed_result"]))
+        task = next(tasks.remaining(self.inputs.turn, self.host, earlier), None)
+        if task is None:
+            return {"failed": True, "msg": failure.cause}
+        lost = any(answer.get("lost") for answer in failure.answers)
+        if task.step.hook or isinstance(task.step, steps.Work):
+            lost = lost or self.is_unreachable(task.step)
+        result = {**failure.answers[0], "results": failure.answers, "failed": True, "lost": lost}
+        tasks.set_results(self.host, [*earlier, result])
+        return {}

@@ -4,11 +4,7 @@
 
 from __future__ import annotations
 
-import base64
 import os
-import pathlib
-import re
-import shlex
 import time
 import typing as t
 
@@ -18,7 +14,7 @@ from ansible.inventory.manager import InventoryManager
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies, run
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import Local
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import Local, report_files
 
 ARGUMENTS = {
     "step": {"type": "str", "choices": ["begin", "fetch", "load", "seal", "store", "confirm", "report"], "required": True},
@@ -84,13 +80,9 @@ class ActionModule(CachedModuleAction):
         return None if text is None else str(text)
 
     def _read(self) -> Result:
-        """Every run reads each copy twice, so it starts no module. A login may print other lines."""
-        file = shlex.quote(os.path.join(self._args["root"], ".state", "copy"))
-        command = f'text=; test ! -e {file} || text=$(base64 --wrap=0 {file}) && echo "copy:$text:"'
-        answer = self._low_level_execute_command(command, executable="/bin/sh")
-        if found := re.search(r"copy:([\w+/=]*):", answer["stdout"]):
-            return {"content": base64.b64decode(found[1]).decode("ascii", "replace")}
-        return {"msg": answer["stderr"] + answer["stdout"]}
+        answer = self._low_level_execute_command(copies.read_command(self._args["root"]), executable="/bin/sh")
+        content = copies.read_in(answer["stdout"])
+        return {"msg": answer["stderr"] + answer["stdout"]} if content is None else {"content": content}
 
     def _local(self) -> Local:
         if not self._args["passphrase"]:
@@ -139,9 +131,7 @@ class ActionModule(CachedModuleAction):
         return {}
 
     def _report(self) -> Result:
-        folder, files = pathlib.Path(self._args["reports"]), {}
-        for path in (*folder.glob("report.*"), *folder.glob("*.tar.gz")):
-            files[f"{self._args['run']}/{path.name}"] = base64.b64encode(path.read_bytes()).decode()
+        files = report_files(self._args["reports"], self._args["run"])
         if not files:
             return {}
         return self._state_copy({"root": self._args["root"], "reports": files})

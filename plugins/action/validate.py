@@ -4,69 +4,15 @@
 
 from __future__ import annotations
 
-import datetime
-import functools
-import os
-import time
 import typing as t
 
 from ansible import constants as C
-from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tunnel import divert
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import image_name
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import pinned
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, survey
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ssh
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import inventory_files, run_directory, unparsed_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.local_files import is_time_zone
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbook_options import names_in
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain, texts
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts, rolled, unplaced
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import with_agents
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import extra_sources, own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import fingerprints
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.addresses import check_addresses
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.app_files import check_app_files
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.apps import (
-    check_app_clusters,
-    check_apps,
-    check_data,
-    check_same_apps,
-)
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.architecture import Offered, built_for
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.backup import check_backup_place
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca_files
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_clusters, check_groups, check_unused_groups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import ERROR
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller_setup import check_agent_keys, check_host_keys, check_packages
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.edge import check_edge_certificate
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.extra_tiers import check_extra_tiers, check_same_tiers, invalid_tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.host_variables import VariableChecks
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.host_views import Resolver, host_summary, registered_names
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images_fetch import (
-    check_image_sources,
-)
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.mail import check_mail
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.minio import check_access_keys
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.names import check_names
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets, required_variables
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.notices import check_missing_images, check_protections, remember
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.people import check_people
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import with_preflight
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.prometheus import check_monitored_names
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import count_levels, report, summary
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.resources import check_ports
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import accept_risks, check_risks
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import SECRET_NAME
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.sources import check_host_names, check_sources, locate
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import tiers_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.timeouts import check_timeouts
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import scrub
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import check_zones
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.notices import remember
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import summary
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.run import Validation
 
 
 class ActionModule(ActionBase):
@@ -88,40 +34,13 @@ class ActionModule(ActionBase):
             },
             required_together=[("checked", "preflight")],
         )
-        self._inputs: dict[str, str] = {}
-        self._applications: t.Mapping[str, t.Any] = {}
+        validation = Validation(task_vars, self._templar, self._loader)
         if args["checked"] is not None:
-            findings, hosts = with_preflight(args["checked"], args["preflight"])
-            # The records of an inventory with errors are not complete.
-            if not args["checked"].get("error_count"):
-                allowed = names_in(self._templar.template(task_vars.get("leave_data")))
-                check_data(findings, args["checked"].get("applications", {}), args["preflight"], allowed)
-            secrets: set[str] = set()
-            stoppable = args["checked"].get("stoppable", [])
+            result.update(validation.with_hosts(args["checked"], args["preflight"]))
         else:
-            findings, hosts, secrets = self._check(args["tiers"], args["online"], task_vars)
-            locate(findings, task_vars)
-            stoppable = [name for name, entry in rolled(self._known).items() if entry["validation"]["stoppable"]]
-        views = {name: host["risks"] for name, host in hosts.items()}
-        risks = {name: {"platform_accept_risks": names} for name, names in views.items()}
-        final = accept_risks(findings.sorted(), risks)
-        for finding in final:
-            for field in ("message", "value", "accepted", "fix"):
-                setattr(finding, field, scrub(getattr(finding, field), secrets))
-        errors, warnings = count_levels(final)
-        text = report(final, hosts)
-        result.update(
-            changed=False,
-            findings=[finding.as_dict() for finding in final],
-            hosts=hosts,
-            stoppable=stoppable,
-            inputs=self._inputs,
-            applications=self._applications,
-            report=text,
-            error_count=errors,
-            warning_count=warnings,
-            msg=f"{summary(final)}.",
-        )
+            result.update(validation.of_inventory(args["tiers"], args["online"]))
+        final, text = validation.findings, result["report"]
+        errors, warnings = result["error_count"], result["warning_count"]
         if args["fail"]:
             self._display.display(f"\n{text}\n", color=C.config.get_config_value("COLOR_ERROR" if errors else "COLOR_WARN" if warnings else "COLOR_OK"))
             if errors:
@@ -134,97 +53,3 @@ class ActionModule(ActionBase):
             elif not self._task.check_mode:
                 remember(final, task_vars.get("inventory_dir") or "")
         return result
-
-    def _check(self, asked: list[str] | None, online: bool, task_vars: dict[str, t.Any]) -> tuple[Findings, dict[str, t.Any], set[str]]:
-        findings = Findings()
-        groups = {name: list(members) for name, members in task_vars["groups"].items()}
-        raw = {name: dict(task_vars["hostvars"].raw_get(name)) for name in groups["all"]}
-        check_sources(findings, unparsed_sources(task_vars))
-        check_same_tiers(findings, {name: values.get("platform_extra_tiers") for name, values in raw.items()})
-        given = self._templar.template(task_vars.get("platform_extra_tiers"))
-        extra = check_extra_tiers(findings, {} if given is None else plain(given))
-        self._known = unplaced([*own_sources(), *extra_sources(extra)])
-        if not check_same_apps(findings, {name: values.get("platform_apps") for name, values in raw.items()}):
-            return findings, {}, set()
-        inventory = Inventory({**task_vars, "platform_extra_tiers": extra}, self._templar)
-        try:
-            catalog, misfits = survey(inventory)
-        except Problem as error:
-            invalid_tier(findings, error)
-            return findings, {}, set()
-        for values in raw.values():
-            # Defaults that read the catalog get the one without what is reported as wrong.
-            values.update({"platform_extra_tiers": extra, "__platform_catalog": catalog})
-        if unknown := [name for name in asked or () if name not in self._known and name not in catalog]:
-            raise AnsibleActionFail(f"tiers names {', '.join(unknown)}. Accepted are: {', '.join({**self._known, **catalog})}.")
-        check_groups(findings, groups, catalog, self._known, asked or extra)
-        check_unused_groups(findings, groups, self._known, inventory.flag)
-        roles = all_roles({**self._known, **catalog})
-        resolver = Resolver(self._templar, self._loader, roles, registered_names(task_vars))
-        checks = VariableChecks(resolver, self._known, required_variables(catalog, roles))
-        managed = managed_hosts(catalog, groups)
-        check_host_names(findings, groups["all"], set(managed))
-        vaulted, plain_files = checks.inventory_names(raw.values())
-        secrets = vaulted | all_secrets(roles)
-        shared = {name: task_vars["hostvars"][name] for name in groups["all"]}
-        for name in managed:
-            raw[name]["hostvars"] = shared
-            checks.check_secret_templates(findings, name, raw[name], secrets)
-        if online and managed:
-            divert(resolver.app_view({**raw[managed[0]], "hostvars": task_vars["hostvars"]}).value("__platform_tunnel", ""))
-        architectures: Offered = {}
-        directories = sorted({str(values["inventory_dir"]) for values in raw.values() if values.get("inventory_dir")})
-        check_app_files(findings, self._loader, inventory_files(directories), inventory.applications())
-        view = functools.cache(lambda host: resolver.app_view({**raw[host], "hostvars": task_vars["hostvars"]}))
-        if inventory.applications() or misfits:
-            names = inventory.applications()
-            architectures, self._applications = check_apps(findings, names, catalog, misfits, view, managed[0], online)
-        if online and not asked and inventory.value("platform_kubernetes", {}):
-            check_app_clusters(findings, inventory, inventory.value("rollout_only", ""))
-        catalog = {name: entry for name, entry in catalog.items() if not asked or name in asked}
-        tiers = tiers_of(with_agents(catalog, managed))
-        views = resolver.views(catalog, raw, [] if asked or not catalog else managed)
-        hosts = {view.name: view.values for view in views}
-
-        checks.check_variables(findings, views, secrets)
-        checks.check_secrets(findings, views, hosts, plain_files)
-        check_access_keys(findings, hosts)
-        check_addresses(findings, hosts, [host for tier in tiers.values() if tier.kind == "edge" for host in tier.hosts])
-        check_names(findings, hosts, is_time_zone)
-        check_timeouts(findings, hosts)
-        check_people(findings, hosts)
-        check_mail(findings, hosts)
-        check_zones(findings, hosts)
-        check_monitored_names(findings, {} if asked else hosts, catalog)
-        check_clusters(findings, hosts, tiers)
-        check_backup_place(findings, catalog, hosts, view)
-        check_ports(findings, hosts, tiers)
-        locked = plain(inventory.value("registry_locked", {}))
-        check_image_sources(findings, hosts, tiers, online, bool(locked))
-        check_ca_files(findings, hosts)
-        check_edge_certificate(findings, hosts, datetime.datetime.now(datetime.UTC))
-        check_risks(findings, hosts, tiers_of({**self._known, **catalog}))
-        if catalog and not asked:
-            stated = {name for values in raw.values() for name in values}
-            waiting = [entry for name, entry in survey(inventory, all_images=True)[0].items() if name not in catalog]
-            check_missing_images(findings, waiting, task_vars.get("inventory_dir") or "")
-            check_protections(findings, stated, task_vars.get("inventory_dir") or "")
-
-        if online and not asked:
-            check_packages(findings, [roles[role].path for view in views for role in view.roles])
-            check_host_keys(findings, {view.name: view.raw for view in views}, os.environ)
-            tries = {host: values.get("host_ssh_max_auth_tries") for host, values in hosts.items()}
-            check_agent_keys(findings, tries, ssh.agent_keys(), lambda host: ssh.offers_all_keys(shared[host]))
-        # A run of one tier has no fast path.
-        if online and not asked and "rollout_only" not in task_vars and not misfits:
-            unknown_values = dict.fromkeys(resolver.overridden(task_vars), fingerprints.UNKNOWN)
-            resolved = {view.name: resolver.all_values(view) | unknown_values for view in views}
-            pin = functools.partial(pinned, folder=run_directory())
-            self._inputs = fingerprints.inputs(catalog, groups, resolved, pin, time.time())
-        shown = {view.name: host_summary(view, tiers) for view in views}
-        for each in views:
-            own = [name for name, entry in each.tiers.items() if not entry["remote"]]
-            built = built_for(locked, [*own, *map(image_name, own), *(choice for entry in each.tiers.values() for choice in entry["images"])])
-            shown[each.name]["architectures"] = built | {f"platform_apps.{name}.image": architectures[name] for name in own if name in architectures}
-        hidden = {str(text) for view in views for name in view.values if name in secrets or SECRET_NAME.search(name) for text in texts(view.values[name])}
-        return findings, shown, hidden

@@ -27,13 +27,12 @@ _list:
   elements: dict
 """
 
-import getpass
-import os
-import platform
 import typing as t
 
 from ansible import context
 from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.holder import person
 
 
 class LookupModule(LookupBase):
@@ -43,8 +42,7 @@ class LookupModule(LookupBase):
         given = variables or {}
         return [
             {
-                "user": os.environ.get("SUDO_USER") or getpass.getuser(),
-                "controller": platform.node(),
+                **person(),
                 "playbooks": list(context.CLIARGS.get("args") or ()),
                 "limit": context.CLIARGS.get("subset") or "",
                 **{name: str(given[name]) for name in ("awx_user_name", "awx_job_id") if name in given},

@@ -37,32 +37,29 @@ _list:
   elements: raw
 """
 
-import dataclasses
 import time
 import typing as t
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import PREFLIGHT
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT, NEW
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import on_host
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import notifications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
     calls,
     maintenance,
-    members,
-    outcome,
+    release,
     release_tests,
     rollback,
-    steps,
     tasks,
     turns,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Turn, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.parallel import Round
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import Step
 
 # A lock that was taken this recently needs no renewal.
 FRESH_SECONDS = 2
@@ -94,7 +91,7 @@ class Questions(Inputs):
 
     def ask_mine(self) -> list[Values]:
         """The run's tiers on this host."""
-        return [steps.step("", entry).as_dict() for entry in on_host(self.tiers, self.host).values()]
+        return [release.step(Step, entry).as_dict() for entry in self.run.hosted(self.host) if entry["name"] in self.tiers]
 
     def ask_concerned(self) -> list[str]:
         return self.concerned
@@ -129,20 +126,11 @@ class Questions(Inputs):
         witnesses = self.run.witnesses() if self.run.record.prober else []
         return self.with_standby({*self.concerned, *witnesses, *self.groups.get("backup", ())})
 
-    def ask_preflight(self) -> dict[str, list[Values]]:
-        """By host, the steps whose answers the plan needs. Leaders matter before a reload too."""
-        found: dict[str, list[Values]] = {}
-        for tier, reported in self.reported.items():
-            entry, asks = self.tiers[tier], []
-            if observer := members.observer_of(reported):
-                version = (reported[observer] or {}).get("version") or ""
-                asks.append((observer, steps.hook(entry, "gate", phase=PREFLIGHT, version=version, unchecked=True)))
-            answering = {host: told for host, told in reported.items() if told and host not in self.left_out}
-            if any(told["state"] not in (NEW, CURRENT) for told in answering.values()):
-                asks += [(host, steps.hook(entry, "leader", unchecked=True)) for host in answering]
-            for host, taken in asks:
-                if taken:
-                    found.setdefault(host, []).extend(tasks.titled(taken, f"{tier} on {host}"))
+    def ask_preflight(self) -> Values:
+        """By host, the steps whose answers the plan needs."""
+        found = {}
+        for host, asked in turns.questions(self.run.catalog, self.reported).items():
+            found[host] = [tasks.item_of(step, f"{step.tier} on {host}") for step in asked]
         return found
 
     def ask_tests(self) -> list[release_tests.Due]:
@@ -158,30 +146,38 @@ class Questions(Inputs):
     def ask_prober(self) -> str:
         return self.run.record.prober
 
-    def ask_due(self) -> bool:
-        planned = self.variables["rollout_planned"]["turns"].values()
+    def is_due(self) -> bool:
+        planned = self.raw["rollout_planned"]["turns"].values()
         return all(turns.is_due(self.run, Turn.from_dict(turn)) for turn in planned)
 
-    def ask_steps(self) -> list[Values]:
-        """What this host has to do in the turn."""
-        planned = self.variables["rollout_planned"]
-        if self.flag("rollout_reverts"):
-            return tasks.of_turn(self.turn, f"{self.turn.who}, rollback")
-        if self.host not in planned["turns"] or not self.ask_due():
+    def ask_stops(self) -> bool:
+        """Whether no further turn of the play is taken."""
+        return not self.run.apart and not self.is_due()
+
+    def ask_steps(self, resumes: bool) -> list[Values]:
+        """What this host has to do in the turn, or in the rest of it, if nothing fails."""
+        planned = self.raw["rollout_planned"]
+        if not resumes and (self.host not in planned["turns"] or not self.is_due()):
             return []
-        return tasks.of_turn(self.turn, planned["title"], planned["shared"])
+        results = tasks.results_of(self.host) if resumes else []
+        return tasks.items_of(self.turn, self.host, results, planned["title"], planned["shared"])
 
     def ask_calls(self) -> list[Values]:
-        return [dataclasses.asdict(call) for call in self.step_calls()]
+        """Where each call of the step goes. A step without any still needs a task for its result."""
+        made = calls.of(self.task, self) or [calls.Call()]
+        return [{"number": number, "host": call.host, "module": call.module} for number, call in enumerate(made)]
 
     def ask_question(self) -> Values:
-        return calls.question(self.step, self.host, len(self.catalog[self.step.tier]["hosts"]), self.variables)
+        return calls.question(self.task, self)
 
-    def ask_unreachable(self) -> bool:
-        return outcome.is_unreachable([self.step], self.variables)
+    def ask_release(self) -> Values:
+        return calls.release_of(self.task, self.run)
 
-    def ask_suspects(self) -> list[str]:
-        return outcome.suspects(self.turn, self.host, self.failure())
+    def ask_old_slot(self) -> str:
+        return calls.old_slot(self.task, self.run)
+
+    def ask_seen(self) -> list[str]:
+        return list(self.task.turn.seen)
 
     def ask_watched(self, compared: t.Sequence[str], prefix: str) -> list[dict[str, str]]:
         """The canary and the members that it is compared with. Metrics name the slot too: the old release on the canary's host does not count."""

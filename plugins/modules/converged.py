@@ -31,6 +31,11 @@ attributes:
     platforms: posix
     description: The platforms the module runs on.
 options:
+  keep:
+    description: Parts that the run has not touched. Their recorded state stays.
+    type: list
+    elements: str
+    default: []
   inputs:
     description: The fingerprint of the inputs of each part.
     type: dict
@@ -63,10 +68,16 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host.conver
 
 def main() -> None:
     module = AnsibleModule(
-        argument_spec={"inputs": {"type": "dict", "required": True}, "root": {"type": "path", "default": "/srv/platform"}}, supports_check_mode=True
+        argument_spec={
+            "inputs": {"type": "dict", "required": True},
+            "keep": {"type": "list", "elements": "str", "default": []},
+            "root": {"type": "path", "default": "/srv/platform"},
+        },
+        supports_check_mode=True,
     )
     try:
-        recorded = [] if module.check_mode else Converged(module, module.params["root"]).record(module.params["inputs"])
+        converged = Converged(module, module.params["root"])
+        recorded = [] if module.check_mode else converged.record(module.params["inputs"], module.params["keep"])
     except OSError as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=False, recorded=recorded)

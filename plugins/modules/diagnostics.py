@@ -39,6 +39,13 @@ options:
     description: What the controller knows, such as the answer of the gate that failed; in the archive as C(told.json).
     type: dict
     default: {}
+  told_json:
+    description: The same as O(told), as JSON. It is kept out of the host's log.
+    type: str
+  fetch:
+    description: Also return the archive, as RV(content).
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -60,8 +67,18 @@ path:
   returned: always
   type: str
   sample: /srv/platform/journal/diagnostics-redis-20261217T060000.tar.gz
+content:
+  description: The archive in base64.
+  returned: with O(fetch)
+  type: str
+log:
+  description: The last lines that the containers of the staged release have logged, without secrets.
+  returned: unless in check mode
+  type: list
+  elements: str
 """
 
+import base64
 import io
 import json
 import os
@@ -74,12 +91,15 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import cleaned, secrets_below
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_RELEASE, LABEL_SERVICE
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
 LARGEST = 5_000_000
 # What the archive's own headers take at most, all files together.
 HEADERS = 100_000
 KEPT = 5
 LINES = 200
+SHOWN_LINES, LONGEST_LINE = 20, 300
 # Seconds that a command may take: on a host that is not well some never end.
 WAIT_TIMEOUT = "20"
 
@@ -102,6 +122,17 @@ def archive(files: t.Mapping[str, str]) -> bytes:
             entry.size, entry.mode, entry.mtime = len(content), 0o600, int(time.time())
             stream.addfile(entry, io.BytesIO(content))
     return packed.getvalue()
+
+
+def last_lines(files: t.Mapping[str, str], release: str) -> list[str]:
+    """Of the containers that run a release. A proxy beside them counts only if they have logged nothing."""
+    logs: dict[bool, list[str]] = {False: [], True: []}
+    for name, text in files.items():
+        described = files.get(name[: -len(".log")] + ".json", "") if name.endswith(".log") else ""
+        if f'"{LABEL_RELEASE}": "{release.partition("-")[0]}' in described:
+            logs[f'"{LABEL_SERVICE}": "proxy"' in described] += text.splitlines()
+    lines = sorted(logs[False] or logs[True], key=lambda line: line.partition(" ")[0])
+    return [line.partition(" ")[2][:LONGEST_LINE] for line in lines[-SHOWN_LINES:]]
 
 
 class Collector:
@@ -144,6 +175,8 @@ def main() -> t.NoReturn:
             "tier": {"type": "str", "required": True},
             "root": {"type": "path", "default": "/srv/platform"},
             "told": {"type": "dict", "default": {}},
+            "told_json": {"type": "str", "no_log": True},
+            "fetch": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )
@@ -151,17 +184,20 @@ def main() -> t.NoReturn:
     if module.check_mode:
         module.exit_json(changed=False, path="")
     secrets = secrets_below(root)
-    found = {"told.json": json.dumps(module.params["told"], indent=1, ensure_ascii=False), **Collector(module).files(tier, root)}
+    told = json.loads(module.params["told_json"]) if module.params["told_json"] else module.params["told"]
+    found = {"told.json": json.dumps(told, indent=1, ensure_ascii=False), **Collector(module).files(tier, root)}
     files = {name: cleaned(text, secrets) for name, text in found.items()}
     folder = os.path.join(root, "journal")
     os.makedirs(folder, mode=0o755, exist_ok=True)
     path = os.path.join(folder, f"diagnostics-{tier}-{time.strftime('%Y%m%dT%H%M%S', time.gmtime())}.tar.gz")
-    write_file(path, TreeFile(os.path.basename(path), archive(files), "0600"), None)
+    packed = archive(files)
+    write_file(path, TreeFile(os.path.basename(path), packed, "0600"), None)
     earlier = [os.path.join(folder, name) for name in os.listdir(folder) if re.match(r"diagnostics-.*\.tar\.gz$", name)]
     for old in sorted(earlier, key=os.path.getmtime)[:-KEPT]:
         os.unlink(old)
     # A report is no change of the platform.
-    module.exit_json(changed=False, path=path)
+    content = {"content": base64.b64encode(packed).decode()} if module.params["fetch"] else {}
+    module.exit_json(changed=False, path=path, log=last_lines(files, Releases(root, tier).staged()), **content)
 
 
 if __name__ == "__main__":

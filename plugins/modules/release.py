@@ -356,6 +356,14 @@ proven:
   type: list
   elements: dict
   sample: [{set: 20261217T060000-a1b2, release: 0c9e1f2a3b4c5d6e}]
+slots_to_drain:
+  description: Like RV(slot_to_drain), for a return to each release in RV(proven).
+  returned: with O(state=reported), where the member has a release
+  type: dict
+only_scales:
+  description: Whether the release of an application differs from the current one only in the number of its containers.
+  returned: when O(state=staged)
+  type: bool
 release_images:
   description: The images of the current release and of those in RV(proven), by release.
   returned: with O(state=reported), where the member has a release

@@ -8,7 +8,7 @@ import typing as t
 import click
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
-from corrente import changes, images, installation, playbooks
+from corrente import changes, images, installation, playbooks, summary
 from corrente.edits import Entries
 from corrente.errors import Failure
 from corrente.inventory import Inventory
@@ -16,11 +16,12 @@ from corrente.layout import layout_of
 from corrente.project import Project, pass_project
 
 
-def lock_images(inventory: Inventory, app: str | None, rebuild: bool) -> None:
+def lock_images(inventory: Inventory, app: str | None, rebuild: bool) -> Inventory:
+    """Builds and locks the images that have changed. Returns the inventory as it is then."""
     project = inventory.project
     # An inventory may name all images itself.
     if inventory.value("platform_images") and not (project.directory / LOCK_FILE).exists():
-        return
+        return inventory
     built, update = {}, []
     for name in [app] if app else inventory.applications():
         if inventory.application(name, "build"):
@@ -29,23 +30,20 @@ def lock_images(inventory: Inventory, app: str | None, rebuild: bool) -> None:
         elif str(inventory.value("registry_sources", {}).get(name)).startswith("build:"):
             # As earlier releases of `init` wrote it. The lock file does not tell whether its files have changed.
             update.append(name)
-    click.echo("Building and locking the images that have changed")
-    advice = "Nothing was deployed."
-    playbooks.play(project, "images", quiet=True, advice=advice, images_update=update, deploy_app=app or "")
-    inventory = project.read()
+    if images.lock(inventory, update, app or ""):
+        inventory = project.read()
     for name, before in built.items():
         image = inventory.application(name, "image")["image"]
-        tag = image.partition("@")[0].rpartition(":")[2]
-        click.echo(
-            f"  {name}: "
-            + (f"stays at {tag}; no file has changed since the last build" if image == before else f"built {tag}")
-        )
+        said = "stays at {}; no file has changed since the last build" if image == before else "built {}"
+        click.echo(f"{name}: {said.format(summary.version_of(image))}")
+    return inventory
 
 
 @click.command()
 @click.argument("app", required=False)
 @click.option("--tag", metavar="TAG", help="Write this tag of the application's image into the inventory first.")
 @click.option("--rebuild", is_flag=True, help="Build even if no file has changed.")
+@click.option("--full", is_flag=True, help="Run site.yml even if only applications have changed.")
 @click.option("--skip-test", is_flag=True, help="Deploy without the release test that an application requires.")
 @click.option("--leave-data", metavar="APPS", help="Let these go on without data that they have. Nothing is deleted.")
 @click.option("--forget-data", metavar="NAMES", help="No longer list and back up the data of removed applications.")
@@ -62,12 +60,13 @@ def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: 
     inventory = project.read()
     if app:
         inventory.application(app)
-    given["test_release_skip"] = given.pop("skip_test")
+    given["test_release_skip"], full = given.pop("skip_test"), given.pop("full")
     options = {name: value for name, value in given.items() if value}
     if tag is None:
-        lock_images(inventory, app, rebuild)
         advice = f"Fix it, and run {project.command('deploy')} again."
-        playbooks.play(project, "site", advice=advice, deploy_app=app or "", **options)
+        deployment = changes.Deployment(lock_images(inventory, app, rebuild), advice, deploy_app=app or "", **options)
+        if full or not deployment.directly():
+            deployment.by_playbook()
         return
     names = [app] if app else inventory.applications()
     if len(names) != 1:
@@ -78,7 +77,7 @@ def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: 
     entries = Entries(inventory)
     image = images.with_tag(inventory.application(names[0], "image").get("image", ""), tag)
     images.set_image(inventory, entries, names[0], image)
-    changes.apply(project, entries, names[0], **options)
+    changes.apply(project, entries, names[0], full=full, **options)
 
 
 @click.command()

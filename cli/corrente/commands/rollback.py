@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import concurrent.futures
 import contextlib
 import json
 import os
@@ -11,26 +12,29 @@ import tempfile
 import typing as t
 
 import click
+from ansible.errors import AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
 from corrente import images, playbooks
+from corrente.direct import runs
+from corrente.direct.site import Unsuited
 from corrente.errors import Failure
 from corrente.inventory import Inventory
-from corrente.layout import layout_of
+from corrente.layout import Layout
 from corrente.pods import Pods
 from corrente.project import Project, pass_project
 from corrente.remote import RUN, first_answer
 from corrente.secret_store import Store
+from corrente.survey import survey
 from corrente.variables import for_env, looks_secret
 
 Release = t.Mapping[str, t.Any]
 Keys = tuple[str, ...]
 
 
-def release_of(project: Project, app: str) -> Release:
-    layout = layout_of(project)
+def release_of(project: Project, layout: Layout, app: str) -> Release:
     if layout.application(app).cluster:
         return Pods(project, layout.tier(app)).release()
     hosts = layout.members(app)
@@ -87,12 +91,21 @@ def write_back(store: Store, app: str, changed: dict[Keys, t.Any]) -> None:
         click.echo(f"Changed {app}.{'.'.join(keys)} in {os.path.relpath(file, project.root)}")
 
 
+def plan_of(project: Project, name: str) -> t.Mapping[str, t.Any]:
+    advice = f"{name} is rolled back. Check with {project.command('plan')} that the inventory describes what runs."
+    try:
+        return runs.plan(project.read(), name)
+    except Unsuited:
+        with tempfile.TemporaryDirectory() as folder:
+            file = pathlib.Path(folder, "plan.json")
+            playbooks.play(project, "plan", quiet=True, advice=advice, tier=name, plan_file=str(file))
+            return dict(json.loads(file.read_bytes()))
+    except (Failure, AnsibleError) as error:
+        raise Failure(str(error), advice, 2) from None
+
+
 def check_inventory(project: Project, name: str) -> None:
-    with tempfile.TemporaryDirectory() as folder:
-        file = pathlib.Path(folder, "plan.json")
-        advice = f"{name} is rolled back. Check with {project.command('plan')} that the inventory describes what runs."
-        playbooks.play(project, "plan", quiet=True, advice=advice, tier=name, plan_file=str(file))
-        plan = json.loads(file.read_bytes())
+    plan = plan_of(project, name)
     if plan["changes"]:
         cause = f"{name} is rolled back, but the next deployment would change it again:\n{plan['text']}"
         raise Failure(cause, f"Undo that in the inventory or its secrets, until {project.command('plan')} is empty.", 3)
@@ -110,15 +123,27 @@ def rollback_command(project: Project, name: str) -> None:
     \b
       corrente rollback shop
     """
-    is_application = layout_of(project).tier(name).is_application
-    before: Release = {}
-    # Nothing that only the inventory's edit needs may hold up a rollback. The plan shows what is left to do.
-    with contextlib.suppress(Failure):
-        before = release_of(project, name) if is_application else {}
-    playbooks.play(project, "rollback", tier=name, rollback_reminder=False)
+    inventory = project.read()
+    layout = survey(inventory)
+    is_application = layout.tier(name).is_application
+
+    def running() -> Release:
+        # Nothing that only the inventory's edit needs may hold up a rollback. The plan shows what is left to do.
+        with contextlib.suppress(Failure):
+            return release_of(project, layout, name) if is_application else {}
+        return {}
+
+    with concurrent.futures.ThreadPoolExecutor(1) as threads:
+        asked = threads.submit(running)
+        try:
+            runs.roll_back(inventory, name, asked.result)
+        except Unsuited:
+            asked.result()
+            playbooks.play(project, "rollback", tier=name, rollback_reminder=False)
+    before = asked.result()
     try:
         if before:
-            write_back(Store(project.read()), name, differences(before, release_of(project, name)))
+            write_back(Store(project.read()), name, differences(before, release_of(project, layout, name)))
     except Failure as failure:
         failure.show()
     check_inventory(project, name)

@@ -11,6 +11,7 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
+import functools
 import json
 import os
 import pwd
@@ -61,7 +62,11 @@ class Converged:
     def __init__(self, module: AnsibleModule, root: str, state: str = STATE) -> None:
         self.module, self.root = module, root
         self.file = os.path.join(state, "converged.json")
-        self.trees = Manifests(state).intact()
+        self.manifests = Manifests(state)
+
+    @functools.cached_property
+    def trees(self) -> dict[str, str]:
+        return self.manifests.intact()
 
     def system(self) -> Part | None:
         fact = own_fact()
@@ -119,9 +124,13 @@ class Converged:
         parts = {name: self.part(name) for name in recorded}
         return {name: {**part, **recorded[name]} for name, part in parts.items() if part and part["state"] == recorded[name]["state"]}
 
-    def record(self, inputs: t.Mapping[str, str]) -> list[str]:
-        """Returns the parts that are in order, and so were recorded."""
-        parts = {name: self.part(name) for name in inputs}
-        recorded = {name: {"inputs": inputs[name], "state": part["state"]} for name, part in parts.items() if part}
+    def record(self, inputs: t.Mapping[str, str], keep: t.Collection[str] = ()) -> list[str]:
+        """Returns the parts that are in order, and so were recorded. Those to ``keep`` are not inspected again."""
+        before = json.loads(read_file(self.file) or b"{}") if keep else {}
+        recorded = {}
+        for name in inputs:
+            part = before[name] if name in keep and name in before else self.part(name)
+            if part:
+                recorded[name] = {"inputs": inputs[name], "state": part["state"]}
         write_file(self.file, TreeFile("converged.json", json_bytes(recorded), "0600"), None)
         return sorted(recorded)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import dataclasses
 import functools
 import http.client
@@ -17,8 +18,6 @@ import ssl
 import subprocess
 import tempfile
 import typing as t
-
-from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import tunnel
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
@@ -77,9 +76,20 @@ def linux_beside_windows(manifest: str) -> list[str]:
     return [f"{platform.get('architecture')} {digest}" for platform, digest in entries if platform.get("os") == "linux"]
 
 
+class Module(t.Protocol):
+    """What is used of an AnsibleModule."""
+
+    params: t.Any
+    check_mode: bool
+
+    def warn(self, warning: str) -> None: ...
+
+
 class RegistryImages:
-    def __init__(self, module: AnsibleModule) -> None:
-        self.module = module
+    """``announce`` gets each image before it is copied."""
+
+    def __init__(self, module: Module, announce: t.Callable[[Image], None] = lambda _image: None) -> None:
+        self.module, self.announce = module, announce
         params = module.params
         self.registry: str = params["registry"]
         self.ca: str | None = params["ca_certificate"]
@@ -119,14 +129,30 @@ class RegistryImages:
             if is_used and self.holds(image, ssl.create_default_context(cadata=self.ca), image.tag):
                 raise RegistryError(f"registry_images would move the tag {repository}:{image.tag}, which an application uses. Give {image.digest} a new tag.")
 
-    def holds(self, image: Image, context: ssl.SSLContext, tag: str = "") -> bool:
+    def ask(self, method: str, path: str, context: ssl.SSLContext) -> tuple[int, bytes]:
         connection = http.client.HTTPSConnection(self.registry, timeout=self.module.params["timeout"], context=context)
         try:
             headers = {"Accept": ", ".join(MANIFEST_TYPES), "Authorization": f"Basic {self.token}"}
-            connection.request("HEAD", f"/v2/{image.name}/manifests/{tag or image.digest}", headers=headers)
-            status = connection.getresponse().status
+            connection.request(method, f"/v2/{path}", headers=headers)
+            answer = connection.getresponse()
+            return answer.status, answer.read()
         finally:
             connection.close()
+
+    def share_layers(self, image: Image) -> None:
+        """Links the layers of an equal image that the registry has under another name, so they are not sent again."""
+        for twin in self.images:
+            if twin.digest != image.digest or twin.name == image.name:
+                continue
+            # skopeo sends whatever is missing after this.
+            with contextlib.suppress(OSError, ValueError, KeyError, http.client.HTTPException):
+                context = ssl.create_default_context(cadata=self.ca)
+                status, body = self.ask("GET", f"{twin.name}/manifests/{image.digest}", context)
+                for layer in json.loads(body)["layers"] if status == 200 else ():
+                    self.ask("POST", f"{image.name}/blobs/uploads/?mount={layer['digest']}&from={twin.name}", context)
+
+    def holds(self, image: Image, context: ssl.SSLContext, tag: str = "") -> bool:
+        status, _body = self.ask("HEAD", f"{image.name}/manifests/{tag or image.digest}", context)
         if status in (401, 403):
             if self.module.check_mode:  # a new password reaches the registry by the real run
                 return False
@@ -152,7 +178,9 @@ class RegistryImages:
                     stream.write(self.ca)
             preserves = "--preserve-digests" in subprocess.run([skopeo, "copy", "--help"], capture_output=True, text=True, check=False).stdout
             for image in images:
+                self.announce(image)
                 self.warn_of_windows(skopeo, image)
+                self.share_layers(image)
                 self.copy_one(image, copy_command(skopeo, image, registry, auth_file, cert_dir, self.module.params["source_authfile"], preserves))
         context = ssl.create_default_context(cadata=self.ca)
         for image in images:

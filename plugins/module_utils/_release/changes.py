@@ -4,7 +4,7 @@
 """What changed between two versions of configuration files, in words for a plan. Pure, without any I/O.
 
 Files are read by their indentation and not by a parser of their format: a host has no YAML library, and what is said here informs.
-Little is decided by it: _release.RENEWED and update.refused of a tier's descriptor.
+Little is decided by it: only_scales, _release.RENEWED and update.refused of a tier's descriptor.
 
 Private to this collection.
 """
@@ -31,6 +31,11 @@ SECRET_WORD = re.compile(r"pass|pwd|secret|token|credential|private|auth|key|sal
 SECRET_VALUE = re.compile(r"://[^/\s@]*:[^/\s@]*@|(^|\s)[>#]\S")
 DIGEST = re.compile(r"^(?:.*/)?([\w.-]+?)(?::([\w.-]+))?@sha256:([0-9a-f]{64})$")
 VOLUME = re.compile(r"""^\s*- ["']?(?:\.\./)+((?:[\w-]+/)?data/[\w.-]+):""", re.MULTILINE)
+# By file, the lines that the role app writes for its second and later containers.
+FURTHER_CONTAINERS = {
+    "compose.yml": re.compile(rb"(?m)^  app\d+:\n(?:    .*\n)+"),
+    "config/proxy/inbound.cfg": re.compile(rb"(?m)^    server app\d+ .*\n"),
+}
 
 Keys = t.Dict[str, t.List[str]]
 
@@ -72,6 +77,20 @@ def describe_tree(before: t.Iterable[TreeFile], after: t.Sequence[TreeFile]) -> 
         elif old != item.content:
             reasons.extend([f"{item.path}: changed"] if item.secret else describe(item.path, old, item.content))
     return reasons + [f"{path}: removed" for path in sorted(left)]
+
+
+def only_scales(before: t.Iterable[TreeFile], after: t.Iterable[TreeFile]) -> bool:
+    """Whether two releases of an application differ in nothing but the number of its containers."""
+
+    def with_one_container(files: t.Iterable[TreeFile]) -> dict[str, bytes]:
+        found = {item.path: item.content for item in files}
+        for path, pattern in FURTHER_CONTAINERS.items():
+            found[path] = pattern.sub(b"", found.get(path, b""))
+        return found
+
+    old, new = list(before), list(after)
+    composed = {item.content for item in (*old, *new) if item.path == "compose.yml"}
+    return len(composed) == 2 and with_one_container(old) == with_one_container(new)
 
 
 def volumes_left(before: t.Iterable[TreeFile], after: t.Iterable[TreeFile]) -> list[str]:

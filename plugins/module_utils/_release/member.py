@@ -25,7 +25,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
     tree_differences,
     write_tree,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe_tree, volumes_left
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe_tree, only_scales, volumes_left
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.configuration import LoadedConfiguration, release_name
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.data_directories import DataDirectories
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.engine import Engine
@@ -83,9 +83,10 @@ class Release:
         state, reasons = compare(wanted, seen)
         # What nobody has seen healthy is nothing to compare with, nor to roll back to.
         current = (seen.current or "") if seen.switched_from is None else seen.switched_from
-        diff = []
+        diff, scales = [], False
         if current != release:
             before = self.releases.files(current)
+            scales = state == CHANGED and seen.switched_from is None and only_scales(before, content)
             # Of a first release every file is new.
             reasons += [*volumes_left(before, content), *describe_tree(before, content)] if current else []
             diff += tree_diff(self.releases.path(current), content, shown=os.path.join(self.releases.base, "current"))
@@ -122,6 +123,7 @@ class Release:
             "serving": serving(wanted, seen),
             "unfinished": seen.switched_from is not None,
             "slot_to_drain": slot_to_drain(wanted, seen),
+            "only_scales": scales,
             "version": version_in(images, there),
             "current_version": self.version_of(current, there),
             "pulled": missing,
@@ -246,12 +248,16 @@ class Release:
             return self.answer(NEW, False, [], "")
         record = self.releases.record(release)
         live_differs = self.live.differ(read_tree(self.live.staged), resolve_owner(record["owner"]))
-        state, reasons = compare(self.wanted(release, record["services"]), self.seen(live_differs))
+        seen = self.seen(live_differs)
+        state, reasons = compare(self.wanted(release, record["services"]), seen)
         # What runs after a switch that was interrupted is no release as a whole: any proven one differs from it.
         between = {} if self.last_switch.rollback_target() is None else {"current": ""}
         known_good, answer = self.versions(), self.answer(state, False, reasons, release)
         images = {name: self.releases.recorded(name).get("images", []) for name in (answer["current"], *(each["release"] for each in known_good)) if name}
-        return {**answer, **between, "proven": known_good, "release_images": images}
+        slots = {}
+        for name in (each["release"] for each in known_good):
+            slots[name] = slot_to_drain(Wanted(name, self.releases.recorded(name).get("services", [])), seen)
+        return {**answer, **between, "proven": known_good, "release_images": images, "slots_to_drain": slots}
 
     def remove(self) -> dict[str, t.Any]:
         there = bool(self.engine.containers() or self.releases.own_paths())

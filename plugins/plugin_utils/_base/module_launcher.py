@@ -63,8 +63,9 @@ def launch(module: str, arguments: str, version: str, archive: str) -> None:
                 print(json.dumps({"module_cache": "missing"}))
                 return
             unpack(archive, copy)
-        sys.path.insert(0, copy)
-        sys.modules.pop("ansible_collections", None)
+        if copy not in sys.path:
+            sys.path.insert(0, copy)
+            sys.modules.pop("ansible_collections", None)
         main = importlib.import_module(module).main
     except Exception as error:
         print(json.dumps({"module_cache": repr(error)}))

@@ -8,6 +8,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import functools
 import os
 import typing as t
 
@@ -53,6 +54,12 @@ def list_tree(base: str) -> list[str]:
 
 
 def render_tree(action: ActionBase, base: str, task_vars: dict[str, t.Any], mode_of: ModeOf) -> list[TreeFile]:
+    """The files under ``base``, with the variables of the action's task."""
+    variables = functools.partial(role_variables, action, task_vars)
+    return render_files(action._loader, action._templar, base, variables, mode_of)
+
+
+def render_files(loader: t.Any, parent: t.Any, base: str, variables_of: t.Callable[[], dict[str, t.Any]], mode_of: ModeOf) -> list[TreeFile]:
     """Render every file under ``base``.
 
     ``X.j2`` is templated to ``X``; any other file is taken as it is. A file whose rendered text is blank is left out, so
@@ -65,10 +72,11 @@ def render_tree(action: ActionBase, base: str, task_vars: dict[str, t.Any], mode
         full = os.path.join(base, source)
         if source.endswith(SUFFIX):
             if templar is None:
-                search = [base, os.path.dirname(base), *task_vars.get("ansible_search_path", [])]
-                templar = action._templar.copy_with_new_env(searchpath=search, available_variables=role_variables(action, task_vars))
+                variables = variables_of()
+                search = [base, os.path.dirname(base), *variables.get("ansible_search_path", [])]
+                templar = parent.copy_with_new_env(searchpath=search, available_variables=variables)
             path = source[: -len(SUFFIX)]
-            content = _render(action, templar, full)
+            content = _render(loader, templar, full)
             if not content.strip():
                 continue
         else:
@@ -103,7 +111,11 @@ def read_variable(action: ActionBase, name: str | None, task_vars: dict[str, t.A
         return []
     if name not in task_vars:
         raise AnsibleActionFail(f"files_from is {name!r}, and there is no such variable. Accepted is the name of a dictionary of paths and contents.")
-    return [_tree_file(path, to_bytes(content), mode_of(path)) for path, content in action._templar.template(task_vars[name]).items()]
+    return files_of(action._templar.template(task_vars[name]), mode_of)
+
+
+def files_of(contents: t.Mapping[str, t.Any], mode_of: ModeOf) -> list[TreeFile]:
+    return [_tree_file(path, to_bytes(content), mode_of(path)) for path, content in contents.items()]
 
 
 def pack(files: t.Sequence[TreeFile]) -> str:
@@ -115,8 +127,8 @@ def _tree_file(path: str, content: bytes, mode: str) -> TreeFile:
     return TreeFile(path=path, content=content, mode=mode, secret=is_secret(mode))
 
 
-def _render(action: ActionBase, templar: t.Any, full: str) -> bytes:
-    text = trust_as_template(action._loader.get_text_file_contents(full))
+def _render(loader: t.Any, templar: t.Any, full: str) -> bytes:
+    text = trust_as_template(loader.get_text_file_contents(full))
     try:
         rendered = templar.template(text, escape_backslashes=False, overrides={"trim_blocks": True})
     except Exception as exc:

@@ -296,6 +296,13 @@ OFFERS: Spec = {
             "values": table("The ${...} values that are different there."),
         },
     ),
+    "after_migration": optional(
+        "What each member is told after the `before_deploy` of an application that uses the service.",
+        {
+            "command": required("str", "A shell command for the member's host. Its failure does not stop the release."),
+            "advice": required("str", "What to do if it has failed."),
+        },
+    ),
     "scaler": optional("How KEDA reads the length of a queue in the service.", SCALER),
 }
 

@@ -32,6 +32,8 @@ IGNORED = re.compile(
 OWN_KEYS = ("image", "build", "env", "secrets", "secret_files", "files", "command", "entrypoint", "before_deploy")
 # Certificates are checked this often in the time between their renewal and their expiry: by default once a day.
 CHECKS_PER_RENEWAL = 30
+# `corrente deploy` leaves out that many of these checks, less one, before it runs site.yml for them.
+RECENT_CHECKS, RECENT = 7, "the recent services"
 # Stands for a value that nobody can tell before the run.
 UNKNOWN = object()
 Values = t.Mapping[str, t.Any]
@@ -107,7 +109,8 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin:
     common = keyed(program, groups, {host: {**values, "platform_apps": {}} for host, values in shared.items()})
     surroundings = {}
     period = number(first.get("tls_renew_days"), 30) * 86400 / CHECKS_PER_RENEWAL
-    found = {SYSTEM: platform, SERVICES: keyed(platform, now // max(period, 1))}
+    recent = [keyed(platform, now // max(period, 1) - age) for age in range(RECENT_CHECKS)]
+    found = {SYSTEM: platform, SERVICES: recent[0], RECENT: " ".join(recent)}
     for name, entry in rolled(catalog).items():
         if entry["backup"]["data_name"]:
             near = [each for each in entries if each["name"] in (name, *entry["uses"]) and each["backup"]["data_name"]]
@@ -124,11 +127,14 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin:
     return {**found, SURROUNDINGS: json.dumps(surroundings)}
 
 
-def host_inputs(common: t.Mapping[str, str], catalog: Catalog, host: str, pki: str) -> dict[str, str]:
-    """The fingerprints of one host's parts, with its certificates."""
+def host_inputs(common: t.Mapping[str, str], catalog: Catalog, host: str, pki: str, kept: str = "") -> dict[str, str]:
+    """The fingerprints of one host's parts, with its certificates. That of the services is ``kept`` if it is recent."""
     certificates = digest_of_files(os.path.join(pki, name) for name in ("ca.crt", f"hosts/{host}", "acme/platform.pem"))
     parts = [part for part in (SYSTEM, SERVICES, *on_host(catalog, host)) if part in common]
     found = {part: hashlib.sha256(f"{common[part]} {certificates}".encode()).hexdigest() for part in parts}
+    for recent in common.get(RECENT, "").split():
+        if hashlib.sha256(f"{recent} {certificates}".encode()).hexdigest() == kept:
+            found[SERVICES] = kept
     authority = digest_of_files([os.path.join(pki, "ca.crt")])
     own = {name: each + authority for name, each in json.loads(common.get(SURROUNDINGS, "{}")).items()}
     own = {name: own[name] for name in on_host(catalog, host) if name in own}

@@ -8,13 +8,16 @@ Private to this collection.
 
 from __future__ import annotations
 
+import collections
 import dataclasses
+import functools
 import json
 import os
 import pathlib
 import secrets
 import subprocess
 import tempfile
+import threading
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
@@ -32,15 +35,35 @@ EARLIER_BUILDS = 3
 TESTED = f"{images.STORE}/tested"
 
 
-def run(*argv: str) -> None:
+# Takes what is being done, and a line of its output.
+Show = t.Callable[[str, str], None]
+
+
+def hide(_work: str, _line: str) -> None:
+    """Shows nothing."""
+
+
+def run(*argv: str, show: t.Callable[[str], None] = lambda _line: None) -> None:
     try:
-        done = subprocess.run(argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=TIMEOUT, check=False)
+        process = subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     except FileNotFoundError:
         raise ImageError(f"the controller has no program {argv[0]}") from None
-    except subprocess.TimeoutExpired:
-        raise ImageError(f"{argv[0]} {argv[1]} took longer than {TIMEOUT} s") from None
-    if done.returncode:
-        raise ImageError(f"{argv[0]} {argv[1]} failed: " + "\n".join(done.stdout.decode(errors="replace").strip().splitlines()[-15:]))
+    timer, last = threading.Timer(TIMEOUT, process.kill), collections.deque[str](maxlen=15)
+    try:
+        timer.start()
+        for line in process.stdout or ():
+            if text := line.decode(errors="replace").rstrip():
+                last.append(text)
+                show(text)
+        process.wait()
+        if timer.finished.is_set():
+            raise ImageError(f"{argv[0]} {argv[1]} took longer than {TIMEOUT} s")
+    finally:
+        timer.cancel()
+        process.kill()
+        process.communicate()
+    if process.returncode:
+        raise ImageError(f"{argv[0]} {argv[1]} failed: " + "\n".join(last))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -51,6 +74,12 @@ class Source:
     text: str
     build: Build | None = None
     tag: str = ""
+    show: Show = hide
+
+    def showing(self, work: str) -> t.Callable[[str], None]:
+        """Announces the work, and returns what takes its output."""
+        self.show(f"{work} {self.name}", "")
+        return functools.partial(self.show, f"{work} {self.name}")
 
 
 def build(source: Source, base: str, architecture: str, archive: str) -> None:
@@ -64,8 +93,8 @@ def build(source: Source, base: str, architecture: str, archive: str) -> None:
         run("docker", "version")
     except ImageError as error:
         raise ImageError(f"{error}. Start Docker; on Linux also run `sudo usermod --append --groups docker $USER`, and log in again") from None
-    tag = f"novacorrente-build/{source.name}:{secrets.token_hex(4)}"
-    run("docker", "build", f"--platform=linux/{architecture}", f"--tag={tag}", *options, context)
+    tag, show = f"novacorrente-build/{source.name}:{secrets.token_hex(4)}", source.showing("Building")
+    run("docker", "build", f"--platform=linux/{architecture}", f"--tag={tag}", *options, context, show=show)
     try:
         # By way of a file: an old skopeo cannot talk to a new engine.
         run("docker", "save", f"--output={archive}", tag)
@@ -82,7 +111,7 @@ def store_local(source: Source, store: str, base: str, destination: images.Desti
             origin = f"docker-archive:{folder}/image.tar"
         else:
             origin = f"oci:{os.path.join(base, source.text.removeprefix('oci:'))}"
-        run("skopeo", "copy", "--quiet", "--all", origin, f"oci:{folder}/layout:image")
+        run("skopeo", "copy", "--all", origin, f"oci:{folder}/layout:image", show=source.showing("Storing"))
         with open(f"{folder}/layout/index.json", encoding="utf-8") as stream:
             digest = str(json.load(stream)["manifests"][0]["digest"])
         layout = os.path.join(store, images.layout_name(source.name, digest))
@@ -91,7 +120,8 @@ def store_local(source: Source, store: str, base: str, destination: images.Desti
     # The tag of a commit moves when that is built again. The other one keeps the registry from removing the image.
     for tag in filter(None, [os.path.basename(layout), source.tag]) if destination.push_to else ():
         target = f"docker://{destination.push_to}/{source.name}:{tag}"
-        run("skopeo", "copy", "--quiet", "--all", "--preserve-digests", "--retry-times=2", f"oci:{layout}:image", target)
+        options = ("--all", "--preserve-digests", "--retry-times=2")
+        run("skopeo", "copy", *options, f"oci:{layout}:image", target, show=source.showing("Pushing"))
     return digest
 
 
@@ -125,6 +155,16 @@ def as_tested(source: Source, store: str) -> Source:
     return dataclasses.replace(source, text=f"oci:{layout}:image") if layout else source
 
 
+def as_equal(source: Source, content: str, others: images.Locked, inventory: str) -> Source:
+    """The image of another application with the same build, if there is one. Both then have one digest."""
+    for name, entry in others.items():
+        if entry.get("content") == content:
+            layout = os.path.join(inventory, images.STORE, images.layout_name(name, entry["digest"]))
+            if os.path.isdir(layout):
+                return dataclasses.replace(source, text=f"oci:{layout}:image")
+    return source
+
+
 def remove_old_builds(inventory: str, name: str, digest: str) -> None:
     store = pathlib.Path(inventory, images.STORE)
     earlier = set(store.glob(f"{name}-{'[0-9a-f]' * 16}")) - {store / images.layout_name(name, digest)}
@@ -143,6 +183,7 @@ def lock(
     dry_run: bool = False,
     builds: t.Mapping[str, Build] | None = None,
     only: t.Collection[str] = (),
+    show: Show = hide,
 ) -> dict[str, t.Any]:
     """Brings the lock file of the directory ``inventory`` up to date. Paths are relative to ``base``. ``in_use`` is the inventory's platform_images.
 
@@ -167,8 +208,13 @@ def lock(
     entries = {name: locked.get(name, {}) for name in sources}
     for name in order:
         revision = revisions.get(name, {})
-        source = Source(name, sources[name], builds.get(name), revision.get("tag", ""))
-        if revision and {name, "all"}.isdisjoint(update):
+        source = Source(name, sources[name], builds.get(name), revision.get("tag", ""), show)
+        # A build that is asked for is not replaced by one from before this run.
+        is_asked = not {name, "all"}.isdisjoint(update)
+        others = [other for other in builds if (other in order[: order.index(name)] if other in due else not is_asked)]
+        if revision:
+            source = as_equal(source, revision["content"], {other: entries[other] for other in others}, inventory)
+        if revision and not is_asked:
             source = as_tested(source, tested_store(inventory, name, revision["content"], destination))
         digest = digest_of(source, inventory, base, destination, access)
         entries[name] = {**images.inputs_of(sources[name], destination), **revision, "digest": digest}

@@ -14,9 +14,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import COLLECTION, ROLES, role_variables
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.results import LOST
 
 Result = dict[str, t.Any]
-LOST = {"failed": True, "lost": True, "msg": "It cannot be reached any more."}
 # The roles whose defaults these actions have without an include, which takes longer than most of them.
 DEFAULTS = ("platform", "rollout")
 
@@ -40,7 +40,8 @@ class RolloutAction(CachedModuleAction):
             if call.module:
                 name = f"{COLLECTION}.{call.module}"
                 return dict(self._execute_module(name, dict(call.arguments), task_vars=self.inputs.raw))
-            return dict(self._low_level_execute_command(call.command, executable="/bin/sh"))
+            answer = self._low_level_execute_command(call.command, executable="/bin/sh")
+            return {"failed": answer["rc"] != 0, "stdout": answer["stdout"], "msg": answer["stderr"]}
         except AnsibleConnectionFailure:
             return dict(LOST)
 

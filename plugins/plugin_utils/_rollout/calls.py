@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a step asks of a gate, and which modules it runs on which hosts if it needs no task file. Pure.
+"""What each kind of step calls on which host, and what it asks of a gate. Pure.
 
 Private to this collection.
 """
@@ -9,77 +9,190 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
+import json
 import shlex
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import BEFORE, FINAL, FORCED, PREFLIGHT
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import SLOTS, project_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Step, Values
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, SLOTS, project_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import outcome, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import (
+    BACK,
+    DRY_RUN,
+    MAINTENANCE,
+    Staged,
+    Task,
+    Values,
+)
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
 
 
 @dataclasses.dataclass(frozen=True)
 class Call:
-    """A ``module`` of the collection or a shell ``command``, on another ``host`` than the member's if one is named."""
+    """A ``module`` of the collection or a shell ``command``. Without a ``host`` it is for the member's own."""
 
     module: str = ""
     arguments: Values = dataclasses.field(default_factory=dict)
     command: str = ""
     host: str = ""
+    dry: bool = False
     # Its failure does not fail the step. Neither does a lost host, if that is another one than the member's.
     optional: bool = False
+    # What people are told if an optional call fails.
+    warning: str = ""
     # It is made only if the member's gate has just failed.
     after_failure: bool = False
 
 
-@dataclasses.dataclass(frozen=True)
-class Application:
-    """An application's member. ``peers`` has the addresses of the others, and ``old_slot`` is empty if both go."""
+class Application(t.NamedTuple):
+    """What the catalog lacks of an application. ``addresses`` has those of its hosts."""
 
-    entry: Values
-    host: str
-    address: str
-    peers: t.Mapping[str, str]
-    edges: t.Sequence[str]
-    old_slot: str
+    addresses: t.Mapping[str, str]
     drain_seconds: int
-    # Other applications and TCP connections are drained in the member's own proxy.
-    drains_itself: bool
+    before_deploy_seconds: int
+    has_tcp_ports: bool
 
 
-def question(step: Step, host: str, members: int, variables: Values) -> dict[str, t.Any]:
-    """The options that all gates share. ``members`` is the size of the tier."""
-    if not step.phase:
+class Context(t.Protocol):
+    """What the calls for one host are made from."""
+
+    @property
+    def run(self) -> Run: ...
+
+    @property
+    def variables(self) -> Values: ...
+
+    def application(self, name: str) -> Application: ...
+
+
+def of(task: Task, context: Context) -> list[Call]:
+    """The calls of a step that has no hook."""
+    step, run, variables = task.step, context.run, context.variables
+    match step:
+        case steps.Lock():
+            return [lock(run, "renewed")]
+        case steps.Switch():
+            return [switch(task, step, context)]
+        case steps.Gate():
+            return gate(task, step, context)
+        case steps.Drain():
+            return drain(task, step, context)
+        case steps.Undrain():
+            return undrain(task, step, context)
+        case steps.Retire():
+            return [Call("release", {"state": "retired", "tier": step.tier, "root": variables["platform_root"]})]
+        case steps.Migrate():
+            arguments = {"tier": step.tier, "root": variables["platform_root"]}
+            arguments.update(release=release_of(task, run)["release"])
+            return [Call("app_command", {**arguments, "timeout": context.application(step.tier).before_deploy_seconds})]
+        case steps.AfterMigration():
+            return after_migration(step, run)
+        case steps.Silence():
+            return silences(task, step, context)
+        case steps.Backups():
+            return backups(step, context)
+        case steps.CheckPeers():
+            return [Call(command="true", host=peer, optional=True) for peer in step.peers]
+        case steps.Diagnose():
+            return [diagnose(task, variables["platform_root"])]
+    return []
+
+
+def release_of(task: Task, run: Run) -> Staged:
+    """The release that the member is to run."""
+    staged = run.staged(task.step.tier or task.turn.tier, task.host)
+    if task.turn.way == BACK and task.host in task.turn.members:
+        return {**staged, "state": CHANGED, "release": task.turn.members[task.host].release}
+    return staged
+
+
+def old_slot(task: Task, run: Run) -> str:
+    """The slot of the release that goes. Empty during maintenance, when the whole host stops."""
+    if task.turn.kind == MAINTENANCE:
+        return ""
+    if task.turn.kind == DRY_RUN:
+        return release_of(task, run).get("slot", "")
+    return other_slot(task.switched.get("slot") or SLOTS[0])
+
+
+def other_slot(slot: str) -> str:
+    return SLOTS[1 - SLOTS.index(slot)]
+
+
+def lock(run: Run, state: str) -> Call:
+    rollout = run.record.rollout
+    arguments = {"state": state, "root": rollout["keeper_root"], "run": rollout["run"]}
+    return Call("rollout_lock", arguments, host=rollout["keeper"])
+
+
+def list_left_open(root: str) -> Call:
+    """Prints something if a dead rollout has left temporary changes."""
+    return Call(command=f"ls -A {shlex.quote(root)}/journal/open")
+
+
+def repair(root: str) -> Call:
+    return Call("journal", {"state": "repaired", "root": root})
+
+
+def record_as_good(run: Run, tier: str, root: str) -> Call:
+    name = run.back_to or run.record.rollout["run"]
+    return Call("release", {"state": "proven", "tier": tier, "set": name, "root": root})
+
+
+def read_journal(root: str) -> Call:
+    """A large journal is rotated, also during a rollout."""
+    return Call(command=f"cd {shlex.quote(root)}/journal && cat journal.jsonl.1 journal.jsonl 2>/dev/null | tail -n 1000")
+
+
+def switch(task: Task, step: steps.Switch, context: Context) -> Call:
+    variables = context.variables
+    arguments = {"state": step.state, "tier": step.tier, "root": variables["platform_root"]}
+    arguments.update(release=release_of(task, context.run)["release"], wait_timeout=variables["rollout_start_deadline"])
+    if step.tier == variables["platform_restart"]:
+        arguments["restarted_since"] = context.run.record.rollout["started"]
+    return Call("release", arguments)
+
+
+# Gates
+
+
+def question(task: Task, context: Context) -> dict[str, t.Any]:
+    """The options that all gates share. Empty for a step that asks none."""
+    step, run, variables = task.step, context.run, context.variables
+    if not isinstance(step, steps.Asking) or not step.phase:
         return {}
     if step.phase == PREFLIGHT:
         # Members that still start, as after a power cut, have a minute to become healthy.
         deadlines = dict.fromkeys(("healthy_deadline", "progress_deadline", "hard_deadline"), 60)
         return {"phase": PREFLIGHT, "required": False, "expect_version": step.version, "successes": 1, **deadlines}
+    planned = run.plan["tiers"].get(step.tier)
     found = {
         "phase": step.phase,
         "policy": variables["rollout_policy"],
         "forced_because": variables["rollout_forced_because"],
-        "baseline": variables.get("rollout_steps", {}).get("baseline", []),
+        "baseline": planned["baseline"] if planned else [],
         "interval": variables["rollout_gate_interval"],
         "healthy_deadline": variables["rollout_gate_deadline"],
     }
     if step.phase != FINAL:
-        found["target"] = host
-    if step.phase == BEFORE and members == 1 and step.tier in variables["rollout_accept_outages"]:
+        found["target"] = task.host
+    is_alone = len(run.catalog[step.tier]["hosts"]) == 1
+    if step.phase == BEFORE and is_alone and step.tier in variables["rollout_accept_outages"]:
         found.update(policy=FORCED, forced_because=found["forced_because"] or "rollout_accept_outages names the tier")
     if step.once:
         found["successes"] = 1
-    if step.since == "switch" and "begun" in variables["rollout_switched"]:
-        found["not_before"] = variables["rollout_switched"]["begun"]
-    if step.since == "reboot" and variables.get("host_reboot", {}).get("rebooted"):
-        found["not_before"] = variables["host_maintained"]["time"]
+    if step.since == "switch" and "begun" in task.switched:
+        found["not_before"] = task.switched["begun"]
+    if step.since == "reboot" and (rebooted := task.earlier.get(steps.Work.name, {}).get("rebooted")):
+        found["not_before"] = rebooted
     return {**found, **timing(step, variables)}
 
 
-def timing(step: Step, variables: Values) -> dict[str, t.Any]:
+def timing(step: steps.Asking, variables: Values) -> dict[str, t.Any]:
     # After a reload nothing has started that could crash later.
     if step.step == "first answer" or (step.step == "gate after" and step.reloads):
         return {"min_healthy_time": 0}
-    if step.step == "gate after":
+    if step.step == "gate after" or isinstance(step, steps.LocalCanary) and not step.hook:
         return {"min_healthy_time": float(variables["rollout_gate_healthy_time"])}
     if step.step == "canary":
         seconds = variables["platform_canary_seconds"]
@@ -88,105 +201,141 @@ def timing(step: Step, variables: Values) -> dict[str, t.Any]:
     return {}
 
 
-def switch(step: Step, variables: Values) -> Call:
-    arguments = {"state": step.state, "tier": step.tier, "root": variables["platform_root"]}
-    arguments.update(release=variables["platform_release"]["release"], wait_timeout=variables["rollout_start_deadline"])
-    if step.tier == variables["platform_restart"]:
-        arguments["restarted_since"] = variables["rollout"]["started"]
-    return Call("release", arguments)
-
-
-def retire(step: Step, variables: Values) -> Call:
-    return Call("release", {"state": "retired", "tier": step.tier, "root": variables["platform_root"]})
-
-
-def silence(step: Step, host: str, variables: Values) -> dict[str, t.Any]:
-    """The options of alert_silence for a member, or for the whole host in a step without a tier."""
-    longest_turn = int(float(variables["rollout_start_deadline"]) + float(variables["rollout_gate_deadline"])) + 300
-    return {
-        "state": step.state,
-        "labels": {"member": host, "tier": step.tier} if step.tier else {"member": host},
-        "seconds": step.seconds or longest_turn,
-        "comment": f"{step.tier} on {host} is changed by rollout {variables.get('rollout', {}).get('run', '')}",
-        "created_by": variables["platform_name"],
-        "username": variables["platform_prometheus_username"],
-        "password": variables["platform_prometheus_password"],
-        "ca_file": f"{variables['platform_pki_dir']}/ca.crt" if variables["groups"].get("prometheus") else None,
+def gate(task: Task, step: steps.Gate, context: Context) -> list[Call]:
+    variables, entry = context.variables, context.run.catalog[step.tier]
+    addresses = context.application(step.tier).addresses
+    # A host that did not answer is left as it is, if the policy allows that.
+    absent = {task.host, *context.run.silent()}
+    arguments = {
+        **question(task, context),
+        "tier": step.tier,
+        "root": variables["platform_root"],
+        "member": {"name": task.host, "address": addresses[task.host]} if entry["ports"] else None,
+        "peers": {host: address for host, address in addresses.items() if host not in absent},
+        "slots": entry["update"]["slots"],
+        "enough_requests": variables["platform_canary_requests"],
+        "canary": isinstance(step, steps.Canary),
     }
+    if not isinstance(step, steps.LocalCanary):
+        return [Call("app_gate", arguments)]
+    # The diagnostics come before the rollback and take some seconds, so a failed canary is drained at once.
+    drains = drain_at_edges(task, context, [other_slot(old_slot(task, context.run))], 1, "a failed canary on")
+    drains = [dataclasses.replace(call, optional=True, after_failure=True) for call in drains]
+    return [Call("app_gate", {**arguments, "beside_seconds": variables["platform_canary_seconds"]}), *drains]
 
 
-def backups(step: Step, host: str, directory: str, seconds: int) -> Call:
+# Drains
+
+
+def drain(task: Task, step: steps.Drain, context: Context) -> list[Call]:
+    """The old slot if the new release has started beside it, and otherwise the whole member."""
+    old = old_slot(task, context.run) if release_of(task, context.run).get("starts_first") else ""
+    slots = [step.slot or old] if step.slot or old else SLOTS
+    seconds = context.application(step.tier).drain_seconds
+    in_member = [] if step.dry else in_proxies(task, context, slots, str(seconds))
+    return drain_at_edges(task, context, slots, seconds, "a rollout of") + in_member
+
+
+def undrain(task: Task, step: steps.Undrain, context: Context) -> list[Call]:
+    """Both slots, since after a rollback it is the other one that is empty. A failed canary stays drained."""
+    slots = [step.slot or old_slot(task, context.run)] if step.old_only else SLOTS
+    arguments = {"state": "ready", "servers": servers(task, context.run, slots), "wait_up": False}
+    return at_edges(task, context, arguments) + in_proxies(task, context, slots, "undo")
+
+
+def servers(task: Task, run: Run, slots: t.Iterable[str]) -> list[str]:
+    """The slots' names in the edge's HAProxy."""
+    backend = run.catalog[task.step.tier]["backend"]
+    return [f"{backend['name']}/{task.host}-{slot}" for slot in slots] if backend else []
+
+
+def drain_at_edges(task: Task, context: Context, slots: t.Sequence[str], seconds: int, why: str) -> list[Call]:
+    arguments = {"state": "drained", "servers": servers(task, context.run, slots), "timeout": seconds}
+    arguments["instead"] = servers(task, context.run, [slot for slot in SLOTS if slot not in slots])
+    return at_edges(task, context, {**arguments, "why": f"{why} {task.host}"})
+
+
+def at_edges(task: Task, context: Context, arguments: Values) -> list[Call]:
+    """An edge host that cannot be reached finds out by its own checks."""
+    found, arguments = [], {**arguments, "root": context.variables["platform_root"]}
+    for entry in context.run.catalog.values():
+        for host in entry["hosts"] if entry["kind"] == "edge" and arguments["servers"] else ():
+            found.append(Call("haproxy_server", arguments, host=host, dry=task.step.dry))
+    return found
+
+
+def in_proxies(task: Task, context: Context, slots: t.Iterable[str], argument: str) -> list[Call]:
+    """Other applications and TCP connections are drained in the member's own proxy, if that slot runs."""
+    tier, found = task.step.tier, []
+    for slot in slots if context.run.catalog[tier]["clients"] or context.application(tier).has_tcp_ports else ():
+        proxy = f"{project_of(tier, slot)}-proxy-1"
+        running = shlex.join(["docker", "ps", "--quiet", f"--filter=name=^{proxy}$"])
+        script = shlex.join(["docker", "exec", proxy, "/.platform/busybox", "sh", "/etc/platform/drain.sh", argument])
+        found.append(Call(command=f'test -z "$({running})" || {script} >/dev/null', optional=True))
+    return found
+
+
+# Around a release
+
+
+def after_migration(step: steps.AfterMigration, run: Run) -> list[Call]:
+    """A member that is down must not stop the release of an application."""
+    service, found = run.catalog[step.service], []
+    notice = service["offers"] and service["offers"]["after_migration"]
+    for host in service["hosts"]:
+        if notice:
+            warning = f"{step.service} on {host} was not told of the migration. {notice['advice']}"
+            found.append(Call(command=f"{notice['command']} >/dev/null", host=host, optional=True, warning=warning))
+    return found
+
+
+def silences(task: Task, step: steps.Silence, context: Context) -> list[Call]:
+    """Each Prometheus has its own Alertmanager. The driver adds the login. A dead run's silence ends by itself."""
+    if step.state != "made":
+        made = task.earlier.get(step.name, {}).get("ids", {})
+        return [Call("alert_silence", {"state": step.state, "url": url, "id": made[url]}) for url in made]
+    variables = context.variables
+    longest_turn = int(float(variables["rollout_start_deadline"]) + float(variables["rollout_gate_deadline"])) + 300
+    arguments = {
+        "state": step.state,
+        "labels": {"member": task.host, "tier": step.tier} if step.tier else {"member": task.host},
+        "seconds": step.seconds or longest_turn,
+        "comment": f"{step.tier} on {task.host} is changed by rollout {context.run.record.rollout['run']}",
+        "created_by": variables["platform_name"],
+    }
+    urls = variables["platform_alertmanager_urls"]
+    return [Call("alert_silence", {**arguments, "url": url}, optional=True) for url in urls]
+
+
+def backups(step: steps.Backups, context: Context) -> list[Call]:
     """The mark on the backup host is a file whose time is ten minutes ahead, so a run that dies holds nothing longer.
 
-    A tier whose last backup is older than a quarter of an hour gets no mark. A running backup has ``seconds`` to end.
+    A tier whose last backup is older than a quarter of an hour gets no mark.
     """
+    run, hosts = context.run, context.variables["groups"].get("backup")
+    if not hosts or hosts[0] in run.record.silent:
+        return []
+    root = run.facts[hosts[0]].get("platform_root", "/srv/platform")
+    directory = run.facts[hosts[0]].get("backup_directory", f"{root}/backup")
     lines = [f"cd {shlex.quote(directory)}/sets 2>/dev/null || exit 0"]
     if step.state != "held":
         lines += [f"rm -f {tier}.rollout" for tier in step.of]
-        return Call(command="\n".join(lines), host=host, optional=True)
+        return [Call(command="\n".join(lines), host=hosts[0], optional=True)]
     # First the marks, so that no other backup begins while one is awaited.
     for tier in step.of:
         lines.append(f"""test -z "$(find {tier}.json -mmin -15)" || touch --date='+600 seconds' {tier}.rollout""")
+    seconds = 0 if step.hurried or run.back_to else context.variables["__rollout_backup_seconds"]
     for tier in step.of:
         runs = f"A backup of {tier} still runs. The rollout has waited for it, and goes on."
         dumps = f"A new base of {tier} is being dumped. It is not waited for, and starts again if its member restarts."
         lines.append(f"flock --wait={seconds} {tier}.lock true || echo '{runs}'")
         lines.append(f"test ! -e {tier}-base.lock || flock --nonblock {tier}-base.lock true || echo '{dumps}'")
-    return Call(command="\n".join(lines), host=host, optional=True)
+    return [Call(command="\n".join(lines), host=hosts[0], optional=True)]
 
 
-def application(step: Step, app: Application, variables: Values) -> list[Call]:
-    """An edge host that cannot be reached finds out by its own checks."""
-    root = variables["platform_root"]
-    if step.hook == "drain":
-        slots = [app.old_slot] if app.old_slot else SLOTS
-        arguments = drained(app, slots, app.drain_seconds, f"a rollout of {app.host}")
-        return at_edges(app, arguments, root) + in_proxies(app, slots, str(app.drain_seconds))
-    if step.hook == "undrain":
-        # Both slots, since after a rollback it is the other one that is empty. A failed canary stays drained.
-        slots = [app.old_slot] if step.old_only else SLOTS
-        arguments = {"state": "ready", "servers": servers(app, slots), "wait_up": False}
-        return at_edges(app, arguments, root) + in_proxies(app, slots, "undo")
-    gate = {
-        **question(step, app.host, len(app.entry["hosts"]), variables),
-        "tier": step.tier,
-        "root": root,
-        "member": {"name": app.host, "address": app.address} if app.entry["ports"] else None,
-        "peers": app.peers,
-        "slots": app.entry["update"]["slots"],
-        "enough_requests": variables["platform_canary_requests"],
-        "canary": step.hook == "canary",
-    }
-    if step.hook != "local_canary":
-        return [Call("app_gate", gate)]
-    gate.update(beside_seconds=variables["platform_canary_seconds"])
-    gate.update(min_healthy_time=variables["rollout_gate_healthy_time"])
-    gate.update(healthy_deadline=variables["rollout_gate_deadline"])
-    # The diagnostics come before the rollback and take some seconds, so a failed canary is drained at once.
-    failed = drained(app, [variables["rollout_switched"]["slot"]], 1, f"a failed canary on {app.host}")
-    return [Call("app_gate", gate), *at_edges(app, failed, root, optional=True, after_failure=True)]
-
-
-def servers(app: Application, slots: t.Iterable[str]) -> list[str]:
-    """The slots' names in the edge's HAProxy."""
-    return [f"{app.entry['backend']['name']}/{app.host}-{slot}" for slot in slots] if app.edges else []
-
-
-def drained(app: Application, slots: t.Sequence[str], seconds: int, why: str) -> dict[str, t.Any]:
-    instead = servers(app, [slot for slot in SLOTS if slot not in slots])
-    return {"state": "drained", "servers": servers(app, slots), "instead": instead, "timeout": seconds, "why": why}
-
-
-def at_edges(app: Application, arguments: Values, root: str, **flags: t.Any) -> list[Call]:
-    return [Call("haproxy_server", {**arguments, "root": root}, host=edge, **flags) for edge in app.edges]
-
-
-def in_proxies(app: Application, slots: t.Iterable[str], argument: str) -> list[Call]:
-    """A slot that does not run has nothing to drain. The operator sees all output, so Docker must not be asked to enter it."""
-    found = []
-    for slot in slots if app.drains_itself else ():
-        proxy = f"{project_of(app.entry['name'], slot)}-proxy-1"
-        running = shlex.join(["docker", "ps", "--quiet", f"--filter=name=^{proxy}$"])
-        drain = shlex.join(["docker", "exec", proxy, "/.platform/busybox", "sh", "/etc/platform/drain.sh", argument])
-        found.append(Call(command=f'test -z "$({running})" || {drain} >/dev/null', optional=True))
-    return found
+def diagnose(task: Task, root: str) -> Call:
+    cause = task.earlier.get(outcome.CAUSE, {})
+    told = {name: cause[name] for name in ("msg", "reasons", "observed", "history") if name in cause}
+    arguments = {"tier": task.step.tier, "root": root, "told_json": json.dumps(told), "fetch": True}
+    warning = f"There are no diagnostics of {task.step.tier} on {task.host}."
+    return Call("diagnostics", arguments, optional=True, warning=warning)

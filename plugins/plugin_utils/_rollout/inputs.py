@@ -9,23 +9,24 @@ Private to this collection.
 from __future__ import annotations
 
 import collections
-import dataclasses
 import functools
 import typing as t
 
+from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SERVICES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import relatives
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import catalog_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses, ipv4
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import left_out
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import fingerprints
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, members, outcome, plan, record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, members, plan, record, steps, tasks
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.deployed import Deployed
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import MAINTENANCE, Plan, Step, Turn, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Entry, Plan, Task, Turn, Values, outside_turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, concerned, selected
 
 
@@ -54,6 +55,7 @@ class Inputs:
         self.variables = Lazy(variables, lambda name: templar.template(variables[name]))
         self.host = str(variables.get("inventory_hostname", ""))
         self.groups = variables.get("groups") or {}
+        self.applications: dict[str, calls.Application] = {}
 
     def flag(self, name: str, default: bool = False) -> bool:
         return bool(boolean(self.variables.get(name, default), strict=False))
@@ -80,17 +82,22 @@ class Inputs:
 
         facts = {} if hostvars is None else Lazy(self.groups["all"], facts_of)
         dry = self.flag("ansible_check_mode") or self.flag("plan_only")
-        return Run(selected(self.catalog) if facts else {}, facts, kept, self.flag("rollout_renews"), dry)
+        entries = t.cast(dict[str, Entry], selected(self.catalog) if facts else {})
+        return Run(entries, facts, kept, self.flag("rollout_renews"), dry)
 
-    def unchanged(self) -> fingerprints.Unchanged:
-        """Compares the fingerprints of validation with what it has found on the hosts."""
+    def unchanged(self, lenient: bool = False) -> fingerprints.Unchanged:
+        """Compares the fingerprints of validation with what it has found on the hosts.
+
+        If it is ``lenient``, the services need no check while their last one is recent.
+        """
         checked, wanted, seen = self.raw.get("validate_checked"), {}, {}
         has_fast_path = self.flag("platform_fast_path", True) and not self.variables.get("forget_data")
         if not checked or self.flag("rollout_renews"):
             return fingerprints.Unchanged()
         for host, summary in checked["hosts"].items() if has_fast_path and not self.left_out else ():
-            wanted[host] = fingerprints.host_inputs(checked["inputs"], self.catalog, host, str(summary["pki"]))
             seen[host] = self.inspected(host).get("unchanged", {})
+            kept = seen[host].get(SERVICES, {}).get("inputs", "") if lenient else ""
+            wanted[host] = fingerprints.host_inputs(checked["inputs"], self.catalog, host, str(summary["pki"]), kept)
         restart, name = self.variables.get("platform_restart", ""), self.variables.get("deploy_app", "")
         only = [name, *relatives.companions(name, self.deployed.applications.outlines)] if name else []
         return fingerprints.skipped(self.catalog, wanted, seen, restart, only, self.deployed.held)
@@ -131,15 +138,23 @@ class Inputs:
 
     @functools.cached_property
     def turn(self) -> Turn:
-        return Turn.from_dict(self.variables["rollout_turn"])
+        """The loop's variable has no templates."""
+        return Turn.from_dict(plain(self.raw["rollout_planned"]["turns"][self.host]))
 
     @functools.cached_property
-    def step(self) -> Step:
-        """Steps that run in parallel have their tier from the turn."""
-        given = self.variables["rollout_do"]
-        if "tier" in given:
-            return Step(**given)
-        return dataclasses.replace(Step(**given), tier=self.turn.tier, prefix=self.turn.prefix)
+    def results(self) -> list[Values]:
+        """Those of the earlier steps in this host's turn."""
+        return [] if self.raw.get("rollout_do", {}).get("position") == 0 else tasks.results_of(self.host)
+
+    @functools.cached_property
+    def task(self) -> Task:
+        """What the engine wants now. The questions before the plan belong to no turn."""
+        given = plain(self.raw["rollout_do"])
+        if "position" not in given:
+            return outside_turns(steps.from_dict(given), self.host)
+        if given["position"] != len(self.results):
+            raise AnsibleError(f"The step before `{given['title']}` has no result.")
+        return next(tasks.remaining(self.turn, self.host, self.results))
 
     def gate(self, tier: str, host: str) -> Values | None:
         """What the tier's gate has answered when that host asked."""
@@ -167,48 +182,11 @@ class Inputs:
         found["table"] += self.deployed.remarks(found)
         return found
 
-    def failure(self, silent: t.Sequence[str] = ()) -> outcome.Failure:
-        result, switched = self.variables["ansible_failed_result"], self.variables["rollout_switched"]
-        failure = outcome.Failure(result)
-        lost = any(answer.get("lost") for answer in failure.answers)
-        lost = lost or outcome.is_unreachable(self.turn.steps, self.variables)
-        # The first step of a turn replaces the result of the switch before it.
-        begins = bool(switched.get("begins"))
-        return outcome.Failure(result, {} if begins else switched, lost, begins and switched["failed"], silent)
-
-    def step_calls(self) -> list[calls.Call]:
-        step = self.step
-        if step.hook == "retire":
-            return [calls.retire(step, self.variables)]
-        if step.hook != "backups":
-            return calls.application(step, self.application(), self.variables)
-        if not self.groups.get("backup") or self.groups["backup"][0] in self.run.record.silent:
-            return []
-        host = self.groups["backup"][0]
-        root = self.run.facts[host].get("platform_root", "/srv/platform")
-        directory = self.run.facts[host].get("backup_directory", f"{root}/backup")
-        seconds = 0 if step.hurried or self.run.back_to else self.variables["__rollout_backup_seconds"]
-        return [calls.backups(step, host, directory, seconds)]
-
-    def application(self) -> calls.Application:
-        entry = self.catalog[self.step.tier]
-        app = Applications(self.raw, self.templar).read(entry["name"], {*SHAPING, "drain_seconds"})
-        # A host that did not answer is left as it is, if the policy allows that.
-        silent = self.run.silent()
-        peers = [host for host in entry["hosts"] if host != self.host and host not in silent]
-        edges = []
-        for other in self.catalog.values():
-            if other["kind"] == "edge" and entry["backend"]:
-                edges += other["hosts"]
-        beside = self.step.hook in ("drain", "undrain") and self.turn.kind != MAINTENANCE
-        beside = beside and (self.step.old_only or self.variables["platform_release"]["starts_first"])
-        return calls.Application(
-            entry,
-            self.host,
-            ipv4(str(self.variables["platform_address"])),
-            dict(zip(peers, addresses(peers, self.raw["hostvars"]), strict=True)),
-            edges,
-            self.step.slot or (self.variables["rollout_old_slot"] if beside else ""),
-            app["drain_seconds"],
-            bool(entry["clients"] or app["tcp_ports"]),
-        )
+    def application(self, name: str) -> calls.Application:
+        if name not in self.applications:
+            keys = {*SHAPING, "drain_seconds", "before_deploy_seconds"}
+            app, hosts = self.deployed.applications.read(name, keys), self.catalog[name]["hosts"]
+            found = dict(zip(hosts, addresses(hosts, self.raw["hostvars"]), strict=True))
+            seconds = app["drain_seconds"], app["before_deploy_seconds"]
+            self.applications[name] = calls.Application(found, *seconds, bool(app["tcp_ports"]))
+        return self.applications[name]

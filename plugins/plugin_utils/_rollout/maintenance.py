@@ -9,14 +9,16 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import AFTER, BEFORE
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import on_host
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import MAINTENANCE, Plan, Turn, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import MAINTENANCE, Entry, Plan, Turn, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.release import hook
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import HOST, Run
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import backups, hook, host_steps
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import turn
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import backups, turn
 
 
 def reasons_of(facts: Values) -> list[str]:
@@ -28,8 +30,8 @@ def restart_facts(run: Run, host: str) -> dict[str, Values]:
     """The reports of a host's members as if a restart of what runs had been staged. What else the inventory asks for is left to site.yml."""
     reasons = reasons_of(run.facts[host])
     found: dict[str, Values] = {}
-    for tier, entry in on_host(run.catalog, host).items():
-        told = run.staged(tier, host)
+    for entry in run.hosted(host):
+        told = run.staged(entry["name"], host)
         restarts = {"state": CHANGED, "release": told.get("current"), "reasons": reasons, "starts_first": False}
         found[f"{entry['prefix']}_release"] = {**told, **(restarts if reasons and told.get("current") and not entry["remote"] else {"state": CURRENT})}
     return found
@@ -45,11 +47,29 @@ def host_plan(run: Run) -> Plan:
     return plan({}, {"hosts": members}, {"hosts": {"verdict": "pass", "margin": 1}}, zones, {"hosts": leaders})
 
 
+def host_steps(entries: t.Sequence[Entry]) -> list[steps.Step]:
+    """The steps of all tiers of a host around its maintenance. Every tier agrees before the first one is drained."""
+    early, before, drain, undrain, after = [], [], [], [], []
+    for entry in entries:
+        # A job may take half an hour, and what the gates say has to be true when the host goes.
+        if entry["update"]["drain_first"]:
+            early += hook(steps.Drain, entry, "drain", phase=AFTER)
+        else:
+            drain += hook(steps.Drain, entry, "drain", phase=AFTER)
+        before += hook(steps.Gate, entry, "gate before", phase=BEFORE)
+        undrain += hook(steps.Undrain, entry, "undrain", hurried=True)
+        timed = entry["gate"]["start_time"] or entry["gate"]["not_before"]
+        after += hook(steps.Gate, entry, "gate after", phase=AFTER, since="reboot" if timed else "")
+    quiet = [steps.Silence(state="made", seconds=3600), *backups("held", entries)]
+    # The undrain precedes the gates, as a drain may have stopped what has to answer.
+    return [steps.Lock(), *early, *quiet, *before, *drain, steps.Work(step="work"), *undrain, *after]
+
+
 def host_turns(run: Run) -> list[Turn]:
     found = []
     for host in [] if run.dry or run.stopped() else host_plan(run)["tiers"]["hosts"]["roll"]:
-        entries = [entry for entry in on_host(run.catalog, host).values() if not entry["remote"]]
-        undrain = [each for entry in entries for each in hook(entry, "undrain", hurried=True, unchecked=True)]
+        entries = [entry for entry in run.hosted(host) if not entry["remote"]]
+        undrain = [each for entry in entries for each in hook(steps.Undrain, entry, hurried=True, unchecked=True)]
         tiers = run.plan["tiers"]
         unavailable = [entry["name"] for entry in entries if entry["name"] in tiers and tiers[entry["name"]]["unavailable"]]
         planned = turn(MAINTENANCE, "", [host], host_steps(entries), subject=HOST, undrain=undrain, unavailable=unavailable)

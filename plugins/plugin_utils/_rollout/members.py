@@ -50,6 +50,7 @@ class Member:
     votes: bool = True
     stays: str = ""
     unfinished: bool = False
+    only_scales: bool = False
 
     @property
     def named(self) -> str:
@@ -154,6 +155,7 @@ def member_of(tier: str, descriptor: Values, host: str, staged: Values | None, g
         votes=all(seen.get("votes", 1) and seen.get("priority", 1) for seen in facts.values()),
         stays=why_no_rollback(descriptor["update"]["downgrade"], staged, facts.get(tier) or {}),
         unfinished=bool(staged.get("unfinished")),
+        only_scales=bool(staged.get("only_scales")),
     )
 
 

@@ -12,10 +12,11 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Turn
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import Migrate
 
 
 def is_expansion(turn: Turn) -> bool:
-    return any(step.migrate == "expand" for step in turn.steps)
+    return any(isinstance(step, Migrate) and step.migrate == "expand" for step in turn.steps)
 
 
 def may_precede(run: Run, tier: str, other: str) -> bool:

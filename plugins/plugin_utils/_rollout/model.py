@@ -11,6 +11,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps as kinds
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import Step
+
 Values = t.Mapping[str, t.Any]
 
 # Which way a member goes: to its staged release, to an older one by rollback.yml, back because another member
@@ -19,6 +22,88 @@ FORWARD, OLDER, BACK, REVERT = "forward", "older", "back", "revert"
 # The kinds of turns. They differ in what a failure means (outcome.py).
 CHORE, DRY_RUN, START, MEMBER = "chore", "rehearsal", "start", "member"
 CLUSTER, MIGRATION, MAINTENANCE = "cluster", "migration", "maintenance"
+
+
+class Update(t.TypedDict):
+    slots: dict[str, int]
+    canary: bool
+    together: bool
+    check_reload: bool
+    tested: bool
+    drain_first: bool
+
+
+class Finding(t.TypedDict):
+    code: str
+    unrelated: bool
+
+
+class GateRules(t.TypedDict):
+    not_before: bool
+    start_time: bool
+    findings: list[Finding]
+
+
+class Backend(t.TypedDict):
+    name: str
+
+
+class Backup(t.TypedDict):
+    driver: str
+
+
+class Notice(t.TypedDict):
+    command: str
+    advice: str
+
+
+class Offers(t.TypedDict):
+    after_migration: Notice | None
+
+
+class Entry(t.TypedDict):
+    """What the engine reads of a tier in the catalog. _catalog/descriptor.py explains the keys."""
+
+    name: str
+    kind: str
+    role: str
+    prefix: str
+    order: int
+    hosts: list[str]
+    hooks: list[str]
+    uses: list[str]
+    clients: list[str]
+    ports: list[Values]
+    routes: list[Values]
+    remote: Values | None
+    backend: Backend | None
+    offers: Offers | None
+    update: Update
+    gate: GateRules
+    backup: Backup
+
+
+class KnownGood(t.TypedDict):
+    set: str
+    release: str
+
+
+class Staged(t.TypedDict, total=False):
+    """What staging has reported of a member. It is empty if the host did not answer. See the module release."""
+
+    state: str
+    release: str
+    current: str
+    reasons: list[str]
+    version: str
+    proven: list[KnownGood]
+    slot: str
+    starts_first: bool
+    slot_to_drain: str
+    unfinished: bool
+    only_scales: bool
+    # On Kubernetes: its pods still admit other clients than the edge.
+    unrestricted: bool
 
 
 class PlannedMember(t.TypedDict):
@@ -52,55 +137,6 @@ class Plan(t.TypedDict):
     tiers: dict[str, PlannedTier]
     text: str
     table: list[str]
-
-
-@dataclasses.dataclass(frozen=True)
-class Step:
-    """Task files read it as `rollout_do`."""
-
-    # What runs it: `hook` for a task file of the tier's role, `call` for calls.py, or a file of the role rollout.
-    do: str
-    tier: str = ""
-    role: str = ""
-    prefix: str = ""
-    # Its name in the progress display, and the variable rollout_step.
-    step: str = ""
-    hook: str = ""
-    # Of a switch, a silence or the backups.
-    state: str = ""
-    migrate: str = ""
-    # What a gate is asked: its phase, the event that a start must follow, and the version to come.
-    phase: str = ""
-    since: str = ""
-    version: str = ""
-    # One healthy answer is enough.
-    once: bool = False
-    reloads: bool = False
-    dry: bool = False
-    # It waits for nothing that can be done without.
-    hurried: bool = False
-    # A lost host leaves the run in a vital step, and does not fail an unchecked one.
-    vital: bool = False
-    unchecked: bool = False
-    # Only the old slot is undrained.
-    old_only: bool = False
-    # The slot that is drained or undrained in place of the old one.
-    slot: str = ""
-    # The tiers whose backups are held, and the applications whose routes are left out.
-    of: t.Sequence[str] = ()
-    unrouted: t.Sequence[str] = ()
-    seconds: int = 0
-    # Set by tasks.py: the name of its task, and the task file.
-    title: str = ""
-    file: str = ""
-
-    def as_dict(self) -> dict[str, t.Any]:
-        """Without the fields that are not set."""
-        found: dict[str, t.Any] = {"tier": "", "step": ""}
-        for name, value in vars(self).items():
-            if value:
-                found[name] = value
-        return found
 
 
 @dataclasses.dataclass(frozen=True)
@@ -168,7 +204,25 @@ class Turn:
     def from_dict(cls, given: Values) -> Turn:
         found = dict(given)
         for name in ("steps", "undrain", "always"):
-            found[name] = [Step(**step) for step in given[name]]
+            found[name] = [kinds.from_dict(step) for step in given[name]]
         found["members"] = {host: Target(**target) for host, target in given["members"].items()}
         found["revert"] = cls.from_dict(given["revert"]) if given["revert"] else None
         return cls(**found)
+
+
+@dataclasses.dataclass(frozen=True)
+class Task:
+    """A step for one host. ``earlier`` has the results of the steps before it in the turn, by their name."""
+
+    turn: Turn
+    host: str
+    step: Step
+    earlier: t.Mapping[str, Values] = dataclasses.field(default_factory=dict)
+
+    @property
+    def switched(self) -> Values:
+        return self.earlier.get(kinds.Switch.name, {})
+
+
+def outside_turns(step: Step, host: str) -> Task:
+    return Task(Turn(CHORE, step.tier, [host], [step]), host, step)

@@ -12,20 +12,22 @@ import dataclasses
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL, UNKNOWN
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model, state
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import host_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Step, Turn, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model, state, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Turn, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import DONE, FAILED, LOST, UNCLEAR
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import Step
+
+# Among the earlier results of a turn: that of the step which has failed.
+CAUSE = "the cause"
 
 
-@dataclasses.dataclass(frozen=True)
-class Failure:
+class Failure(t.NamedTuple):
     """``result`` is that of the task that failed, ``switched`` that of the member's switch, if it came that far. ``silent`` are other hosts of the tier
     that cannot be reached.
     """
 
     result: Values
-    switched: Values = dataclasses.field(default_factory=dict)
+    switched: Values = {}
     unreachable: bool = False
     lock_lost: bool = False
     silent: t.Sequence[str] = ()
@@ -38,6 +40,12 @@ class Failure:
     @property
     def cause(self) -> str:
         return "; ".join(str(each.get("msg") or "no reason is known") for each in self.answers)
+
+    @property
+    def reasons(self) -> list[Values]:
+        """The findings of a gate."""
+        found = [reason for answer in self.answers for reason in answer.get("reasons") or ()]
+        return [reason for reason in found if isinstance(reason, t.Mapping)]
 
     @property
     def inconclusive(self) -> bool:
@@ -55,25 +63,17 @@ class Decision:
     revert: bool = False
 
 
-def is_unreachable(steps: t.Iterable[Step], facts: Values) -> bool:
-    """Whether a task file of one of these steps lost the host. The play ignores that, so only registered results tell."""
-    names = ["rollout_switched", "host_maintained", "host_reboot"]
-    for step in steps:
-        if step.do != "call":
-            names += [f"{step.prefix}_{hook}" for hook in ("gate", "drain", "trial")]
-    lost = any((facts.get(name) or {}).get("unreachable") for name in names)
-    return lost or bool((facts.get("host_reboot") or {}).get("failed"))
-
-
-def after_success(turn: Turn, host: str, facts: Values) -> Decision:
+def after_success(turn: Turn, host: str, earlier: t.Mapping[str, Values]) -> Decision:
     if turn.kind in (model.CHORE, model.DRY_RUN):
         return Decision(problems=[turn.says] if turn.says else [])
     if turn.kind in (model.CLUSTER, model.MIGRATION):
         return Decision(DONE if turn.proves else "")
     if turn.kind == model.MAINTENANCE:
-        return Decision(DONE, [facts["host_waits"]] if facts.get("host_waits") else [])
+        waits = earlier.get(steps.Work.name, {}).get("waits")
+        return Decision(DONE, [waits] if waits else [])
     if turn.goes_back:
-        return Decision(state.BACK, [f"{turn.tier} on {host} was rolled back to release {facts['rollout_switched']['release']}."])
+        release = earlier[steps.Switch.name].get("release")
+        return Decision(state.BACK, [f"{turn.tier} on {host} was rolled back to release {release}."])
     return Decision(DONE)
 
 
@@ -84,10 +84,9 @@ def suspects(turn: Turn, host: str, failure: Failure) -> list[str]:
     return [] if clear else [peer for peer in turn.peers if peer != host]
 
 
-def after_failure(turn: Turn, host: str, failure: Failure) -> Decision:
+def other_turn_failed(turn: Turn, host: str, failure: Failure) -> Decision:
+    """release.py decides for a member's turn."""
     kind, tier = turn.kind, turn.tier
-    if kind == model.MEMBER:
-        return member_failed(turn, host, failure)
     if kind == model.START:
         # Without the lock nothing was tried. What a killed run left may never get healthy: then the release before it comes back.
         outcome, member = UNCLEAR if failure.lock_lost else LOST if failure.unreachable else FAILED, turn.members[host]
@@ -105,34 +104,12 @@ def after_failure(turn: Turn, host: str, failure: Failure) -> Decision:
     return Decision(UNCLEAR, [f"{tier} on {host}{', dry run' if kind == model.DRY_RUN else ''}: {failure.cause}"])
 
 
-def member_failed(turn: Turn, host: str, failure: Failure) -> Decision:
-    who, member, reverts = f"{turn.tier} on {host}", turn.members[host], turn.way == model.REVERT
-    # What keeps a member from going says nothing about a release that it does not have yet, unless it is a member that has the release.
-    reasons = [reason for answer in failure.answers for reason in answer.get("reasons") or () if isinstance(reason, t.Mapping)]
-    blamed = any(host_of(reason) in turn.seen and reason.get("code") not in turn.unrelated for reason in reasons)
-    untouched = not (failure.switched or reverts or blamed)
-    # A member that is being reverted has failed before, and that stays known.
-    unsure = untouched or (failure.inconclusive and not reverts)
-    outcome = LOST if failure.unreachable or failure.silent else UNCLEAR if unsure else FAILED
-    # A server that has started on the data has changed them. An older one may not open them.
-    stays = outcome == FAILED and member.stays and failure.switched.get("release") == member.release
-    problems = [f"{who}: {failure.cause}", *missed(failure)]
-    if stays and not turn.goes_back:
-        problems.append(f"{who} keeps its release: {member.stays}")
-    if untouched and outcome == UNCLEAR and not turn.goes_back:
-        problems.append(f"{who} was not changed, and nothing is rolled back for it. Run again once it can go.")
-    # Of two releases beside each other the old one has to serve before the new one goes. Without the lock, what is drained belongs to another rollout.
-    undrains = (outcome != FAILED or turn.replaces) and not failure.lock_lost
-    revert = outcome == FAILED and not turn.goes_back and not stays
-    return Decision(outcome, problems, [] if outcome == LOST else diagnoses(turn), turn.undrain if undrains else [], revert)
-
-
 def missed(failure: Failure) -> list[str]:
     return [f"{host} cannot be reached, so nothing is rolled back." for host in failure.silent]
 
 
 def diagnoses(turn: Turn) -> list[Step]:
-    return [Step("diagnose", tier) for tier in turn.tiers]
+    return [steps.Diagnose(tier=tier) for tier in turn.tiers]
 
 
 def timed(turn: Turn, begin: float, end: float) -> list[dict[str, t.Any]]:

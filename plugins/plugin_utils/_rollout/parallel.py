@@ -15,15 +15,16 @@ import dataclasses
 import itertools
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Step, Turn, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Entry, Turn
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import Step
 
 # Turns that are taken at the same time.
 Round = list[Turn]
 
 
-def independent(entries: t.Iterable[Values]) -> list[list[str]]:
+def independent(entries: t.Iterable[Entry]) -> list[list[str]]:
     """The tiers in their order, in groups that need no order among them."""
-    groups: list[list[Values]] = []
+    groups: list[list[Entry]] = []
     for entry in entries:
         if groups and not any(is_ordered(entry, other) for other in groups[-1]):
             groups[-1].append(entry)
@@ -32,7 +33,7 @@ def independent(entries: t.Iterable[Values]) -> list[list[str]]:
     return [[entry["name"] for entry in group] for group in groups]
 
 
-def is_ordered(entry: Values, other: Values) -> bool:
+def is_ordered(entry: Entry, other: Entry) -> bool:
     return entry["order"] != other["order"] or other["name"] in entry["uses"] or entry["name"] in other["uses"]
 
 

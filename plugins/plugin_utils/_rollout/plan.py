@@ -104,7 +104,7 @@ def planned_tier(tier: Tier, zones: Values, further: int) -> PlannedTier:
     if watched:
         # A canary whose run was killed is watched again, before the others go.
         rolled.sort(key=lambda member: not member.unfinished)
-    changing = [member.host for member in rolled if member.other_release]
+    changing = [member.host for member in rolled if member.other_release and not member.only_scales]
     # With whom a canary is compared: members that are still to come. The last of them has nobody.
     compared = changing[1:] if watched else []
     # Without them, the old release on its own host serves for that.

@@ -30,8 +30,8 @@ class Record:
     outcomes: dict[tuple[str, str], str] = dataclasses.field(default_factory=dict)
     # The last answer of each gate that was called without a task file, by tier and host.
     gates: dict[tuple[str, str], dict[str, t.Any]] = dataclasses.field(default_factory=dict)
-    # By host, the ids of its silences by Alertmanager.
-    silences: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)
+    # By tier and host, the last lines that a member has logged before its first failure.
+    logs: dict[tuple[str, str], list[str]] = dataclasses.field(default_factory=dict)
     # By application, what the plan says about the test of its release.
     tests: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)
     problems: list[str] = dataclasses.field(default_factory=list)
@@ -58,8 +58,8 @@ class Record:
         self.tests.update(event.get("tests", {}))
         if "unchanged" in event:
             self.unchanged = Unchanged(**event["unchanged"])
-        if "silences" in event:
-            self.silences[host] = event["silences"]
+        for tier, lines in event.get("logs", {}).items():
+            self.logs.setdefault((tier, host), lines)
         if "begins" in event:
             self.begun[host] = tuple(event["begins"])
         if event.get("ends"):

@@ -73,6 +73,7 @@ def wanted_release(entry: Values, told: Values, release: str, name: str) -> dict
     reasons = [f"back to release set {name}", *image_changes(told, release)]
     if told["state"] == CURRENT and release != told["current"] and same_containers(release, told["current"]):
         return {**told, "state": RELOAD, "release": release, "version": version, "reasons": [*reasons, "reload, no restart"]}
+    told = {**told, "slot_to_drain": told.get("slots_to_drain", {}).get(release, "")}
     # Where nothing runs, there is no gate to ask before the member starts.
     return {**told, "state": NEW if told["state"] == NEW else CHANGED, "release": release, "version": version, "reasons": reasons}
 

@@ -15,7 +15,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Groups, managed_hosts, rolled
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.probes import is_new
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, SILENT
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Entry, Plan, Staged, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
 
 # How a turn ended. BACK: on an older release again. FAILED: and not back either. LOST: a host cannot be reached. UNCLEAR: a gate cannot tell, or the
@@ -53,7 +53,7 @@ class Run:
     With ``apart`` a failure concerns its own tier only.
     """
 
-    catalog: Catalog
+    catalog: t.Mapping[str, Entry]
     facts: t.Mapping[str, Values]
     record: Record
     apart: bool = False
@@ -92,8 +92,11 @@ class Run:
             found += facts.get(fact) or ()
         return found
 
-    def staged(self, tier: str, host: str) -> Values:
-        return t.cast(Values, self.facts[host].get(f"{self.catalog[tier]['prefix']}_release") or {})
+    def staged(self, tier: str, host: str) -> Staged:
+        return t.cast(Staged, self.facts[host].get(f"{self.catalog[tier]['prefix']}_release") or {})
+
+    def hosted(self, host: str) -> list[Entry]:
+        return [entry for entry in self.catalog.values() if host in entry["hosts"]]
 
     def answering(self, tier: str) -> list[str]:
         return [host for host, member in self.plan["tiers"][tier]["members"].items() if member["state"] not in (SILENT, OUTSIDE)]

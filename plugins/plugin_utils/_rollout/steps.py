@@ -1,129 +1,226 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The order of a release: the steps of one member, of its cluster, and of a host's maintenance.
-
-A tier is expanded, its new members start, the others take their turns one by one, and the cluster is checked and
-migrated. turns.py gives these steps to hosts. A step whose hook the tier does not have is left out.
+"""The kinds of steps. release.py and turns.py put them in order, and calls.py says what each one calls.
 
 Private to this collection.
 """
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import AFTER, BEFORE, FINAL
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import RELOAD
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import (
-    BACK,
-    FORWARD,
-    OLDER,
-    REVERT,
-    Step,
-    Values,
-)
 
-# What a canary is compared with: the members that are still to come, or the old release beside it.
-PEERS, LOCAL = "peers", "local"
-LOCK = Step("lock")
-# The hooks of applications on hosts that need no task file.
-CALLED = ("gate", "canary", "local_canary", "drain", "undrain")
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Step:
+    """Task files read it as `rollout_do`."""
 
+    # Its name in titles, and that of the hook which a tier needs for it.
+    name: t.ClassVar[str] = ""
 
-def step(do: str, entry: Values, shown: str = "", **more: t.Any) -> Step:
-    return Step(do, entry["name"], entry["role"], entry["prefix"], shown, **more)
+    tier: str = ""
+    role: str = ""
+    prefix: str = ""
+    # Its name in the progress display, and the variable rollout_step.
+    step: str = ""
+    # The task file of the role that takes it. Without one, the engine makes the calls itself.
+    hook: str = ""
+    dry: bool = False
+    # A lost host leaves the run in a vital step, and does not fail an unchecked one.
+    vital: bool = False
+    unchecked: bool = False
 
-
-def hook(entry: Values, name: str, shown: str = "", **more: t.Any) -> list[Step]:
-    if name not in entry["hooks"]:
-        return []
-    do = "call" if entry["role"] == ROLE and name in CALLED else "hook"
-    return [step(do, entry, shown, hook=name, **more)]
-
-
-def switch(entry: Values, shown: str = "", state: str = "active") -> Step:
-    """A tier that runs on no host has hooks for this and for `retire`."""
-    return step("hook" if entry["remote"] else "switch", entry, shown, hook="switch", state=state)
+    def as_dict(self) -> dict[str, t.Any]:
+        """Without the fields that are not set."""
+        found: dict[str, t.Any] = {"do": type(self).__name__, "tier": "", "step": ""}
+        for name, value in vars(self).items():
+            if value:
+                found[name] = value
+        return found
 
 
-def retire(entry: Values) -> Step:
-    return step("hook" if entry["remote"] else "call", entry, "drain", hook="retire")
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Begin(Step):
+    name = "begin"
 
 
-def backups(state: str, entries: t.Iterable[Values], hurried: bool = False) -> list[Step]:
-    """Holds or resumes the backups of those tiers that have any."""
-    tiers = [entry["name"] for entry in entries if entry["backup"]["driver"]]
-    return [Step("call", hook="backups", state=state, of=tiers, hurried=hurried)] if tiers else []
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Lock(Begin):
+    """Begins a turn, unless the run has lost the platform's lock."""
+
+    name = "renew the lock"
 
 
-def replaces_slot(staged: Values, way: str) -> bool:
-    """Whether the member runs two releases for a while."""
-    return bool(staged.get("starts_first")) and staged["state"] != RELOAD and way != REVERT
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Switch(Step):
+    """Starts a release. The ``state`` is active or reverted. A ``recorded`` release has run before."""
+
+    name = "switch"
+    state: str = "active"
+    recorded: bool = False
 
 
-def member_steps(entry: Values, staged: Values, way: str, together: bool = False, canary: str = "") -> list[Step]:
-    """``canary`` is PEERS, LOCAL or empty. Members that restart ``together`` have nobody to hand their load to."""
-    reloads = staged["state"] == RELOAD
-    after = {"phase": AFTER, "since": "switch" if entry["gate"]["not_before"] else "", "reloads": reloads}
-    start = switch(entry, "switch")
-    gate = hook(entry, "gate", "gate after", **after) if not reloads or entry["update"]["check_reload"] else []
-    drain, undrain = hook(entry, "drain", "drain", **after), hook(entry, "undrain", "undrain")
-    watch = []
-    if way == FORWARD and canary == PEERS:
-        watch = hook(entry, "canary", "canary", **after) or [step("canary", entry, "canary", hook="gate", **after)]
-    elif way == FORWARD and canary == LOCAL:
-        # It is the gate too, since visitors reach the new release as soon as it is ready.
-        gate = hook(entry, "local_canary", "canary", **after)
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Asking(Step):
+    """A step that may ask a gate: its ``phase``, the event that a start must follow, and the version to come."""
 
-    # After its own failure. What was drained before that serves again at once.
-    if way == REVERT:
-        return [LOCK, switch(entry, "switch", "reverted"), *undrain, *gate]
-
-    # Nothing stops, but the gate notes what has to work with the new configuration too.
-    if reloads:
-        differs = way == FORWARD and staged.get("release") != staged.get("current")
-        before = hook(entry, "gate", "gate before", phase=BEFORE, reloads=True) if differs else []
-        return [LOCK, *before, start, *gate, *watch]
-
-    # Stop first: the cluster must be able to spare the member.
-    if not staged.get("starts_first"):
-        spare = [step("silence", entry, state="made"), *hook(entry, "gate", "gate before", phase=BEFORE), *drain]
-        return [LOCK, *([] if together else spare), start, *gate, *watch, *undrain]
-
-    # A rollback: the bad release leaves the traffic as soon as the old one is healthy, and stops once that has lasted.
-    if way in (OLDER, BACK) and drain:
-        first_answer = hook(entry, "gate", "first answer", **after, once=True)
-        return [LOCK, start, *first_answer, *drain, *gate, retire(entry), *undrain]
-
-    # Start first. The canary is watched with its full load, while the old release can still take over.
-    smoke_test = hook(entry, "trial", "gate after", **after) if way == FORWARD else []
-    starting = [start]
-    # A killed run has left a release that serves in the slot which is needed now.
-    if way == FORWARD and entry["role"] == ROLE and (slot := staged.get("slot_to_drain")):
-        starting = [*hook(entry, "drain", slot=slot), start, *hook(entry, "undrain", slot=slot, old_only=True)]
-    return [LOCK, *starting, *gate, *smoke_test, *drain, *watch, retire(entry), *undrain]
+    phase: str = ""
+    since: str = ""
+    version: str = ""
+    # One healthy answer is enough.
+    once: bool = False
+    reloads: bool = False
 
 
-def cluster_steps(entry: Values, configure: t.Sequence[Step], once: bool) -> list[Step]:
-    """After the last member."""
-    return [LOCK, *configure, *hook(entry, "gate", phase=FINAL, once=once)]
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Gate(Asking):
+    name = "gate"
 
 
-def host_steps(entries: t.Sequence[Values]) -> list[Step]:
-    """The steps of all tiers of a host around its maintenance. Every tier agrees before the first one is drained."""
-    early, before, drain, undrain, after = [], [], [], [], []
-    for entry in entries:
-        # A job may take half an hour, and what the gates say has to be true when the host goes.
-        if entry["update"]["drain_first"]:
-            early += hook(entry, "drain", "drain", phase=AFTER)
-        else:
-            drain += hook(entry, "drain", "drain", phase=AFTER)
-        before += hook(entry, "gate", "gate before", phase=BEFORE)
-        undrain += hook(entry, "undrain", "undrain", hurried=True)
-        timed = entry["gate"]["start_time"] or entry["gate"]["not_before"]
-        after += hook(entry, "gate", "gate after", phase=AFTER, since="reboot" if timed else "")
-    quiet = [Step("silence", state="made", seconds=3600), *backups("held", entries)]
-    # The undrain precedes the gates, as a drain may have stopped what has to answer.
-    return [LOCK, *early, *quiet, *before, *drain, Step("work", step="work"), *undrain, *after]
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Canary(Gate):
+    """Compares the member with those that still have the old release."""
+
+    name = "canary"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class MeasuredCanary(Canary):
+    """For a tier without a canary of its own: Prometheus compares, or else the tier's gate watches."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class LocalCanary(Gate):
+    """Compares the new release with the old one beside it. It is the gate too."""
+
+    name = "local_canary"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class SmokeTest(Asking):
+    name = "trial"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Drain(Asking):
+    """Takes the load from ``slot``, by default from the old one or the whole member."""
+
+    name = "drain"
+    slot: str = ""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Undrain(Step):
+    """Gives both slots their load back. With ``old_only`` only ``slot``, by default the old one."""
+
+    name = "undrain"
+    slot: str = ""
+    old_only: bool = False
+    # It does not wait until the member is up.
+    hurried: bool = False
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Retire(Step):
+    """Stops the old release."""
+
+    name = "retire"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Migrate(Step):
+    """``migrate`` is the phase: plan, expand or migrate."""
+
+    name = "migrate"
+    migrate: str
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class AfterMigration(Step):
+    """Tells a ``service`` that the application has changed its schema."""
+
+    name = "client_migrated"
+    service: str
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Configure(Step):
+    name = "settle"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class ConfigureNew(Step):
+    name = "settle_new"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class FindLeader(Step):
+    name = "leader"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Restage(Step):
+    """Stages a release again, without the routes of the applications ``unrouted``."""
+
+    name = "without_routes"
+    unrouted: t.Sequence[str] = ()
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Silence(Step):
+    """The ``state`` is made or expired. Without a tier it is about the whole host."""
+
+    name = "silence"
+    state: str
+    seconds: int = 0
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Backups(Step):
+    """The backups ``of`` some tiers are held or resumed. A ``hurried`` step does not wait for one that runs."""
+
+    name = "backups"
+    state: str
+    of: t.Sequence[str]
+    hurried: bool = False
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Work(Step):
+    """The maintenance of a host."""
+
+    name = "work"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class CheckPeers(Step):
+    """Fails if one of the ``peers`` cannot be reached."""
+
+    name = "check the other hosts"
+    peers: t.Sequence[str]
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Diagnose(Step):
+    name = "diagnose"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Report(Step):
+    """Adds ``problems`` to the run's."""
+
+    name = "record the problem"
+    problems: t.Sequence[str] = ()
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class End(Report):
+    name = "record the outcome"
+    outcome: str = ""
+
+
+def from_dict(given: t.Mapping[str, t.Any]) -> Step:
+    """The inverse of Step.as_dict. What a driver has added for its display is left out."""
+    kind: type[Step] = globals()[given["do"]]
+    return kind(**{field.name: given[field.name] for field in dataclasses.fields(kind) if field.name in given})

@@ -1,46 +1,75 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Turns and steps as the task files of the role rollout loop over them. Pure.
+"""Lets Ansible's tasks drive a turn. Each task is a new process, so it first gives the engine all earlier results again.
+
+Ansible has no `while`. So a host loops over the steps that follow if all goes well, and asks again after a failure.
 
 Private to this collection.
 """
 
 from __future__ import annotations
 
-import dataclasses
+import hashlib
+import json
+import os
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Step, Turn, Values
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import REVERT, Task, Turn, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.parallel import Round
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import LOCK
-
-BEGIN, END = Step("begin"), Step("end")
-# The steps that have no task file of their name.
-FILES = {"begin": "step", "lock": "step", "switch": "step", "end": "step"}
-NAMES = {"lock": "renew the lock", "end": "record the outcome"}
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.release import Taker
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import Step
 
 
-def titled(steps: t.Iterable[Step], who: str) -> list[dict[str, t.Any]]:
-    """Each with its task `file`, and with the `title` of its task and of its event in AWX."""
-    found = []
-    for step in steps:
-        name = NAMES.get(step.do) or step.hook or step.do
-        if step.hook == "gate":
-            name = step.step or f"gate {step.phase}"
-        file = f"{FILES.get(step.do, step.do)}.yml"
-        found.append(dataclasses.replace(step, file=file, title=f"{who}: {name}").as_dict())
+def remaining(turn: Turn, host: str, results: t.Sequence[Values]) -> t.Iterator[Task]:
+    """The tasks after those that have had ``results``, if each of them succeeds."""
+    engine, position = Taker(turn, host).take(), 0
+    task: Task | None = next(engine)
+    while task:
+        if position >= len(results):
+            yield task
+        try:
+            task = engine.send(results[position] if position < len(results) else {})
+        except StopIteration:
+            task = None
+        position += 1
+
+
+def file_of(step: Step) -> str:
+    """The task file of the role rollout that takes a step."""
+    if isinstance(step, steps.MeasuredCanary):
+        return "canary.yml"
+    if isinstance(step, steps.Work):
+        return "work.yml"
+    if step.hook:
+        return "hook.yml"
+    # Hooks can read the result of these as rollout_switched.
+    return "step.yml" if isinstance(step, (steps.Begin, steps.Switch)) else "call.yml"
+
+
+def item_of(step: Step, who: str) -> dict[str, t.Any]:
+    """The variable `rollout_do`. Its `title` is that of its task and of its event in AWX."""
+    name = step.name
+    if isinstance(step, steps.Gate) and name == steps.Gate.name:
+        name = step.step or f"gate {step.phase}"
+    found = {**step.as_dict(), "file": file_of(step), "title": f"{who}: {name}"}
+    # They may quote a log, and the engine has them anyway.
+    found.pop("problems", None)
     return found
 
 
-def of_turn(turn: Turn, who: str, shared: bool = False) -> list[Values]:
+def items_of(turn: Turn, host: str, results: t.Sequence[Values], who: str, shared: bool) -> list[Values]:
     """The steps of a ``shared`` round name no tier: Ansible runs an include once only for hosts with equal items."""
-    begin = [] if LOCK in turn.steps else [BEGIN]
-    found = titled([*begin, *turn.steps, END, *turn.always], who)
-    for step in found if shared else ():
-        if step["tier"]:
-            del step["tier"], step["prefix"]
-    return list(found)
+    found: list[Values] = []
+    for position, task in enumerate(remaining(turn, host, results), len(results)):
+        item = item_of(task.step, f"{turn.who}, rollback" if task.turn.way == REVERT else turn.who if results else who)
+        if shared and not results and item["tier"]:
+            del item["tier"], item["prefix"]
+        found.append({**item, "position": position, "back": task.turn.goes_back})
+    return found
 
 
 def round_of(together: Round) -> Values:
@@ -49,3 +78,18 @@ def round_of(together: Round) -> Values:
     for turn in together:
         own.update(dict.fromkeys(turn.hosts, turn.as_dict()))
     return {"turns": own, "title": "; ".join(turn.who for turn in together), "shared": len(together) > 1}
+
+
+def path_of(host: str) -> str:
+    """The file with the results of the host's turn."""
+    return os.path.join(run_directory(), f"turn-{hashlib.sha256(host.encode()).hexdigest()[:16]}.json")
+
+
+def results_of(host: str) -> list[Values]:
+    return list(json.loads(read_file(path_of(host)) or b"[]"))
+
+
+def set_results(host: str, results: t.Sequence[Values]) -> None:
+    with open(f"{path_of(host)}.new", "w", encoding="utf-8") as stream:
+        json.dump(results, stream, default=str)
+    os.replace(stream.name, path_of(host))

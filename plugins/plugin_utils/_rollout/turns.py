@@ -11,9 +11,11 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FINAL, PREFLIGHT
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import migrations, parallel, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import migrations, parallel, release, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, Reported, observer_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import (
     BACK,
     CHORE,
@@ -25,20 +27,21 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.mod
     OLDER,
     REVERT,
     START,
+    Entry,
     PlannedTier,
-    Step,
+    Staged,
     Target,
     Turn,
-    Values,
 )
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.release import hook
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import DONE, EXPANSION, FAILED, UNCLEAR, WHOLE, Run
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import LOCK, backups, hook
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import Step
 
-Staged = t.Mapping[str, Values]
+Members = t.Mapping[str, Staged]
 
 
 def turn(kind: str, tier: str, hosts: t.Iterable[str], taken: t.Sequence[Step], **more: t.Any) -> Turn:
-    ends = [dataclasses.replace(step, state="expired") for step in taken if step.do == "silence"]
+    ends = [dataclasses.replace(step, state="expired") for step in taken if isinstance(step, steps.Silence)]
     return Turn(kind, tier, list(hosts), taken, **{"subject": tier, "always": ends, **more})
 
 
@@ -46,7 +49,13 @@ def chore(tier: str, host: str, taken: t.Sequence[Step], way: str = FORWARD) -> 
     return [turn(CHORE, tier, [host], taken, way=way)] if taken else []
 
 
-def member_turn(run: Run, tier: str, staged: Staged, taken: list[Step], way: str, seen: t.Sequence[str]) -> Turn:
+def backups(state: str, entries: t.Iterable[Entry], hurried: bool = False) -> list[Step]:
+    """Holds or resumes the backups of those tiers that have any."""
+    tiers = [entry["name"] for entry in entries if entry["backup"]["driver"]]
+    return [steps.Backups(state=state, of=tiers, hurried=hurried)] if tiers else []
+
+
+def member_turn(run: Run, tier: str, staged: Members, taken: list[Step], way: str, seen: t.Sequence[str]) -> Turn:
     """The members in `staged` go to their releases. `seen` are the members that this run has given theirs before."""
     entry, planned, first = run.catalog[tier], run.plan["tiers"][tier], next(iter(staged.values()))
     members = {}
@@ -59,29 +68,30 @@ def member_turn(run: Run, tier: str, staged: Staged, taken: list[Step], way: str
         "unrelated": [rule["code"] for rule in entry["gate"]["findings"] if rule["unrelated"]],
         "unavailable": [tier] if planned["unavailable"] and first["state"] != RELOAD else [],
     }
-    undrain = hook(entry, "undrain", hurried=True, unchecked=True)
-    back = steps.member_steps(entry, first, REVERT)
+    undrain = hook(steps.Undrain, entry, hurried=True, unchecked=True)
+    back = release.member_steps(entry, first, REVERT)
     revert = turn(MEMBER, tier, staged, back, **about, way=REVERT, seen=[*seen, *staged], undrain=undrain)
-    if any(step.hook == "local_canary" for step in taken):
-        undrain = hook(entry, "undrain", hurried=True, unchecked=True, old_only=True)
+    if any(isinstance(step, steps.LocalCanary) for step in taken):
+        undrain = hook(steps.Undrain, entry, hurried=True, unchecked=True, old_only=True)
     found = turn(MEMBER, tier, staged, taken, **about, way=way, seen=list(seen), undrain=undrain)
     # It ends what the failed turn has begun.
     revert = dataclasses.replace(revert, always=found.always)
-    return dataclasses.replace(found, replaces=steps.replaces_slot(first, way), revert=None if way == BACK else revert)
+    replaces = bool(first.get("starts_first")) and first["state"] != RELOAD
+    return dataclasses.replace(found, replaces=replaces, revert=None if way == BACK else revert)
 
 
 def canary_of(planned: PlannedTier, host: str) -> str:
     if host != planned["canary"]:
         return ""
-    return steps.PEERS if planned["compared"] else steps.LOCAL
+    return release.PEERS if planned["compared"] else release.LOCAL
 
 
-def member_turns(run: Run, tier: str, staged: Staged, way: str, together: bool) -> list[Turn]:
+def member_turns(run: Run, tier: str, staged: Members, way: str, together: bool) -> list[Turn]:
     """One turn a member, or one for all that go together and have equal steps."""
     entry, planned = run.catalog[tier], run.plan["tiers"][tier]
-    groups: list[tuple[list[Step], dict[str, Values]]] = []
+    groups: list[tuple[list[Step], dict[str, Staged]]] = []
     for host, told in staged.items():
-        taken = steps.member_steps(entry, told, way, together, canary_of(planned, host))
+        taken = release.member_steps(entry, told, way, together, canary_of(planned, host))
         if together and groups and groups[-1][0] == taken:
             groups[-1][1][host] = told
         else:
@@ -93,17 +103,38 @@ def member_turns(run: Run, tier: str, staged: Staged, way: str, together: bool) 
     return found
 
 
-def is_other_release(staged: Values) -> bool:
+def is_other_release(staged: Staged) -> bool:
     return staged.get("state") in (NEW, CHANGED) and staged.get("release") != staged.get("current")
 
 
-def last_good(staged: Values) -> str:
+def last_good(staged: Staged) -> str:
     return str(staged["proven"][0]["release"]) if staged.get("proven") else ""
 
 
-def is_unchecked(staged: Values) -> bool:
+def is_unchecked(staged: Staged) -> bool:
     """A killed run may have left a member with a release that no final gate has checked."""
     return bool(staged.get("current")) and last_good(staged) != staged["current"]
+
+
+def migration(run: Run, entry: Entry, phase: str, **fields: t.Any) -> list[Step]:
+    """An entry of platform_apps has only the phase expand. A rollback leaves its data as they are."""
+    is_entry = entry["role"] == ROLE or bool(entry["remote"])
+    if is_entry and (phase != "expand" or run.back_to):
+        return []
+    return hook(steps.Migrate, entry, migrate=phase, **fields)
+
+
+def after_migration(run: Run, entry: Entry) -> list[Step]:
+    """For the services of an entry of platform_apps. A command that failed may have applied some of its migrations."""
+    found: list[Step] = []
+    for name in entry["uses"] if entry["role"] == ROLE or entry["remote"] else ():
+        service = run.catalog.get(name)
+        told = steps.AfterMigration(tier=entry["name"], prefix=entry["prefix"], service=name)
+        if service and told.name in service["hooks"]:
+            found.append(dataclasses.replace(told, role=service["role"], hook=told.name))
+        elif service and service["offers"] and service["offers"]["after_migration"]:
+            found.append(told)
+    return found
 
 
 def change_turns(run: Run, tier: str) -> list[Turn]:
@@ -114,15 +145,16 @@ def change_turns(run: Run, tier: str) -> list[Turn]:
     way = OLDER if run.back_to else FORWARD
     found = []
     changing = [host for host, staged in {**new, **roll}.items() if is_other_release(staged)]
-    if changing:
-        expand = chore(tier, changing[0], hook(entry, "migrate", migrate="expand", vital=True))
-        found += [dataclasses.replace(each, subject=tier + EXPANSION) for each in expand]
+    changing = [host for host in changing if not run.staged(tier, host).get("only_scales")]
+    if changing and (expand := migration(run, entry, "expand", vital=True)):
+        notices = after_migration(run, entry)
+        found.append(turn(CHORE, tier, changing[:1], expand, subject=tier + EXPANSION, always=notices))
     if new:
         # They start together, as a new cluster needs it. Nothing runs there that could be taken down.
-        start = member_turn(run, tier, new, [LOCK, steps.switch(entry)], way, [])
+        start = member_turn(run, tier, new, [steps.Lock(), release.switch(entry, way)], way, [])
         found.append(dataclasses.replace(start, kind=START))
     if roll:
-        found += chore(tier, planned["roll"][0], backups("held", [entry]) + hook(entry, "settle_new"))
+        found += chore(tier, planned["roll"][0], backups("held", [entry]) + hook(steps.ConfigureNew, entry))
         found += member_turns(run, tier, roll, way, planned["together"])
         found += chore(tier, planned["roll"][-1], backups("resumed", [entry]))
     return found
@@ -136,14 +168,16 @@ def cluster_turns(run: Run, tier: str, configures: bool) -> list[Turn]:
     staged = [run.staged(tier, host) for host in answering]
     changed = not run.dry and bool(planned["new"] or planned["roll"] or any(map(is_unchecked, staged)))
     # A dry run cannot ask a cluster that does not run yet.
-    configure = hook(entry, "settle", vital=True) if configures and not (run.dry and staged[0]["state"] == NEW) else []
+    configures = configures and not (run.dry and staged[0]["state"] == NEW)
+    configure = hook(steps.Configure, entry, vital=True) if configures else []
     about = {"subject": tier + WHOLE, "peers": entry["hosts"], "proves": changed}
     if not changed:
         return [turn(CLUSTER, tier, answering[:1], configure, **about)] if configure else []
     # Members that have each started beside a running one have just passed their own gates, and form no cluster.
     once = planned["starts_first"] and set(planned["roll"]) == set(answering) and not entry["remote"]
-    found = [turn(CLUSTER, tier, answering[:1], steps.cluster_steps(entry, configure, once), **about)]
-    migrate = hook(entry, "migrate", migrate="migrate", vital=True)
+    final = hook(steps.Gate, entry, phase=FINAL, once=once)
+    found = [turn(CLUSTER, tier, answering[:1], [steps.Lock(), *configure, *final], **about)]
+    migrate = migration(run, entry, "migrate", vital=True)
     # Members outside --limit may still run the old release.
     if migrate and not run.is_limited(tier):
         found.append(turn(MIGRATION, tier, answering[:1], migrate, **about))
@@ -157,8 +191,9 @@ def forward(run: Run, configures: bool = True, in_parallel: bool = True) -> list
     own, unchanged = {}, run.record.unchanged
     for tier in run.plan["tiers"]:
         own[tier] = [] if run.dry else change_turns(run, tier)
-        # A job's timer is among the files that the inspection has seen. The users of a database are not.
-        inspected = run.catalog[tier]["role"] == ROLE and unchanged.services and tier in unchanged.tiers
+        # A job's timer is among the files that the inspection has seen, and is no part of a release.
+        # The users of a database have to be compared.
+        inspected = run.catalog[tier]["role"] == ROLE and bool(unchanged.services or run.back_to)
         own[tier] += cluster_turns(run, tier, configures and not inspected)
     groups = [[tier] for tier in own]
     if in_parallel and not run.apart:
@@ -174,7 +209,7 @@ def restaging(run: Run) -> list[Turn]:
     """A new application that fails does not hold up the edge's other changes. It is staged without the new routes."""
     found = []
     for tier in run.held_up():
-        taken = [LOCK, *hook(run.catalog[tier], "without_routes", unrouted=run.new_applications)]
+        taken = [steps.Lock(), *hook(steps.Restage, run.catalog[tier], unrouted=run.new_applications)]
         found.append(turn(CHORE, tier, run.plan["tiers"][tier]["roll"], taken, way=BACK))
     return found
 
@@ -191,9 +226,9 @@ def restaged(run: Run) -> list[Turn]:
     return found
 
 
-def to_roll_back(run: Run, tier: str) -> dict[str, Values]:
+def to_roll_back(run: Run, tier: str) -> dict[str, Staged]:
     """The members that this run, or a killed one, has updated, the newest first. Each has the release to return to."""
-    found: dict[str, Values] = {}
+    found: dict[str, Staged] = {}
     for host in reversed(dict.fromkeys([*run.plan["tiers"][tier]["roll"], *run.catalog[tier]["hosts"]])):
         staged = run.staged(tier, host)
         earlier = DONE if staged.get("state") == CURRENT or staged.get("unfinished") else ""
@@ -211,7 +246,7 @@ def backward(run: Run) -> list[Turn]:
         ends = {subject: end for (subject, _host), end in run.outcomes.items() if subject in (tier, tier + WHOLE)}
         if ends.get(tier + WHOLE) in (FAILED, UNCLEAR):
             # Any member may be the cause.
-            found.append(turn(CHORE, tier, run.answering(tier), [steps.step("diagnose", entry)], way=BACK))
+            found.append(turn(CHORE, tier, run.answering(tier), [release.step(steps.Diagnose, entry)], way=BACK))
         going = {}
         for host, staged in to_roll_back(run, tier).items() if run.rolls_back(tier) else ():
             if why := planned["members"][host]["stays"]:
@@ -225,6 +260,21 @@ def backward(run: Run) -> list[Turn]:
         if going or (planned["roll"] and ends and tier + WHOLE not in ends):
             found += chore(tier, [*going, *planned["roll"]][0], backups("resumed", [entry]), BACK)
     return found
+
+
+def questions(catalog: t.Mapping[str, Entry], reported: Reported) -> dict[str, list[Step]]:
+    """By host, the steps whose answers the plan needs. Leaders matter before a reload too."""
+    found: dict[str, list[Step]] = {}
+    for tier, members in reported.items():
+        entry = catalog[tier]
+        if observer := observer_of(members):
+            version = (members[observer] or {}).get("version") or ""
+            gate = hook(steps.Gate, entry, phase=PREFLIGHT, version=version, unchecked=True)
+            found.setdefault(observer, []).extend(gate)
+        states = {host: told["state"] for host, told in members.items() if told and told["state"] != OUTSIDE}
+        for host in states if set(states.values()) - {NEW, CURRENT} else ():
+            found.setdefault(host, []).extend(hook(steps.FindLeader, entry, unchecked=True))
+    return {host: asked for host, asked in found.items() if asked}
 
 
 def tries_drain(run: Run, tier: str, host: str) -> bool:
@@ -245,10 +295,10 @@ def dry_runs(run: Run) -> list[Turn]:
     for tier, planned in ({} if run.plan["refused"] else run.plan["tiers"]).items():
         entry = run.catalog[tier]
         for host in planned["roll"]:
-            taken = hook(entry, "drain", dry=True, unchecked=True) if tries_drain(run, tier, host) else []
+            taken = hook(steps.Drain, entry, dry=True, unchecked=True) if tries_drain(run, tier, host) else []
             # A dry run has not staged the release that would have to be asked.
             if host == planned["roll"][0] and is_other_release(run.staged(tier, host)) and not run.dry:
-                taken += hook(entry, "migrate", migrate="plan", unchecked=True)
+                taken += migration(run, entry, "plan", unchecked=True)
             if taken:
                 found.append(turn(DRY_RUN, tier, [host], taken))
     return found

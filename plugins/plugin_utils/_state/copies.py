@@ -15,6 +15,9 @@ import dataclasses
 import hashlib
 import hmac
 import json
+import os
+import re
+import shlex
 import typing as t
 import zlib
 
@@ -65,6 +68,18 @@ def unseal(text: str, passphrase: str) -> State | None:
 
 def encoded(content: bytes) -> str:
     return base64.b64encode(content).decode()
+
+
+def read_command(root: str) -> str:
+    """Prints a host's copy. Every run reads it, so no module is started."""
+    file = shlex.quote(os.path.join(root, ".state", "copy"))
+    return f'text=; test ! -e {file} || text=$(base64 --wrap=0 {file}) && echo "copy:$text:"'
+
+
+def read_in(output: str) -> str | None:
+    """The copy that read_command has printed. A login may print other lines."""
+    found = re.search(r"copy:([\w+/=]*):", output)
+    return base64.b64decode(found[1]).decode("ascii", "replace") if found else None
 
 
 def majority(count: int) -> int:

@@ -13,6 +13,7 @@ import dataclasses
 import glob
 import json
 import os
+import pathlib
 import shutil
 import stat
 import tempfile
@@ -82,3 +83,10 @@ class Local:
             os.chmod(path, mode)
         else:
             write_file(path, TreeFile(os.path.basename(path), base64.b64decode(content), f"{mode:04o}"), None)
+
+
+def report_files(directory: str, run: str) -> dict[str, str]:
+    """The option `reports` of the module state_copy."""
+    folder = pathlib.Path(directory)
+    paths = [*folder.glob("report.*"), *folder.glob("*.tar.gz")]
+    return {f"{run}/{path.name}": copies.encoded(path.read_bytes()) for path in paths}

@@ -26,15 +26,22 @@ def summary(findings: t.Sequence[Finding]) -> str:
     return f"{quantity(errors, 'error')} and {quantity(warnings, 'warning')}"
 
 
+def accepted_risks(findings: t.Iterable[Finding]) -> list[str]:
+    """One line, or none."""
+    codes = dict.fromkeys(finding.code for finding in findings if finding.accepted_risk)
+    return [f"Accepted risks: {', '.join(codes)}"] if codes else []
+
+
 def report(findings: t.Sequence[Finding], every_host: t.Collection[str] = (), title: str = "Validation") -> str:
-    """The findings for a person, errors first."""
-    lines = [f"{title}: {summary(findings)}."]
+    """The findings for a person, errors first. Those whose risk is accepted share one line."""
+    lines = [f"{title}: {summary(findings)}.", *accepted_risks(findings)]
     for finding in findings:
+        if finding.accepted_risk:
+            continue
         hosts = ""
         if finding.hosts:
             hosts = " on all hosts" if len(every_host) > 1 and set(finding.hosts) == set(every_host) else " on " + ", ".join(finding.hosts)
-        risk = ", risk accepted" if finding.accepted_risk else ""
-        lines += ["", f"{finding.level.upper()} {finding.code}{hosts}{risk}", f"  problem:  {finding.message}"]
+        lines += ["", f"{finding.level.upper()} {finding.code}{hosts}", f"  problem:  {finding.message}"]
         rows = {"variable": finding.variable, "file": finding.origin, "value": finding.value, "accepted": finding.accepted, "to fix": finding.fix}
         for label, text in rows.items():
             if text:

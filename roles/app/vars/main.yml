@@ -1,7 +1,5 @@
 ---
 __app_settings: "{{ lookup('novacorrente.platform.app', tier) }}"
-__app_release: "{{ lookup('novacorrente.platform.app', tier, part='release') }}"
-__app_files: "{{ __app_release.files }}"
 __app_tier: "{{ __platform_catalog[tier] }}"
 __app_others: "{{ __app_tier.hosts | reject('eq', inventory_hostname) | list }}"
 

@@ -5,6 +5,6 @@
     state: "{{ rollout_do.state }}"
     tier: "{{ tier }}"
     release: "{{ platform_release.release }}"
-    recorded: "{{ rollout_goes_back or rollout.back_to | default('') | length > 0 }}"
+    recorded: "{{ rollout_do.recorded | default(false) }}"
     restarted: "{{ __app_kubernetes_restarted }}"
   register: rollout_switched  # noqa var-naming[no-role-prefix]

@@ -68,6 +68,14 @@ offers:
     keep: "{{database: {database}}}"
     rights: {former_databases: ["{database}"]}
   copy: {}
+  # Clients share the prepared statements of a server connection, and those fail once their result has other columns.
+  # The pooler's own socket needs no password.
+  after_migration:
+    command: >-
+      timeout 20 docker exec postgresql-transaction-1 psql --no-psqlrc --host=/tmp
+      --port=6434 --username=pgbouncer --dbname=pgbouncer --command=RECONNECT
+    advice: >-
+      If queries fail with "cached plan must not change result type", see "Migrations" in roles/postgresql/README.md.
   account: {name: "{username}", password: "{password}", database: "{database}", extensions: ["{extensions}"], state: "{state}"}
   # Every member leads to the primary. One that is being drained answers 404, and keeps its connections.
   proxy:

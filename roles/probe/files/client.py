@@ -632,7 +632,7 @@ def playbook() -> tuple[int, str]:
 
 def start(config: Config) -> None:
     """Go to the background; the process that was called ends with what the other one says."""
-    parent = playbook()
+    parent = (config["parent"], started(config["parent"])) if "parent" in config else playbook()
     home = config["directory"]
     os.makedirs(home, 0o750, exist_ok=True)
     ours, theirs = os.pipe()

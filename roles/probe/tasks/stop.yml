@@ -4,16 +4,7 @@
   novacorrente.platform.probe_program:
     do: stop
     directory: "{{ __probe_directory }}"
-    question:
-      directory: "{{ probe_reports }}"
-      run: "{{ rollout.run }}"
-      platform: "{{ platform_name }}"
-      outcome: "{{ __probe_outcome | default({}) }}"
-      events: "{{ probe_events }}"
-      journals: "{{ probe_journals }}"
-      since: "{{ rollout.started }}"
-      turns: "{{ __probe_turns | default([]) }}"
-      members: "{{ dict(__platform_hosts | novacorrente.platform.addresses(hostvars) | zip(__platform_hosts)) }}"
+    question: "{{ __probe_question }}"
   register: probe_report
   run_once: true
   delegate_to: "{{ probe_host }}"

@@ -21,3 +21,14 @@ __probe_systems: "{{ query('ansible.builtin.template', *(__probe_plan.roles | ma
 # Where members stop, the report compares the latency with that before. A release that starts beside the old one has its canary for that.
 __probe_stopping: "{{ rollout.plan.tiers | default({}) | dict2items | selectattr('value.roll') | rejectattr('value.starts_first') | list }}"
 __probe_baseline: "{{ [probe_baseline_seconds | int, 7 if __probe_stopping else 0] | max }}"
+# For report.py.
+__probe_question:
+  directory: "{{ probe_reports }}"
+  run: "{{ rollout.run }}"
+  platform: "{{ platform_name }}"
+  outcome: "{{ __probe_outcome | default({}) }}"
+  events: "{{ probe_events }}"
+  journals: "{{ probe_journals }}"
+  since: "{{ rollout.started }}"
+  turns: "{{ __probe_turns | default([]) }}"
+  members: "{{ dict(__platform_hosts | novacorrente.platform.addresses(hostvars) | zip(__platform_hosts)) }}"

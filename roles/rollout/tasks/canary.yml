@@ -58,6 +58,9 @@
       no_log: "{{ platform_secure_logging }}"
       when: rollout_canary.verdict != 'pass'
 
+    - name: Report the result to the engine
+      novacorrente.platform.rollout_step: {do: finish}
+
 - name: Watch the canary by the gate of its tier, as nothing is measured
   ansible.builtin.include_tasks: hook.yml
   when: platform_prometheus_url | length == 0 or rollout_tier not in platform_canary_metrics

@@ -11,5 +11,5 @@
     - name: "{{ rollout_do.title }}"
       ansible.builtin.include_role: {name: "{{ rollout_do.role }}", tasks_from: "{{ rollout_do.hook }}.yml", rolespec_validate: false}
 
-- name: Stop if the host was lost
-  ansible.builtin.import_tasks: lost.yml
+- name: Report the result to the engine
+  novacorrente.platform.rollout_step: {do: finish}

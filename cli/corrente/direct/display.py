@@ -1,0 +1,151 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Shows a rollout while it runs: the plan, one line for each step, and when a release has become live."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import time
+import typing as t
+
+import click
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Progress
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Task, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Finding
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import accepted_risks
+from corrente.text import printable
+
+# The name of a rollback in stored timelines.
+BACK = "take back"
+# What the plan's reasons say that only the hosts need.
+INTERNAL = re.compile(r"release \S+ -> \S+|back to release set \S+|(before_deploy|job)\.yml: .*|secrets/proxy/.*")
+SHORTER = {
+    r"^compose\.yml: |\bapp\d*\.(environment\.)?|^secrets/shared/(env|files)/": "",
+    r"^image app\d* ": "image ",
+    r" \([0-9a-f]{12}\)": "",
+}
+LONGEST_CHANGE = 100
+# What a call does that may take long.
+WORK = {
+    "staged": "staging the release, and pulling its image",
+    "active": "waiting for the new containers",
+    "retired": "waiting for the old containers to stop",
+    "drained": "waiting for the open requests",
+    "app_command": "running before_deploy",
+    "app_gate": "waiting for the gate",
+}
+
+
+def in_short(why: str) -> str:
+    """A member's change in the plan. `corrente plan` has all of it."""
+    parts = []
+    for part in why.split("; "):
+        if not INTERNAL.fullmatch(part):
+            for pattern, replacement in SHORTER.items():
+                part = re.sub(pattern, replacement, part)
+            parts.append(part)
+    text = "; ".join(dict.fromkeys(parts)) or why
+    return text if len(text) <= LONGEST_CHANGE else f"{text[: LONGEST_CHANGE - 3]}..."
+
+
+def plan_lines(plan: Plan) -> list[str]:
+    """One for each application that changes, then what is to be known of the plan."""
+    lines = []
+    for tier, planned in plan["tiers"].items():
+        hosts = [*planned["new"], *planned["roll"]]
+        changes = dict.fromkeys(in_short(planned["members"][host]["why"]) for host in hosts)
+        if hosts:
+            outage = f" ({planned['outage']})" if planned["outage"] else ""
+            lines.append(f"{tier} on {', '.join(hosts)}: {'; '.join(changes)}{outage}")
+    return lines
+
+
+class Display:
+    """``events`` is the timeline for the report, as the callback `progress` writes it."""
+
+    def __init__(self, run: Run, began: float) -> None:
+        self.run, self.began = run, began
+        self.events: list[dict[str, t.Any]] = []
+        # By host, the first event of the step that it is in.
+        self.open: dict[str, dict[str, t.Any]] = {}
+
+    def say(self, text: str) -> None:
+        minutes, seconds = divmod(int(time.monotonic() - self.began), 60)
+        click.echo(f"[{minutes:02d}:{seconds:02d}] {printable(text)}")
+
+    def warn(self, text: str) -> None:
+        click.echo(text, err=True)
+
+    def findings(self, findings: t.Sequence[Finding], doctor: str) -> None:
+        """Those about an application have a line each, and the others share one."""
+        others = []
+        for finding in findings:
+            if str(finding.variable).startswith("platform_apps.") and not finding.accepted_risk:
+                click.echo(printable(f"Warning: {finding.message}"))
+            elif not finding.accepted_risk:
+                others.append(finding.code)
+        if others:
+            click.echo(f"Warnings: {', '.join(dict.fromkeys(others))}. {doctor} explains them.")
+        for line in accepted_risks(findings):
+            click.echo(line)
+
+    def plan(self, plan: Plan) -> None:
+        for line in [] if plan["refused"] else plan_lines(plan):
+            self.say(line)
+
+    def waits(self, calls: t.Iterable[Call]) -> None:
+        for call in calls:
+            work = WORK.get(call.arguments.get("state", call.module), "waiting")
+            self.say(f"{' '.join(filter(None, [call.arguments.get('tier'), call.host]))}: still {work}")
+
+    def answered(self, _call: Call, answer: Values) -> None:
+        for line in [*answer.get("said", ()), *answer.get("warnings", ())]:
+            if isinstance(line, str):
+                self.say(line)
+
+    def progress(self, progress: Progress) -> None:
+        task, result = progress
+        if result is None:
+            self.begin(task)
+            return
+        for line in [*result.get("said", ()), *result.get("notes", ())]:
+            self.say(line)
+        if isinstance(task.step, steps.End):
+            self.end(task.host)
+        if not result.get("failed") and self.is_live(task):
+            self.say(f"{task.step.tier} {task.host}: the {'old' if self.run.back_to else 'new'} release is live")
+
+    def is_live(self, task: Task) -> bool:
+        """Whether from this step on only the wanted release gets requests."""
+        taken = [step for step in task.turn.steps if step.step]
+        drains = [step for step in taken if isinstance(step, steps.Drain) and task.turn.replaces]
+        return bool(taken) and task.step is (drains or taken)[-1] and not task.turn.goes_back
+
+    def begin(self, task: Task) -> None:
+        name = BACK if task.turn.goes_back else task.step.step
+        if not task.step.step or self.open.get(task.host, {}).get("step") == name:
+            if isinstance(task.step, steps.Migrate):
+                self.say(f"{task.step.tier} {task.host}: before_deploy")
+            return
+        self.end(task.host)
+        place = {"run": self.run.record.rollout["run"], "tier": task.step.tier, "member": task.host, "step": name}
+        self.open[task.host] = {"time": round(time.time(), 3), "event": "begin", **place, "seconds": None}
+        self.note(self.open[task.host])
+        if name != "undrain":
+            self.say(f"{task.step.tier} {task.host}: {'roll back' if name == BACK else name}")
+
+    def end(self, host: str) -> None:
+        if begun := self.open.pop(host, None):
+            now = round(time.time(), 3)
+            self.note({**begun, "time": now, "event": "end", "seconds": round(now - begun["time"], 3)})
+
+    def note(self, event: dict[str, t.Any]) -> None:
+        self.events.append(event)
+        if path := os.environ.get("PLATFORM_PROGRESS_PATH"):
+            with open(path, "a", encoding="utf-8") as stream:
+                stream.write(json.dumps(event) + "\n")

@@ -1,0 +1,156 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What follows a rollout: its records on the hosts, the notification, and the last lines for the operator."""
+
+from __future__ import annotations
+
+import json
+import os
+import pathlib
+import shlex
+import time
+import typing as t
+
+import click
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SURROUNDINGS
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import image_name
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import BACK, FAILED
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import report_files
+from corrente.direct.driver import Driver
+from corrente.direct.session import Answer, Session
+from corrente.direct.site import Site
+from corrente.errors import Failure
+from corrente.summary import addresses_of, version_of
+from corrente.text import printable
+
+
+def record_converged(site: Site) -> None:
+    """Without this record the next run only takes longer."""
+    unchanged, arguments = site.run.record.unchanged, {}
+    for host, inputs in unchanged.record.items():
+        staged = [SURROUNDINGS, *(tier for tier in site.run.catalog if tier not in unchanged.tiers)]
+        keep = [part for part in inputs if part not in staged and not changes_record(site)]
+        arguments[host] = {"inputs": inputs, "keep": keep, "root": site.value("platform_root", host=host)}
+    site.on_hosts(arguments, lambda host, session: session.module("converged", arguments[host]))
+
+
+def changes_record(site: Site) -> bool:
+    """Whether an application has other volumes or routes than the hosts had noted. Those are part of the system."""
+    deployed = site.context().deployed
+    for apps in deployed.running.values():
+        for name, noted in apps.items():
+            wanted = (deployed.validated or {}).get(name, {})
+            if any(noted[key] != wanted[key] for key in noted.keys() & wanted.keys()):
+                return True
+    return False
+
+
+def publish(driver: Driver, ending: Values) -> None:
+    """Keeps the report on a host, notifies people, and adds the rollout to the overview page."""
+    site, rollout = driver.site, driver.site.run.record.rollout
+    directory = site.of_run().variables["rollout_reports"]
+    if files := report_files(directory, rollout["run"]):
+        for host in site.value("platform_state_hosts", [])[:1]:
+            site.session(host).module("state_copy", {"root": site.value("platform_root", host=host), "reports": files})
+    if not ending["notifies"]:
+        return
+    driver.notify(ending["event"], ending["text"])
+    if site.context().flag("platform_dashboards"):
+        page = pathlib.Path(driver.engine.report.get("directory", directory), "report.html")
+        record = {"run": rollout["run"], "started": rollout["started"], "outcome": ending["event"]}
+        given = json.dumps({**record, "text": ending["text"], "report": page.read_text() if page.exists() else ""})
+        reports = site.of_run("prometheus").variables["__prometheus_reports"]
+        command = shlex.join(["/usr/local/bin/platform-watch", "rollouts", "--directory", reports])
+        site.on_hosts(site.inventory.groups.get("prometheus", ()), lambda _host, one: one.command(command, given))
+
+
+def running(site: Site, tiers: t.Iterable[str]) -> dict[str, dict[str, str]]:
+    """By application and host, the image that runs there now. Empty where the host does not say."""
+    found: dict[str, dict[str, str]] = {}
+    for tier in tiers:
+        roots = {host: site.value("platform_root", host=host) for host in site.run.catalog[tier]["hosts"]}
+
+        def ask(host: str, session: Session, tier: str = tier, roots: Values = roots) -> Answer:
+            return session.module("release", {"state": "reported", "tier": tier, "root": roots[host]})
+
+        for host, answer in site.on_hosts(roots, ask).items():
+            found.setdefault(tier, {})[host] = described(answer, site.run.staged(tier, host).get("current", ""))
+    return found
+
+
+def described(answer: Values, before: str) -> str:
+    """``answer`` is that of the module release. ``before`` is the release from before the run."""
+    if answer.get("failed"):
+        return "unknown, since the host does not answer"
+    if answer["state"] == "new":
+        return "nothing"
+    if not answer["current"]:
+        return "two releases, since the switch has not ended"
+    images = answer["release_images"].get(answer["current"]) or [""]
+    return f"{image_name(images[0])}, {'as before' if answer['current'] == before else 'changed by this run'}"
+
+
+def measured(report: Values) -> list[str]:
+    """What the probe has seen."""
+    if "kinds" not in report:
+        return []
+    kinds = [kind for kind in report["kinds"] if not kind["unmeasured"]]
+    failed, announced, sent = (sum(kind[key] for kind in kinds) for key in ("failed", "announced", "requests"))
+    counted = f"{failed} of {sent}" + (f", {announced} of them in the announced outage" if announced else "")
+    lines = [*report["noticed"], *(f"Not measured from the beginning: {title}" for title in report["blind"])]
+    where = os.path.relpath(pathlib.Path(report["directory"], "report.html"))
+    return [*lines, f"Failed requests: {counted if kinds else 'not measured'}. Report: {where}"]
+
+
+def changing(site: Site) -> list[str]:
+    return [tier for tier, planned in site.run.plan["tiers"].items() if planned["new"] or planned["roll"]]
+
+
+def say_success(driver: Driver) -> None:
+    site, run = driver.site, driver.site.run
+    if not run.plan["changes"]:
+        click.echo("\n".join(run.plan["table"]))
+        return
+    remarks = [line for line in site.of_run().deployed.remarks(run.plan) if not run.back_to]
+    seconds = f"{time.monotonic() - driver.display.began:.0f} s"
+    lines = [*remarks, f"{'Rolled back' if run.back_to else 'Deployed'} in {seconds}."]
+    for tier in changing(site):
+        if run.back_to:
+            staged: Values = run.staged(tier, run.answering(tier)[0])
+            image = (staged["release_images"].get(staged["release"]) or [""])[0]
+        else:
+            image = site.context().deployed.applications.image_of(tier).reference
+        lines.append(" ".join([f"  {tier} {version_of(image)}", *addresses_of(site.inventory, tier)]))
+    click.echo("\n".join(map(printable, [*lines, *measured(driver.engine.report)])))
+
+
+def failure(driver: Driver, findings: t.Sequence[str], advice: str) -> Failure:
+    """The cause, the last lines of the logs, what runs now, and the next command."""
+    site, run = driver.site, driver.site.run
+    lines = [line for finding in findings for line in finding.splitlines()]
+    for (tier, host), logged in run.record.logs.items():
+        archive = os.path.relpath(f"{site.of_run().variables['rollout_reports']}/{tier}-{host}.tar.gz")
+        new = [f"    {line}" for line in logged if not any(line in shown for shown in lines)]
+        lines += [f"Last lines of {tier} on {host} (more in {archive}):", *new] if new else [f"More is in {archive}."]
+    lines += measured(driver.engine.report)
+    for tier, hosts in running(site, changing(site) if run.outcomes else ()).items():
+        for text in dict.fromkeys(hosts.values()):
+            lines.append(f"Running now: {tier} on {', '.join(host for host in hosts if hosts[host] == text)}: {text}.")
+    if FAILED in run.ends():
+        advice = f"Check with {site.project.command('status')}. {advice}"
+    title = run.verdict()["title"] if run.ends() & {BACK, FAILED} else "The rollout has not succeeded"
+    return Failure("\n".join(map(printable, [f"{title}.", *lines])), advice, 2)
+
+
+def end(driver: Driver, advice: str) -> None:
+    """Raises Failure if the run has failed."""
+    site, report = driver.site, driver.engine.report
+    ending = site.run.ending({} if report.get("failed") else report)
+    if not site.run.record.rollout:
+        raise Failure("\n".join(ending["findings"]), "", 2)
+    publish(driver, ending)
+    if ending["findings"]:
+        raise failure(driver, ending["findings"], advice)
+    record_converged(site)
+    say_success(driver)

@@ -1,0 +1,147 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The inventory as the engine reads it, and the sessions on its hosts."""
+
+from __future__ import annotations
+
+import collections
+import concurrent.futures
+import functools
+import os
+import typing as t
+
+from ansible import constants
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.template import Templar
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import tunnel
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Engine
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs, Lazy
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Entry, Plan, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.staging import staging_call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, selected
+from corrente import survey
+from corrente.direct.session import Answer, Session
+from corrente.inventory import Inventory
+
+# As many hosts at once as the ansible.cfg of a project has.
+THREADS = 25
+
+
+class Unsuited(Exception):
+    """The run needs a playbook. The text says why."""
+
+
+class Site:
+    """``options`` stand for the extra variables of a playbook."""
+
+    def __init__(self, inventory: Inventory, options: Values) -> None:
+        self.inventory, self.project = inventory, inventory.project
+        self.hosts: list[str] = inventory.groups["all"]
+        self.sessions: dict[str, Session] = {}
+        self.threads = concurrent.futures.ThreadPoolExecutor(THREADS)
+        self.views: dict[str, Inputs] = {}
+        self.raw: dict[str, Values] = {}
+        user = {"ansible_user": self.project.user} if self.project.user else {}
+        for host in self.hosts:
+            self.register(host, **options, **user)
+        self.run = self.new_run()
+
+    def __enter__(self) -> t.Self:
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        for session in self.sessions.values():
+            session.close()
+        self.threads.shutdown(wait=False, cancel_futures=True)
+
+    def new_run(self) -> Run:
+        def facts_of(host: str) -> Values:
+            return collections.ChainMap({}, t.cast(t.Any, self.inventory.hostvars[host]))
+
+        entries = t.cast(dict[str, Entry], selected(self.inventory.catalog))
+        return Run(entries, Lazy(self.hosts, facts_of), Record())
+
+    # Variables
+
+    def register(self, host: str, **facts: t.Any) -> None:
+        """As the keyword `register` of a task does."""
+        self.inventory.variable_manager.set_nonpersistent_facts(host, facts)
+        self.raw.pop(host, None)
+        self.views.clear()
+
+    def variables(self, host: str, *roles: str) -> dict[str, t.Any]:
+        """Those of a task in ``roles``, as templates."""
+        if host not in self.raw:
+            self.raw[host] = {**self.inventory.hostvars.raw_get(host), "hostvars": self.inventory.hostvars}
+        defaults: dict[str, t.Any] = {}
+        own: dict[str, t.Any] = {}
+        for role in roles:
+            defaults.update(role_variables(self.inventory.loader, os.path.join(ROLES, role)))
+            own.update(role_variables(self.inventory.loader, os.path.join(ROLES, role), "vars"))
+        return {**defaults, **self.raw[host], **own}
+
+    def inputs(self, host: str, *roles: str, **more: t.Any) -> Inputs:
+        variables = {**self.variables(host, "platform", "rollout", *roles), **more}
+        found = Inputs(variables, Templar(self.inventory.loader, variables))
+        found.run, found.catalog = self.run, self.inventory.catalog
+        return found
+
+    def context(self, host: str = "") -> Inputs:
+        """Without a host, that of the first one which the platform manages."""
+        if host not in self.views:
+            self.views[host] = self.inputs(host or self.inputs(self.hosts[0]).managed[0])
+        return self.views[host]
+
+    def value(self, name: str, default: t.Any = None, host: str = "") -> t.Any:
+        return plain(self.context(host).variables.get(name, default))
+
+    def of_run(self, *roles: str, **more: t.Any) -> Inputs:
+        """With the variable `rollout` as it is now."""
+        return self.inputs(self.context().host, *roles, rollout=self.run.record.rollout, **more)
+
+    # For the engine
+
+    def staging(self, tier: str, host: str) -> Call:
+        return staging_call(self.context(host), self.inventory.loader, tier, self.run.record.rollout)
+
+    def plan(self) -> Plan:
+        return self.of_run().plan()
+
+    def relatives(self) -> Values:
+        return self.context().deployed.groups()
+
+    def engine(self) -> Engine:
+        inputs = self.context()
+        keeper = self.value("rollout_keeper") or (inputs.groups.get("ops") or inputs.managed)[0]
+        flags = inputs.flag("rollout_probe", True), inputs.flag("rollout_parallel", True)
+        return Engine(self, t.cast(dict[str, Entry], inputs.tiers), inputs.concerned, keeper, *flags)
+
+    # The hosts
+
+    def session(self, host: str) -> Session:
+        """Call it in the main thread. It connects in the background."""
+        if host not in self.sessions:
+            value = functools.partial(self.value, host=host)
+            is_usual = value("ansible_connection", "ssh").rpartition(".")[2] in ("ssh", "smart")
+            is_usual = is_usual and value("ansible_become_method", "sudo").rpartition(".")[2] == "sudo"
+            if not is_usual or not boolean(value("platform_module_cache", True), strict=False):
+                raise Unsuited(f"{host} is not reached by SSH, sudo and the module cache")
+            python = value("ansible_python_interpreter") or vars(constants)["INTERPRETER_PYTHON"]
+            python = "/usr/bin/python3" if python.startswith("auto") else python
+            self.sessions[host] = Session(survey.host_of(self.inventory, host), python, self.project.root)
+        return self.sessions[host]
+
+    def on_hosts(self, hosts: t.Iterable[str], ask: t.Callable[[str, Session], Answer]) -> dict[str, Answer]:
+        """Asks them at the same time."""
+        futures = {host: self.threads.submit(ask, host, self.session(host)) for host in hosts}
+        return {host: future.result() for host, future in futures.items()}
+
+    def use_tunnel(self) -> None:
+        """From now on this process reaches the platform's addresses as the playbooks do."""
+        if routes := self.value("__platform_tunnel", ""):
+            os.environ[tunnel.VARIABLE] = routes
+            tunnel.divert(routes)

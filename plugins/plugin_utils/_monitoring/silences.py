@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes and ends silences in an Alertmanager, from the controller."""
+
+from __future__ import annotations
+
+import json
+import time
+import typing as t
+
+WAIT_TIMEOUT = 5  # seconds, for an Alertmanager that does not answer: a rollout waits for it
+
+
+def moment(seconds: float) -> str:
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
+
+
+def silence(args: dict[str, t.Any], now: float) -> dict[str, t.Any]:
+    """What Alertmanager's API takes for a silence."""
+    return {
+        "matchers": [{"name": name, "value": str(value), "isRegex": False, "isEqual": True} for name, value in args["labels"].items()],
+        "startsAt": moment(now),
+        "endsAt": moment(now + args["seconds"]),
+        "createdBy": args["created_by"],
+        "comment": args["comment"],
+    }
+
+
+def login_of(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """The options for the platform's own Alertmanagers."""
+    return {
+        "username": variables["platform_prometheus_username"],
+        "password": variables["platform_prometheus_password"],
+        "ca_file": f"{variables['platform_pki_dir']}/ca.crt" if variables["groups"].get("prometheus") else None,
+    }
+
+
+def ask(args: dict[str, t.Any]) -> dict[str, t.Any]:
+    """``args`` and the result are those of the module alert_silence."""
+    # Few runs need it, and it takes long to import.
+    from ansible.module_utils.urls import open_url
+
+    made = args["state"] == "made"
+    result: dict[str, t.Any] = {"changed": True, "id": ""}
+    path, method = ("silences", "POST") if made else (f"silence/{args['id']}", "DELETE")
+    try:
+        answer = open_url(
+            f"{args['url']}/api/v2/{path}",
+            method=method,
+            data=json.dumps(silence(args, time.time())) if made else None,
+            headers={"Content-Type": "application/json"},
+            timeout=WAIT_TIMEOUT,
+            url_username=args["username"],
+            url_password=args["password"],
+            force_basic_auth=args["username"] is not None,
+            ca_path=args["ca_file"],
+        ).read()
+        if made:
+            result["id"] = json.loads(answer)["silenceID"]
+    except Exception as exc:
+        # Whatever it is, a rollout goes on. Errors name the address and no password.
+        then = "alerts may come while it is worked on" if made else "it ends by itself"
+        result.update(changed=False, warnings=[f"Alertmanager did not {'make' if made else 'end'} a silence ({exc}): {then}."])
+    return result

@@ -1,0 +1,57 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Brings the lock file of an inventory up to date, for the action image_lock and for `corrente`.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import records, relatives, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build, image_name
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of, outline_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, survey
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
+
+
+def builds_of(inventory: Inventory) -> dict[str, Build]:
+    """By the name of the image."""
+    found = {}
+    for name in inventory.applications():
+        app, problems = spec.parse(name, inventory.application(name, ["build"]), ["build"])
+        if wrong := [str(problem) for problem in problems if problem.key.startswith("build")]:
+            raise ImageError("\n".join(wrong))
+        if app["build"]:
+            found[image_name(name)] = Build(**plain(app["build"]))
+    return found
+
+
+def lock_images(inventory: Inventory, args: t.Mapping[str, t.Any], dry: bool = False, show: images_fetch.Show = images_fetch.hide) -> dict[str, t.Any]:
+    """``args`` and the result are those of the module image_lock. Raises ImageError and OSError."""
+    if problems := images.source_problems(args["sources"], "registry_sources"):
+        raise ImageError("\n".join(problems))
+    if args["push_to"] and not images.PUSH_TO.fullmatch(args["push_to"]):
+        accepted = "Accepted is a registry and a path, such as ghcr.io/team."
+        raise ImageError(f"registry_push_to is {args['push_to']!r}. {accepted}")
+    # An application may name an image that is not locked yet. Validation reports its other problems.
+    catalog, _problems = survey(inventory, all_images=True)
+    destination = images.Destination(args["registry"], args["push_to"], args["architecture"])
+    access = access_of({name: plain(inventory.value(name, "")) for name in REGISTRY_VARIABLES})
+    in_use = plain(inventory.value("platform_images", {}))
+    builds, only = builds_of(inventory), words(args["application"])
+    if only:
+        apps = {name: outline_of(inventory, name) for name in records.data_names_of(catalog)}
+        only += relatives.companions(only[0], apps)
+    only = [image_name(name) for name in only]
+    update = [image_name(name) if image_name(name) in builds else name for name in words(args["update"])]
+    choices = images.choices_of(catalog, in_use, [*update, *args["sources"]])
+    sources = images.wanted(choices, {**args["sources"], **images.sources_of(builds)}, destination)
+    given = (sources, destination, access, update, in_use, dry, builds, only, show)
+    return images_fetch.lock(args["inventory"], os.getcwd(), *given)

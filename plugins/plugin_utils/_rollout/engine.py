@@ -1,0 +1,265 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A whole rollout of applications on hosts, without any I/O. It gives the next call, and takes its answer.
+
+`corrente` drives it over SSH, and the tests drive it against a model. The playbooks have a play for each of its phases,
+with the same turns (turns.py), steps (release.py) and calls (calls.py).
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, members, results, rollback, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Entry, Plan, Task, Turn, Values, outside_turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.parallel import Round
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.release import Taker
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import PROBE, UNCLEAR, Run
+
+
+class Together(t.NamedTuple):
+    """Flows that may run at the same time. The driver answers when all have ended."""
+
+    flows: t.Sequence[Flow[t.Any]]
+
+
+class Progress(t.NamedTuple):
+    """A step begins, or has ended with a ``result``. The driver answers with the `time`."""
+
+    task: Task
+    result: Values | None = None
+
+
+class Planned(t.NamedTuple):
+    plan: Plan
+
+
+Returned = t.TypeVar("Returned")
+Flow = t.Generator[Call | Together | Progress | Planned, Values, Returned]
+
+
+class Platform(t.Protocol):
+    """What the engine reads of the inventory. It adds to the record and the facts of ``run``."""
+
+    @property
+    def run(self) -> Run: ...
+
+    def context(self, host: str) -> calls.Context: ...
+
+    def staging(self, tier: str, host: str) -> Call: ...
+
+    def plan(self) -> Plan: ...
+
+    def relatives(self) -> Values:
+        """The keys `relatives` and `orders` of the record."""
+
+
+@dataclasses.dataclass
+class Engine:
+    """It connects to ``hosts``, and ``keeper`` has the lock. Calls without a host are for the controller."""
+
+    platform: Platform
+    tiers: t.Mapping[str, Entry]
+    hosts: t.Sequence[str]
+    keeper: str
+    probes: bool = True
+    in_parallel: bool = True
+    # For the report: the end of each host's journal, and what the probe has measured.
+    journals: dict[str, str] = dataclasses.field(default_factory=dict)
+    report: Values = dataclasses.field(default_factory=dict)
+
+    @property
+    def run(self) -> Run:
+        return self.platform.run
+
+    # What a driver can run
+
+    def deploy(self) -> Flow[None]:
+        """Brings the members to what the inventory describes."""
+        yield from self.with_lock(self.stage())
+
+    def roll_back(self) -> Flow[None]:
+        """Brings them to the last known good releases that differ from what runs."""
+        yield from self.with_lock(self.recall())
+
+    def compare(self) -> Flow[Plan]:
+        """The plan of a deployment, in a dry run."""
+        yield from self.stage()
+        return (yield from self.decide())
+
+    def abort(self) -> Flow[None]:
+        """After an interruption. Calls that are still under way end first, since the repair waits for them."""
+        if not self.run.record.rollout:
+            return
+        # Without the lock, what is drained belongs to another rollout.
+        held = yield calls.lock(self.run, "renewed")
+        if "since" in held:
+            yield Together([self.repair(host, at_once=True) for host in self.hosts])
+            yield from self.unlock()
+
+    # The phases
+
+    def with_lock(self, prepare: Flow[None]) -> Flow[None]:
+        if not (yield from self.lock()):
+            return
+        yield Together([self.repair(host) for host in self.hosts])
+        if self.run.succeeded():
+            yield from prepare
+            plan = yield from self.decide()
+            yield Planned(plan)
+            yield from self.roll()
+            yield Together([self.finish(host) for host in self.hosts])
+        yield from self.unlock()
+        if self.run.record.prober:
+            self.report = yield Call("probe_program", {"do": "stop"})
+            if self.report.get("failed"):
+                self.problem(f"What users noticed is not known: {self.report['msg']}")
+
+    def lock(self) -> Flow[bool]:
+        answer = yield Call("rollout_lock", {"state": "taken", "root": self.root_of(self.keeper)}, host=self.keeper)
+        if "since" in answer:
+            self.note_lock(answer)
+        else:
+            self.problem(results.without_lock(self.keeper, answer))
+        return "since" in answer
+
+    def note_lock(self, answer: Values) -> None:
+        keeper = {"keeper": self.keeper, "keeper_root": self.root_of(self.keeper)}
+        self.run.record.rollout = {"run": answer["run"], "started": answer["since"], **keeper}
+
+    def repair(self, host: str, at_once: bool = False) -> Flow[None]:
+        """Undoes what a dead rollout left open. A host that does not answer is left to the plan."""
+        if not at_once:
+            listed = yield on(host, calls.list_left_open(self.root_of(host)))
+            if not listed.get("stdout", "").strip():
+                return
+        answer = yield on(host, calls.repair(self.root_of(host)))
+        if answer.get("failed") and not answer.get("lost"):
+            self.problem(f"{host}: what a dead rollout left open could not be undone. {answer['msg']}")
+
+    def stage(self) -> Flow[None]:
+        def staging(tier: str, host: str) -> Call:
+            return dataclasses.replace(self.platform.staging(tier, host), dry=self.run.dry)
+
+        tiers = [tier for tier in self.tiers if tier not in self.run.record.unchanged.tiers]
+        yield Together([self.read_members(host, tiers, staging) for host in self.hosts])
+
+    def recall(self) -> Flow[None]:
+        def reading(tier: str, host: str) -> Call:
+            return Call("release", {"state": "reported", "tier": tier, "root": self.root_of(host)})
+
+        yield Together([self.read_members(host, list(self.tiers), reading) for host in self.hosts])
+        reported = members.collected(self.tiers, self.run.facts)
+        self.run.record.rollout["back_to"] = rollback.target(reported).get("set", "")
+        for host in self.hosts:
+            self.facts_of(host).update(rollback.rollback_facts(self.tiers, reported, host))
+
+    def read_members(self, host: str, tiers: t.Iterable[str], call_of: t.Callable[[str, str], Call]) -> Flow[None]:
+        """A member without an answer has no state, so the plan refuses."""
+        for tier in tiers:
+            if host not in self.tiers[tier]["hosts"]:
+                continue
+            answer = yield on(host, call_of(tier, host))
+            if answer.get("lost"):
+                return
+            if answer.get("failed"):
+                self.problem(f"{tier} on {host}: {answer['msg']}")
+            else:
+                self.facts_of(host)[f"{self.tiers[tier]['prefix']}_release"] = answer
+
+    def decide(self) -> Flow[Plan]:
+        def ask(host: str, asked: t.Iterable[t.Any]) -> Flow[None]:
+            for step in asked:
+                yield from self.perform(outside_turns(step, host))
+
+        questions = turns.questions(self.tiers, members.collected(self.tiers, self.run.facts))
+        yield Together([ask(host, asked) for host, asked in questions.items()])
+        plan = self.run.record.rollout["plan"] = self.platform.plan()
+        if plan["changes"]:
+            self.run.record.apply("", self.platform.relatives())
+        return plan
+
+    def roll(self) -> Flow[None]:
+        """After a failure nothing more is begun, and what was changed is rolled back."""
+        yield Together([self.walk([[turn] for turn in turns.dry_runs(self.run)]), self.start_probe()])
+        yield from self.walk(turns.forward(self.run, in_parallel=self.in_parallel))
+        yield from self.walk([[turn] for turn in turns.backward(self.run)])
+
+    def start_probe(self) -> Flow[None]:
+        prober = turns.prober(self.run, self.hosts) if self.probes else ""
+        if not prober:
+            return
+        answer = yield Call("probe_program", {"do": "start"})
+        if answer.get("failed"):
+            advice = "Fix that, or do without the probe by rollout_probe: false."
+            self.problem(f"The probe did not start, so nothing was rolled: {answer['msg']}\n{advice}")
+            self.run.record.outcomes[PROBE, prober] = UNCLEAR
+        else:
+            self.run.record.prober = prober
+
+    def walk(self, rounds: t.Iterable[Round]) -> Flow[None]:
+        for together in rounds:
+            if all(turns.is_due(self.run, turn) for turn in together):
+                flows = [self.take(turn, host) for turn in together for host in turn.hosts]
+                if len(flows) == 1:
+                    yield from flows[0]
+                else:
+                    yield Together(flows)
+
+    def take(self, turn: Turn, host: str) -> Flow[None]:
+        tasks = Taker(turn, host).take()
+        task = next(tasks)
+        while True:
+            result = yield from self.perform(task)
+            try:
+                task = tasks.send(result)
+            except StopIteration:
+                return
+
+    def perform(self, task: Task) -> Flow[Values]:
+        if task.step.hook:
+            raise ValueError(f"Only Ansible can run the hook {task.step.hook} of {task.step.tier}.")
+        yield Progress(task)
+        made = results.perform(task, calls.of(task, self.platform.context(task.host)))
+        try:
+            call = next(made)
+            while True:
+                call = made.send((yield on(task.host, call)))
+        except StopIteration as ended:
+            result: Values = ended.value
+        now = yield Progress(task, result)
+        self.run.record.apply(task.host, results.events(task, result, self.run.record, now["time"]))
+        return result
+
+    def finish(self, host: str) -> Flow[None]:
+        """Records the releases that passed, which a rollback leads to."""
+        for tier in self.run.passed(host):
+            answer = yield on(host, calls.record_as_good(self.run, tier, self.root_of(host)))
+            if answer.get("failed") and not answer.get("lost"):
+                self.problem(results.not_recorded(tier, host, answer))
+        if self.run.record.prober and host in self.run.witnesses():
+            answer = yield on(host, calls.read_journal(self.root_of(host)))
+            self.journals[host] = answer.get("stdout", "")
+
+    def unlock(self) -> Flow[None]:
+        answer = yield calls.lock(self.run, "released")
+        if answer.get("failed"):
+            self.problem(f"The lock on {self.keeper} is not released: {answer['msg']}")
+
+    def problem(self, text: str) -> None:
+        self.run.record.problems.append(text)
+
+    def root_of(self, host: str) -> str:
+        return str(self.platform.context(host).variables["platform_root"])
+
+    def facts_of(self, host: str) -> t.MutableMapping[str, t.Any]:
+        return t.cast(t.MutableMapping[str, t.Any], self.run.facts[host])
+
+
+def on(host: str, call: Call) -> Call:
+    return dataclasses.replace(call, host=call.host or host)

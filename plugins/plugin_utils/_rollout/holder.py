@@ -1,0 +1,78 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Who takes the platform's lock, and whether an earlier holder on this controller is gone.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import getpass
+import os
+import pathlib
+import platform
+import secrets
+import time
+import typing as t
+
+PROC = pathlib.Path("/proc")
+MACHINE_ID = pathlib.Path("/etc/machine-id")
+
+
+def machine() -> str:
+    """What tells whether a process number of another run can be looked up here: this machine, since its last start, and this container."""
+    try:
+        boot = (PROC / "sys/kernel/random/boot_id").read_text("ascii").strip()
+        return f"{boot} {os.readlink(PROC / 'self/ns/pid')}"
+    except OSError:
+        return ""
+
+
+def computer() -> str:
+    """What stays the same when this machine reboots; empty where it has no such name, as in most containers."""
+    try:
+        name = MACHINE_ID.read_text("ascii").strip()
+    except OSError:
+        return ""
+    return f"{name} {platform.node()}" if name else ""
+
+
+def started(pid: int) -> int:
+    """When a process started, in ticks since the machine did; 0 where there is no such process, or only what is left of it."""
+    try:
+        fields = (PROC / str(pid) / "stat").read_text("utf-8", "replace").rpartition(")")[2].split()
+    except OSError:
+        return 0
+    return 0 if fields[0] in "ZX" else int(fields[19])
+
+
+def is_gone(holder: dict[str, t.Any]) -> bool:
+    """Whether a holder's process ran on this machine and does no more. A number that was given to another process is recognised."""
+    if not machine():
+        return False
+    if holder["machine"] == machine():
+        return bool(started(holder["pid"]) != holder["pid_started"])
+    # Nothing has outlived a new start of the machine.
+    return bool(computer() and holder.get("computer") == computer() and holder["machine"].split()[:1] != machine().split()[:1])
+
+
+def person() -> dict[str, str]:
+    return {"user": os.environ.get("SUDO_USER") or getpass.getuser(), "controller": platform.node()}
+
+
+def described(pid: int) -> dict[str, t.Any]:
+    """The option `holder` of the module rollout_lock."""
+    return {**person(), "machine": machine(), "computer": computer(), "pid": pid, "pid_started": started(pid)}
+
+
+def new_run() -> str:
+    return f"{time.strftime('%Y%m%dT%H%M%S', time.gmtime())}-{secrets.token_hex(2)}"
+
+
+def ask_for_lock(ask: t.Callable[[dict[str, t.Any]], t.Mapping[str, t.Any]], given: dict[str, t.Any]) -> dict[str, t.Any]:
+    """``ask`` runs the module. A holder that has died on this controller is replaced."""
+    answer = ask(given)
+    if answer.get("refused") and given.get("state", "taken") == "taken" and is_gone(answer["held_by"]):
+        answer = ask({**given, "dead": answer["held_by"]["run"]})
+    return dict(answer)

@@ -1,0 +1,89 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes a step's result from the answers to its calls, and says what the run's record keeps of it. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import outcome, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Task, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
+
+# A driver's answer if the connection has failed. The call may have been made.
+LOST = {"failed": True, "lost": True, "msg": "It cannot be reached any more."}
+
+
+def perform(task: Task, calls: t.Iterable[Call]) -> t.Generator[Call, Values, Values]:
+    """Gives each call, also after one has failed. The result has the lines for people in `said`."""
+    answers: list[Values] = []
+    failed: list[Values] = []
+    silent, said, ids = [], [], {}
+    for call in calls:
+        if call.after_failure and not any(answer.get("verdict") == FAIL for answer in failed):
+            continue
+        answer = yield call
+        if answer.get("lost") and (call.host or call.optional or task.step.unchecked):
+            silent.append(call.host or task.host)
+            said.append(call.warning or f"{silent[-1]} cannot be reached. The rollout goes on without it.")
+        elif answer.get("failed") and call.optional:
+            said += filter(None, [call.warning])
+        elif answer.get("failed") or answer.get("refused"):
+            failed.append(answer)
+        else:
+            answers.append(answer)
+            said += answer.get("stdout", "").splitlines()
+        if answer.get("id"):
+            ids[call.arguments["url"]] = answer["id"]
+
+    if isinstance(task.step, steps.CheckPeers):
+        return {"failed": bool(silent), "silent": silent, "msg": f"{', '.join(silent)} cannot be reached."}
+    found = {"silent": silent, "said": said, "ids": ids, "changed": any(answer.get("changed") for answer in answers)}
+    if failed:
+        return {**failed[0], **found, "failed": True, "msg": outcome.Failure({"results": failed}).cause}
+    if isinstance(task.step, steps.LocalCanary) and answers:
+        canary = f"{task.step.tier} on {task.host}, canary of {round(answers[0]['elapsed'])} s"
+        found["notes"] = [f"{canary}: {answers[0]['observed']['evidence']}"]
+    return {**(answers[0] if answers else {}), **found}
+
+
+def events(task: Task, result: Values, record: Record, now: float) -> dict[str, t.Any]:
+    """For Record.apply."""
+    step, turn = task.step, task.turn
+    found: dict[str, t.Any] = {name: result[name] for name in ("silent", "notes") if result.get(name)}
+    match step:
+        case steps.Begin():
+            found["begins"] = [turn.subject, now]
+        case steps.End():
+            _subject, begun = record.begun.get(task.host, ("", now))
+            found.update(ends=True, problems=step.problems, times=outcome.timed(turn, begun, now))
+            found["outcomes"] = {turn.subject: step.outcome} if step.outcome else {}
+        case steps.Report():
+            found["problems"] = step.problems
+        case steps.Gate() if "verdict" in result or "msg" in result:
+            kept = ("verdict", "reasons", "margin", "observed", "msg")
+            found["gates"] = {step.tier: {name: result[name] for name in kept if name in result}}
+        case steps.Diagnose() if "log" in result:
+            found["logs"] = {step.tier: result["log"]}
+    return found
+
+
+def without_lock(keeper: str, answer: Values) -> str:
+    """Why a run cannot begin, from the failed answer of the module rollout_lock."""
+    if not answer.get("lost"):
+        return str(answer["msg"])
+    return (
+        f"{keeper} keeps the platform's lock and cannot be reached. Nothing was changed. Bring it back. If it "
+        "is lost and nobody else can be at work, choose another lock host by -e rollout_keeper=<host>, in all "
+        "runs until it is back."
+    )
+
+
+def not_recorded(tier: str, host: str, answer: Values) -> str:
+    return f"{tier} on {host} was not recorded as last known good: {answer['msg']}"
