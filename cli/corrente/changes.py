@@ -11,7 +11,7 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from corrente import playbooks, summary
-from corrente.direct import runs
+from corrente.direct.deployment import deploy
 from corrente.direct.inspection import Invalid
 from corrente.direct.site import Unsuited
 from corrente.edits import Entries
@@ -30,7 +30,7 @@ class Deployment:
     def directly(self) -> bool:
         """Returns False, with nothing changed, if it needs site.yml."""
         try:
-            runs.deploy(self.inventory, self.options, self.advice, lambda: setattr(self, "is_valid", True))
+            deploy(self.inventory, self.options, self.advice, lambda: setattr(self, "is_valid", True))
         except Unsuited as reason:
             click.echo(f"Running site.yml, because {reason}.")
             return False

@@ -5,11 +5,17 @@ from __future__ import annotations
 
 import configparser
 import functools
+import importlib.abc
+import importlib.machinery
+import importlib.util
 import os
 import pathlib
+import sys
 import sysconfig
 import time
+import typing as t
 
+PLUGINS = "ansible_collections.novacorrente.platform.plugins."
 DEFAULT_COLLECTIONS = "~/.ansible/collections:/usr/share/ansible/collections"
 # When the command began, on the monotonic clock. This module is among the first that it imports.
 STARTED = time.monotonic()
@@ -43,6 +49,21 @@ def prepare(root: pathlib.Path | None) -> None:
     os.environ["PATH"] = os.pathsep.join([sysconfig.get_path("scripts"), os.environ.get("PATH", os.defpath)])
 
 
+class CompiledOnce(importlib.abc.MetaPathFinder):
+    """Imports the collection's Python files as Python does. Ansible's own importer compiles them at each start."""
+
+    def find_spec(
+        self, fullname: str, path: t.Sequence[str] | None, target: object = None
+    ) -> importlib.machinery.ModuleSpec | None:
+        if not fullname.startswith(PLUGINS) or "." not in fullname.removeprefix(PLUGINS):
+            return None
+        for folder in path or ():
+            file = os.path.join(folder, f"{fullname.rpartition('.')[2]}.py")
+            if os.path.isfile(file):
+                return importlib.util.spec_from_file_location(fullname, file)
+        return None
+
+
 @functools.cache
 def load_ansible() -> None:
     """Call it before the first import of the collection."""
@@ -51,3 +72,4 @@ def load_ansible() -> None:
 
     if not vars(collection_loader)["AnsibleCollectionConfig"].collection_finder:
         init_plugin_loader()
+        sys.meta_path.insert(0, CompiledOnce())

@@ -22,7 +22,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import syntax_error
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
-from corrente import installation
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
 from corrente.errors import Failure
 from corrente.project import Project
 
@@ -92,9 +92,7 @@ class Inventory:
         variables: dict[str, t.Any] = {}
         for name in dict.fromkeys(["platform", role]):
             for kind in ("defaults", "vars"):
-                path = installation.collection() / "roles" / name / kind / "main.yml"
-                if path.exists():
-                    variables.update(self.loader.load_from_file(str(path), trusted_as_template=True) or {})
+                variables.update(role_variables(self.loader, os.path.join(ROLES, name), kind))
         variables.update(self.hostvars.raw_get(host or self.groups["all"][0]), hostvars=self.hostvars)
         return load.Inventory(variables, Templar(self.loader, variables))
 

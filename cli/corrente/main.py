@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import atexit
+import gc
 import importlib
 import os
 import signal
@@ -63,6 +65,10 @@ class Verbs(click.Group):
         if cmd_name not in VERBS:
             return None
         verb = VERBS[cmd_name]
+        if verb.module in ("deploy", "rollback"):
+            # Loading Ansible and an inventory makes many objects and few cycles.
+            gc.disable()
+            atexit.register(gc.freeze)
         if not verb.quick:
             installation.load_ansible()
         module = importlib.import_module(f"corrente.commands.{verb.module}")

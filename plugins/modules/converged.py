@@ -37,9 +37,8 @@ options:
     elements: str
     default: []
   inputs:
-    description: The fingerprint of the inputs of each part.
+    description: The fingerprint of the inputs of each part. Without it nothing is recorded, and RV(unchanged) is returned.
     type: dict
-    required: true
   root:
     description: Directory in which all tiers are stored.
     type: path
@@ -55,10 +54,14 @@ EXAMPLES = r"""
 RETURN = r"""
 recorded:
   description: The parts that were in order, and so were recorded.
-  returned: always
+  returned: with O(inputs)
   type: list
   elements: str
   sample: [redis]
+unchanged:
+  description: The parts whose live state is the recorded one, each with the fingerprint of its C(inputs).
+  returned: without O(inputs)
+  type: dict
 """
 
 from ansible.module_utils.basic import AnsibleModule
@@ -69,7 +72,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host.conver
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
-            "inputs": {"type": "dict", "required": True},
+            "inputs": {"type": "dict"},
             "keep": {"type": "list", "elements": "str", "default": []},
             "root": {"type": "path", "default": "/srv/platform"},
         },
@@ -77,6 +80,8 @@ def main() -> None:
     )
     try:
         converged = Converged(module, module.params["root"])
+        if module.params["inputs"] is None:
+            module.exit_json(changed=False, unchanged=converged.unchanged())
         recorded = [] if module.check_mode else converged.record(module.params["inputs"], module.params["keep"])
     except OSError as error:
         module.fail_json(msg=str(error))

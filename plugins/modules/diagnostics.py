@@ -91,7 +91,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import cleaned, secrets_below
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_RELEASE, LABEL_SERVICE
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_RELEASE, LABEL_SERVICE, PROXY
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
 LARGEST = 5_000_000
@@ -130,7 +130,7 @@ def last_lines(files: t.Mapping[str, str], release: str) -> list[str]:
     for name, text in files.items():
         described = files.get(name[: -len(".log")] + ".json", "") if name.endswith(".log") else ""
         if f'"{LABEL_RELEASE}": "{release.partition("-")[0]}' in described:
-            logs[f'"{LABEL_SERVICE}": "proxy"' in described] += text.splitlines()
+            logs[f'"{LABEL_SERVICE}": "{PROXY}"' in described] += text.splitlines()
     lines = sorted(logs[False] or logs[True], key=lambda line: line.partition(" ")[0])
     return [line.partition(" ")[2][:LONGEST_LINE] for line in lines[-SHOWN_LINES:]]
 

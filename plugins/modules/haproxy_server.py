@@ -136,7 +136,14 @@ def require_up(haproxy: Haproxy, servers: t.Sequence[str], timeout: int) -> None
     def late(seen: dict[str, Server]) -> list[str]:
         return [server for server in servers if server not in seen or not seen[server].up]
 
-    seen = haproxy.wait(lambda now: not late(now), timeout)
+    def are_up(seen: dict[str, Server]) -> bool:
+        # The member's gate has passed, so one check shows that this edge reaches it.
+        for server in late(seen):
+            if server in seen and seen[server].is_rising:
+                haproxy.admit(server)
+        return not late(seen)
+
+    seen = haproxy.wait(are_up, timeout)
     if late(seen):
         told = (f"{name} is {seen[name].status} ({seen[name].check or 'not checked yet'})" if name in seen else f"{name} is unknown" for name in late(seen))
         raise HaproxyError(f"HAProxy does not find all servers healthy after {timeout} s: {'; '.join(told)}.")

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import concurrent.futures
 import contextlib
 import json
 import os
@@ -18,23 +17,23 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
 from corrente import images, playbooks
-from corrente.direct import runs
+from corrente.direct import rollback
 from corrente.direct.site import Unsuited
 from corrente.errors import Failure
 from corrente.inventory import Inventory
-from corrente.layout import Layout
+from corrente.layout import layout_of
 from corrente.pods import Pods
 from corrente.project import Project, pass_project
 from corrente.remote import RUN, first_answer
 from corrente.secret_store import Store
-from corrente.survey import survey
 from corrente.variables import for_env, looks_secret
 
 Release = t.Mapping[str, t.Any]
 Keys = tuple[str, ...]
 
 
-def release_of(project: Project, layout: Layout, app: str) -> Release:
+def release_of(project: Project, app: str) -> Release:
+    layout = layout_of(project)
     if layout.application(app).cluster:
         return Pods(project, layout.tier(app)).release()
     hosts = layout.members(app)
@@ -94,7 +93,7 @@ def write_back(store: Store, app: str, changed: dict[Keys, t.Any]) -> None:
 def plan_of(project: Project, name: str) -> t.Mapping[str, t.Any]:
     advice = f"{name} is rolled back. Check with {project.command('plan')} that the inventory describes what runs."
     try:
-        return runs.plan(project.read(), name)
+        return rollback.plan(project.read(), name)
     except Unsuited:
         with tempfile.TemporaryDirectory() as folder:
             file = pathlib.Path(folder, "plan.json")
@@ -111,6 +110,21 @@ def check_inventory(project: Project, name: str) -> None:
         raise Failure(cause, f"Undo that in the inventory or its secrets, until {project.command('plan')} is empty.", 3)
 
 
+def by_playbook(project: Project, name: str) -> list[t.Any]:
+    """Returns an application's release before the rollback and after it, or nothing."""
+    found = []
+    is_application = layout_of(project).tier(name).is_application
+    # Nothing that only the inventory's edit needs may hold up a rollback. The plan shows what is left to do.
+    with contextlib.suppress(Failure):
+        found = [release_of(project, name)] if is_application else []
+    playbooks.play(project, "rollback", tier=name, rollback_reminder=False)
+    try:
+        return [*found, release_of(project, name)] if found else []
+    except Failure as failure:
+        failure.show()
+        return []
+
+
 @click.command()
 @click.argument("name", metavar="APP")
 @pass_project
@@ -123,27 +137,13 @@ def rollback_command(project: Project, name: str) -> None:
     \b
       corrente rollback shop
     """
-    inventory = project.read()
-    layout = survey(inventory)
-    is_application = layout.tier(name).is_application
-
-    def running() -> Release:
-        # Nothing that only the inventory's edit needs may hold up a rollback. The plan shows what is left to do.
-        with contextlib.suppress(Failure):
-            return release_of(project, layout, name) if is_application else {}
-        return {}
-
-    with concurrent.futures.ThreadPoolExecutor(1) as threads:
-        asked = threads.submit(running)
-        try:
-            runs.roll_back(inventory, name, asked.result)
-        except Unsuited:
-            asked.result()
-            playbooks.play(project, "rollback", tier=name, rollback_reminder=False)
-    before = asked.result()
     try:
-        if before:
-            write_back(Store(project.read()), name, differences(before, release_of(project, layout, name)))
+        settings = rollback.roll_back(project.read(), name)
+    except Unsuited:
+        settings = by_playbook(project, name)
+    try:
+        if settings:
+            write_back(Store(project.read()), name, differences(*settings))
     except Failure as failure:
         failure.show()
     check_inventory(project, name)

@@ -103,7 +103,7 @@ class Display:
             work = WORK.get(call.arguments.get("state", call.module), "waiting")
             self.say(f"{' '.join(filter(None, [call.arguments.get('tier'), call.host]))}: still {work}")
 
-    def answered(self, _call: Call, answer: Values) -> None:
+    def answered(self, answer: Values) -> None:
         for line in [*answer.get("said", ()), *answer.get("warnings", ())]:
             if isinstance(line, str):
                 self.say(line)
@@ -136,7 +136,7 @@ class Display:
         place = {"run": self.run.record.rollout["run"], "tier": task.step.tier, "member": task.host, "step": name}
         self.open[task.host] = {"time": round(time.time(), 3), "event": "begin", **place, "seconds": None}
         self.note(self.open[task.host])
-        if name != "undrain":
+        if name == BACK or not isinstance(task.step, (steps.Retire, steps.Undrain)):
             self.say(f"{task.step.tier} {task.host}: {'roll back' if name == BACK else name}")
 
     def end(self, host: str) -> None:

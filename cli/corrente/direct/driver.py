@@ -17,18 +17,18 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import (
-    Engine,
     Flow,
     Planned,
     Progress,
-    Together,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.reports import save_diagnostics
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.strands import Due, Strand, advance
 from corrente.direct.display import Display
 from corrente.direct.probe import Probe
 from corrente.direct.session import Answer, Session
 from corrente.direct.site import Site
+from corrente.installation import STARTED
 
 Returned = t.TypeVar("Returned")
 
@@ -40,16 +40,17 @@ AUDIT = "logger --tag platform-audit --priority authpriv.notice --size 8192"
 class Driver:
     """``verb`` is the command's, for the audit trail."""
 
-    def __init__(self, site: Site, engine: Engine, display: Display, verb: str) -> None:
-        self.site, self.engine, self.display, self.verb = site, engine, display, verb
+    def __init__(self, site: Site, verb: str) -> None:
+        self.site, self.verb = site, verb
+        self.engine, self.display = site.engine(), Display(site.run, STARTED)
         self.probe, self.ended = Probe(site), threading.Event()
-        # The calls that are under way, each with the flow that waits for it.
-        self.waiting: dict[concurrent.futures.Future[Answer], tuple[Flow[t.Any], Call]] = {}
+        # The calls that are under way, each with the strand that waits for it.
+        self.waiting: dict[concurrent.futures.Future[Answer], tuple[Strand, Call]] = {}
 
     def run(self, flow: Flow[Returned]) -> Returned:
         """Ctrl-C and other errors undo the temporary changes, and release the lock."""
         try:
-            return t.cast(Returned, self.drive([flow])[0])
+            return self.drive(flow)
         except BaseException:
             self.abort()
             raise
@@ -67,54 +68,45 @@ class Driver:
         with contextlib.suppress(OSError):
             again = self.site.project.command(self.verb)
             self.display.warn(f"\nUndoing temporary changes and releasing the lock. {again} finishes the rollout.")
-        for future, (_flow, call) in self.waiting.items():
+        for future, (_strand, call) in self.waiting.items():
             if call.module == "rollout_lock" and call.arguments["state"] == "taken" and "since" in future.result():
                 self.engine.note_lock(future.result())
         self.waiting = {}
-        self.drive([self.engine.abort()])
+        self.drive(self.engine.abort())
 
-    def drive(self, flows: t.Sequence[Flow[t.Any]]) -> list[t.Any]:
-        """Returns what the flows return, in the order in which they end."""
-        returned: list[t.Any] = []
-        for flow in flows:
-            self.advance(flow, None, returned)
-        while own := [future for future, (flow, _call) in self.waiting.items() if flow in flows]:
-            done, _others = concurrent.futures.wait(own, SILENCE, concurrent.futures.FIRST_COMPLETED)
+    def drive(self, flow: Flow[Returned]) -> Returned:
+        root = Strand(flow)
+        self.begin(advance(root, None, self.tell))
+        while self.waiting:
+            done, _others = concurrent.futures.wait(self.waiting, SILENCE, concurrent.futures.FIRST_COMPLETED)
             if not done:
-                self.display.waits([self.waiting[future][1] for future in own])
+                self.display.waits([call for _strand, call in self.waiting.values()])
             for future in done:
                 answer = future.result()
-                flow, call = self.waiting.pop(future)
-                self.display.answered(call, answer)
-                self.advance(flow, answer, returned)
-        return returned
+                self.display.answered(answer)
+                strand, _call = self.waiting.pop(future)
+                self.begin(advance(strand, answer, self.tell))
+        return t.cast(Returned, root.returned)
 
-    def advance(self, flow: Flow[t.Any], answer: Values | None, returned: list[t.Any]) -> None:
-        """Up to the flow's next call."""
-        while True:
-            try:
-                request = next(flow) if answer is None else flow.send(answer)
-            except StopIteration as ended:
-                returned.append(ended.value)
-                return
-            match request:
-                case Call():
-                    self.waiting[self.site.threads.submit(self.prepare(request))] = flow, request
-                    return
-                case Together():
-                    self.drive(request.flows)
-                case Progress():
-                    self.display.progress(request)
-                case Planned():
-                    self.display.plan(request.plan)
-                    if request.plan["changes"] and not self.site.run.stopped():
-                        self.notify("started", request.plan["text"])
-            answer = {"time": time.time()}
+    def begin(self, due: Due) -> None:
+        for strand, call in due:
+            self.waiting[self.site.threads.submit(self.prepare(call))] = strand, call
+
+    def tell(self, news: Progress | Planned) -> float:
+        if isinstance(news, Progress):
+            self.display.progress(news)
+        else:
+            self.display.plan(news.plan)
+            if news.plan["changes"] and not self.site.run.stopped():
+                self.notify("started", news.plan["text"])
+        return time.time()
 
     def prepare(self, call: Call) -> t.Callable[[], Answer]:
         arguments = plain(call.arguments)
         if call.module == "probe_program" and arguments["do"] == "start":
             return self.probe.starter()
+        if call.module == "probe_program" and arguments["do"] == "baseline":
+            return self.probe.waiter()
         if call.module == "probe_program":
             return self.probe.stopper(probe_events=self.display.events, probe_journals=self.engine.journals)
         if call.module == "alert_silence":

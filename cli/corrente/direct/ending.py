@@ -17,6 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import BACK, FAILED
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import report_files
+from corrente import playbooks
 from corrente.direct.driver import Driver
 from corrente.direct.session import Answer, Session
 from corrente.direct.site import Site
@@ -143,6 +144,14 @@ def failure(driver: Driver, findings: t.Sequence[str], advice: str) -> Failure:
     return Failure("\n".join(map(printable, [f"{title}.", *lines])), advice, 2)
 
 
+def update_escrow(site: Site) -> None:
+    """Only a playbook writes it, so that comes after the release."""
+    if any(site.value("backup_escrow_recipient", host=host) for host in site.inventory.groups.get("backup", ())):
+        advice = f"The release has succeeded. Run {site.project.command('playbook escrow')}."
+        click.echo("Updating the escrow")
+        playbooks.play(site.project, "escrow", quiet=True, advice=advice)
+
+
 def end(driver: Driver, advice: str) -> None:
     """Raises Failure if the run has failed."""
     site, report = driver.site, driver.engine.report
@@ -154,3 +163,4 @@ def end(driver: Driver, advice: str) -> None:
         raise failure(driver, ending["findings"], advice)
     record_converged(site)
     say_success(driver)
+    update_escrow(site)

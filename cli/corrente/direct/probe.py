@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import subprocess
 import sys
 import time
@@ -36,7 +37,7 @@ class Program:
 
 
 class Probe:
-    """`starter` and `stopper` resolve variables, and return what can run in another thread."""
+    """`starter`, `waiter` and `stopper` resolve variables, and return what can run in another thread."""
 
     def __init__(self, site: Site) -> None:
         self.site, self.programs = site, dict[str, Program]()
@@ -60,18 +61,26 @@ class Probe:
         inputs, client = self.site.of_run("probe"), self.load()
         self.plan = probing.plan_of(inputs)
         config = {**probing.config_of(inputs, self.plan), "parent": os.getpid()}
-        baseline = int(inputs.variables["__probe_baseline"])
 
         def start() -> Answer:
             answer = client.ask(config)
             if answer.get("failed"):
                 return answer
             self.directory = config["directory"]
-            self.program("report.py")
-            time.sleep(baseline)
             return {"said": probing.waiting_in(answer)}
 
         return start
+
+    def waiter(self) -> t.Callable[[], Answer]:
+        """Where members stop, the report compares the latency with that before."""
+        seconds = int(self.site.of_run("probe").variables["__probe_baseline"])
+        self.program("report.py")
+
+        def wait() -> Answer:
+            time.sleep(seconds)
+            return {}
+
+        return wait
 
     def stopper(self, **variables: t.Any) -> t.Callable[[], Answer]:
         """``variables`` are those that playbooks/internal/close.yml gives to the role."""
@@ -92,6 +101,9 @@ class Probe:
         return subprocess.run(words, capture_output=True, text=True, check=False).stderr.strip() if directory else ""
 
     def close(self) -> None:
+        unused = "" if self.site.run.record.prober else self.directory
         self.stop()
+        if unused and not self.site.value("probe_reports"):
+            shutil.rmtree(unused, ignore_errors=True)
         for program in self.programs.values():
             program.cancel()

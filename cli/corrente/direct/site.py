@@ -5,15 +5,19 @@ from __future__ import annotations
 
 import collections
 import concurrent.futures
+import contextlib
 import functools
 import os
 import typing as t
 
 from ansible import constants
+from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.template import Templar
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import tunnel
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
@@ -30,6 +34,12 @@ from corrente.inventory import Inventory
 # As many hosts at once as the ansible.cfg of a project has.
 THREADS = 25
 
+Asked = dict[str, concurrent.futures.Future[Answer]]
+
+
+def answers_to(asked: Asked) -> dict[str, Answer]:
+    return {host: future.result() for host, future in asked.items()}
+
 
 class Unsuited(Exception):
     """The run needs a playbook. The text says why."""
@@ -44,6 +54,7 @@ class Site:
         self.sessions: dict[str, Session] = {}
         self.threads = concurrent.futures.ThreadPoolExecutor(THREADS)
         self.views: dict[str, Inputs] = {}
+        self.rendered: dict[tuple[str, str], Call] = {}
         self.raw: dict[str, Values] = {}
         user = {"ansible_user": self.project.user} if self.project.user else {}
         for host in self.hosts:
@@ -105,7 +116,17 @@ class Site:
 
     # For the engine
 
+    def prepare_staging(self, tier: str) -> None:
+        """Only for an image that validation has found. Another one has to be pushed first."""
+        # The engine's own call reports what is wrong.
+        with contextlib.suppress(AnsibleError):
+            reference = self.context().deployed.applications.outline(tier)["image"]
+            for host in self.run.catalog[tier]["hosts"] if image.resolved(reference, run_directory()) else ():
+                self.rendered[tier, host] = self.staging(tier, host)
+
     def staging(self, tier: str, host: str) -> Call:
+        if (tier, host) in self.rendered:
+            return self.rendered.pop((tier, host))
         return staging_call(self.context(host), self.inventory.loader, tier, self.run.record.rollout)
 
     def plan(self) -> Plan:
@@ -135,10 +156,12 @@ class Site:
             self.sessions[host] = Session(survey.host_of(self.inventory, host), python, self.project.root)
         return self.sessions[host]
 
+    def ask_hosts(self, hosts: t.Iterable[str], ask: t.Callable[[str, Session], Answer]) -> Asked:
+        """Asks them at the same time, and does not wait."""
+        return {host: self.threads.submit(ask, host, self.session(host)) for host in hosts}
+
     def on_hosts(self, hosts: t.Iterable[str], ask: t.Callable[[str, Session], Answer]) -> dict[str, Answer]:
-        """Asks them at the same time."""
-        futures = {host: self.threads.submit(ask, host, self.session(host)) for host in hosts}
-        return {host: future.result() for host, future in futures.items()}
+        return answers_to(self.ask_hosts(hosts, ask))
 
     def use_tunnel(self) -> None:
         """From now on this process reaches the platform's addresses as the playbooks do."""

@@ -5,12 +5,16 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import os
 import re
+import shutil
 import socket
 import subprocess
 import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker_reads
 
 CONTAINERD_CONFIG = "/etc/containerd/config.toml"
 
@@ -29,8 +33,20 @@ class Answer(t.NamedTuple):
     err: str
 
 
+@functools.lru_cache(maxsize=None)
+def is_packaged(search_path: str) -> bool:
+    return shutil.which("docker", path=search_path) == "/usr/bin/docker"
+
+
+def is_local_client() -> bool:
+    """Whether `docker` is the system's own, and talks to the usual socket."""
+    return not {"DOCKER_HOST", "DOCKER_CONTEXT"} & set(os.environ) and is_packaged(os.environ.get("PATH", ""))
+
+
 def run(*words: str, timeout: float | None = None, environment: t.Mapping[str, str] | None = None, merged: bool = False) -> Answer:
     """Runs `docker` and never raises. With ``merged``, its errors are part of its output, in their order."""
+    if is_local_client() and (printed := docker_reads.output_of(words, engine_answer)) is not None:
+        return Answer(0, printed, "")
     try:
         done = subprocess.run(
             ["docker", *words],

@@ -25,7 +25,7 @@ STATE_FILE = "servers.state"
 DRAINED = 0x08
 # Seconds that HAProxy may take for an answer, and between two looks.
 WAIT_TIMEOUT = 5
-PAUSE = 0.1
+PAUSE = 0.05
 
 
 class HaproxyError(Exception):
@@ -48,6 +48,11 @@ class Server:
     def up(self) -> bool:
         # "UP 1/2" is on its way down, but still gets requests.
         return self.status.startswith("UP") or self.status == "no check"
+
+    @property
+    def is_rising(self) -> bool:
+        """It has passed a check, and HAProxy waits for another one."""
+        return self.status.startswith("DOWN ") and self.check.lstrip("* ").startswith("L7OK")
 
 
 def parse_stat(text: str) -> dict[str, Server]:
@@ -145,6 +150,10 @@ class Haproxy:
             if done(seen) or time.monotonic() >= end:
                 return seen
             time.sleep(PAUSE)
+
+    def admit(self, server: str) -> None:
+        """Counts its checks as passed. They go on, and take it out again if they fail."""
+        self.ask(f"set server {server} health up")
 
     def _set(self, server: str, state: str) -> None:
         answer = self.ask(f"set server {server} state {state}").strip()

@@ -9,6 +9,7 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
+import glob
 import json
 import os
 import signal
@@ -22,6 +23,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import starts
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
     LABEL_TIER,
+    PROXY,
     SLOTS,
     Container,
     Place,
@@ -34,7 +36,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_
 
 PULL_TRIES = 3
 LOG_LINES = 30
-POLL_SECONDS, LONGEST_POLL_SECONDS = 0.1, 20
+BRIDGES, FEW_NETWORKS = "/sys/class/net/br-*", 12
+POLL_SECONDS, LONGEST_POLL_SECONDS = 0.03, 20
 
 
 class Engine:
@@ -95,7 +98,7 @@ class Engine:
         code, out, err = self.compose(place, ["up", "--detach", "--remove-orphans"])
         names = [c.name for c in self.containers() if c.slot == place.slot]
         first = now = self.starting(names)
-        pause = POLL_SECONDS
+        pause, began = POLL_SECONDS, time.monotonic()
         while True:
             failed = starts.failure(now, first, timeout if time.monotonic() >= deadline else None)
             if failed:
@@ -109,7 +112,8 @@ class Engine:
             asked = time.monotonic()
             now = self.starting(names)
             # On a slow host the polls must leave the processor to the containers that are starting.
-            pause = min(max(POLL_SECONDS, 3 * (time.monotonic() - asked)), LONGEST_POLL_SECONDS)
+            least = min(max(POLL_SECONDS, (asked - began) / 20), 0.25)
+            pause = min(max(least, 3 * (time.monotonic() - asked)), LONGEST_POLL_SECONDS)
 
     def starting(self, names: list[str]) -> list[starts.Starting]:
         return starts.parse(docker.run("inspect", "--type", "container", "--format", starts.TEMPLATE, *names)[1]) if names else []
@@ -133,9 +137,22 @@ class Engine:
     def remove_others(self, here: Place, containers: list[Container]) -> None:
         """Remove the containers that are not in the slot that is kept. Each has the time to stop in that its release gave it."""
         for slot in sorted({c.slot for c in containers if c.slot != here.slot}):
-            code, out, err = self.compose(Place(here.release, slot), ["down", "--remove-orphans"])
+            code, out, err = 0, "", ""
+            is_application = all(c.of_app for c in containers if c.slot == slot) and self.releases.slots(here.release)
+            if is_application:
+                code, out, err = self.remove_application(slot)
+            # The slot's network stays for its next release, unless the engine's addresses might run out.
+            if code == 0 and not (is_application and len(glob.glob(BRIDGES)) <= FEW_NETWORKS):
+                code, out, err = self.compose(Place(here.release, slot), ["down", "--remove-orphans"])
             if code != 0:
                 raise TreeError(f"tier {self.tier}: what runs in slot {slot} could not be removed: {(err or out).strip()[-1500:]}")
+
+    def remove_application(self, slot: str) -> Answer:
+        """Its proxy serves until it has stopped."""
+        there = [c for c in self.containers() if c.slot == slot]
+        names = [c.name for c in there if c.service != PROXY]
+        stopped = docker.run("stop", *names) if names else Answer(0, "", "")
+        return docker.run("rm", "--force", *(c.name for c in there)) if there and not stopped.code else stopped
 
     def remove_all(self) -> None:
         """Remove the containers and networks of both slots, also where their release is no longer on disk."""

@@ -23,6 +23,8 @@ CURRENT = "current"
 LABEL_TIER = "novacorrente.tier"
 LABEL_RELEASE = "novacorrente.release"
 LABEL_APP = "novacorrente.app"
+# The service beside the containers of an application.
+PROXY = "proxy"
 LABEL_PROJECT = "com.docker.compose.project"
 LABEL_SERVICE = "com.docker.compose.service"
 LABEL_ONEOFF = "com.docker.compose.oneoff"
@@ -66,6 +68,8 @@ class Container:
     slot: str = SLOTS[0]
     started: float | None = None
     blind_to: str = ""
+    # It belongs to an entry of platform_apps.
+    of_app: bool = False
 
     @property
     def is_healthy(self) -> bool:
@@ -95,6 +99,7 @@ def parse_containers(lines: str) -> list[Container]:
                 release=labels.get(LABEL_RELEASE, ""),
                 unhealthy="(unhealthy)" in row.get("Status", ""),
                 slot=slot_of(labels.get(LABEL_PROJECT, ""), labels.get(LABEL_TIER, "")),
+                of_app=LABEL_APP in labels,
             )
         )
     return found

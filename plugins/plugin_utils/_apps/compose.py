@@ -195,6 +195,8 @@ def app_service(member: Member, words: list[str]) -> Service:
     scratch = f"size={max(4, app['memory_mib'] // 2)}m,mode=1777,exec"
     # Compose polls twice a second, so it waits for the proxy only if the application connects through it.
     awaited = "service_healthy" if member.proxied else "service_started"
+    # In a slot both start at the same time, and the module release stops them in order.
+    waits = member.proxy_image and (member.proxied or not app["starts_first"])
     return {
         **CONFINED,
         "image": member.image.reference,
@@ -215,7 +217,7 @@ def app_service(member: Member, words: list[str]) -> Service:
         # Instead of the image's, which may need curl or ask a port that a worker does not have. Compose stops waiting as soon as such a container exits.
         "healthcheck": health_check(member, ["true"]),
         # Compose stops them in the other order, so the application has its services to the end.
-        **({"depends_on": {"proxy": {"condition": awaited}}} if member.proxy_image else {}),
+        **({"depends_on": {"proxy": {"condition": awaited}}} if waits else {}),
     }
 
 

@@ -38,6 +38,7 @@ def backend_of(entry: Entry, address: t.Callable[[str], str], overrides: Overrid
         "timeout_seconds": int(given["timeout_seconds"]),
         "servers": servers,
         "remote": bool(remote),
+        "has_slots": bool(slots) and not remote,
     }
 
 

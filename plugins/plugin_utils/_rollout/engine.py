@@ -69,6 +69,7 @@ class Engine:
     keeper: str
     probes: bool = True
     in_parallel: bool = True
+    probe_start: Values = dataclasses.field(default_factory=dict)
     # For the report: the end of each host's journal, and what the probe has measured.
     journals: dict[str, str] = dataclasses.field(default_factory=dict)
     report: Values = dataclasses.field(default_factory=dict)
@@ -104,14 +105,15 @@ class Engine:
 
     # The phases
 
-    def with_lock(self, prepare: Flow[None]) -> Flow[None]:
+    def with_lock(self, read: Flow[None]) -> Flow[None]:
+        """``read`` finds out which release each member is to run."""
         if not (yield from self.lock()):
             return
         yield Together([self.repair(host) for host in self.hosts])
         if self.run.succeeded():
-            yield from prepare
-            plan = yield from self.decide()
-            yield Planned(plan)
+            has_work = any(tier not in self.run.record.unchanged.tiers for tier in self.tiers)
+            probing = [self.start_probe()] if self.probes and has_work else []
+            yield Together([self.prepare(read), *probing])
             yield from self.roll()
             yield Together([self.finish(host) for host in self.hosts])
         yield from self.unlock()
@@ -119,6 +121,10 @@ class Engine:
             self.report = yield Call("probe_program", {"do": "stop"})
             if self.report.get("failed"):
                 self.problem(f"What users noticed is not known: {self.report['msg']}")
+
+    def prepare(self, read: Flow[None]) -> Flow[None]:
+        yield from read
+        yield Planned((yield from self.decide()))
 
     def lock(self) -> Flow[bool]:
         answer = yield Call("rollout_lock", {"state": "taken", "root": self.root_of(self.keeper)}, host=self.keeper)
@@ -186,21 +192,24 @@ class Engine:
 
     def roll(self) -> Flow[None]:
         """After a failure nothing more is begun, and what was changed is rolled back."""
-        yield Together([self.walk([[turn] for turn in turns.dry_runs(self.run)]), self.start_probe()])
+        yield from self.walk([[turn] for turn in turns.dry_runs(self.run)])
+        yield from self.require_probe()
         yield from self.walk(turns.forward(self.run, in_parallel=self.in_parallel))
         yield from self.walk([[turn] for turn in turns.backward(self.run)])
 
     def start_probe(self) -> Flow[None]:
-        prober = turns.prober(self.run, self.hosts) if self.probes else ""
-        if not prober:
-            return
-        answer = yield Call("probe_program", {"do": "start"})
-        if answer.get("failed"):
+        self.probe_start = yield Call("probe_program", {"do": "start"})
+
+    def require_probe(self) -> Flow[None]:
+        """No running member is changed unless the probe watches."""
+        prober = turns.prober(self.run, self.hosts) if self.probe_start else ""
+        if prober and self.probe_start.get("failed"):
             advice = "Fix that, or do without the probe by rollout_probe: false."
-            self.problem(f"The probe did not start, so nothing was rolled: {answer['msg']}\n{advice}")
+            self.problem(f"The probe did not start, so nothing was rolled: {self.probe_start['msg']}\n{advice}")
             self.run.record.outcomes[PROBE, prober] = UNCLEAR
-        else:
+        elif prober:
             self.run.record.prober = prober
+            yield Call("probe_program", {"do": "baseline"})
 
     def walk(self, rounds: t.Iterable[Round]) -> Flow[None]:
         for together in rounds:

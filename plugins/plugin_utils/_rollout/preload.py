@@ -18,6 +18,7 @@ import multiprocessing
 import os
 import typing as t
 
+from ansible import context
 from ansible.plugins import loader
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import module_cache
@@ -33,7 +34,8 @@ BUILTIN_LOOKUPS = ("config", "env", "file", "first_found", "items", "template", 
 @functools.cache
 def preload(files: t.Any) -> None:
     """A play's pattern of hosts is the only template that the main process evaluates, so the lookup `hosts` calls this."""
-    if multiprocessing.parent_process() is not None:
+    # `corrente` has no workers.
+    if multiprocessing.parent_process() is not None or not context.CLIARGS:
         return
     # A run makes many objects and few cycles, and each collection in a worker copies the pages that it visits.
     gc.set_threshold(COLLECT_AFTER)

@@ -330,7 +330,7 @@ argument_specs:
         description:
           - Milliseconds between two health checks of a server that answers, and what its TLS handshake may take (2000 at most). A server that is down is
             checked twice as often, and four times as often while its state is changing. The second failure takes it out, the second success
-            brings it back.
+            brings it back. An empty slot of an application is checked eight times as often.
       edge_s3_members:
         type: dict
         description: Hosts of MinIO, as certificate name and address.

@@ -488,7 +488,7 @@ class Probe:
     async def ready(self) -> None:
         """Ends once each kind and path has succeeded. An application that fails already is watched for all of the timeout, to know how often."""
         while self.waiting or self.unproven or self.failing:
-            await asyncio.sleep(0.05)
+            await asyncio.sleep(0.02)
 
     async def one(self, kind: str, request: Request, number: int, due: float) -> None:
         error = "timeout"

@@ -13,6 +13,7 @@ The summary is printed as JSON.
 from __future__ import annotations
 
 import collections
+import functools
 import json
 import math
 import pathlib
@@ -126,6 +127,16 @@ def outcome_of(outcome: dict[str, t.Any], summary: dict[str, t.Any]) -> dict[str
     return {**outcome, "good": False, "title": "Failed: the changes were applied, but the probe's budget was exceeded", "causes": summary["exceeded"]}
 
 
+@functools.cache
+def templates() -> dict[str, jinja2.Template]:
+    folder = jinja2.FileSystemLoader(pathlib.Path(__file__).parent)
+    environment = jinja2.Environment(
+        loader=folder, autoescape=lambda name: "html" in str(name), trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
+    )
+    environment.filters.update(clock=clock, duration=measures.duration)
+    return {name: environment.get_template(f"{name}.j2") for name in ("report.md", "report.html")}
+
+
 def main(question: dict[str, t.Any]) -> dict[str, t.Any]:
     home = pathlib.Path(question["directory"])
     with (home / "samples.jsonl").open(encoding="utf-8") as lines:
@@ -143,16 +154,13 @@ def main(question: dict[str, t.Any]) -> dict[str, t.Any]:
     journals = {host: [event for event in events if event["time"] >= question["since"]] for host, events in told.items()}
     (home / "journals.json").write_text(json.dumps(journals, indent=1) + "\n", encoding="utf-8")
     (home / "report.json").write_text(json.dumps(summary, indent=1) + "\n", encoding="utf-8")
-    folder = jinja2.FileSystemLoader(pathlib.Path(__file__).parent)
-    environment = jinja2.Environment(
-        loader=folder, autoescape=lambda name: "html" in str(name), trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
-    )
-    environment.filters.update(clock=clock, duration=measures.duration)
     facts = {"report": summary, "picture": Picture(summary, samples), "date": time.strftime("%Y-%m-%d", time.gmtime(summary["begin"]))}
-    for name in ("report.md", "report.html"):
-        (home / name).write_text(environment.get_template(f"{name}.j2").render(**facts, LEFT=LEFT, WIDTH=WIDTH, STRIP=STRIP, LANE=LANE), encoding="utf-8")
+    for name, template in templates().items():
+        (home / name).write_text(template.render(**facts, LEFT=LEFT, WIDTH=WIDTH, STRIP=STRIP, LANE=LANE), encoding="utf-8")
     return {**summary, "directory": str(home)}
 
 
 if __name__ == "__main__":
+    # `corrente` starts this program early, and asks it later.
+    templates()
     print(json.dumps(main(json.load(sys.stdin))))

@@ -11,7 +11,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import certificates, firewall, monitoring, routing
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import release
 
 NODES = ["192.0.2.1", "192.0.2.2"]
 WEB = {"port": 8000, "routes": ["/"], "uses": {"redis": {}}}
@@ -125,5 +125,5 @@ def test_an_application_that_moves_keeps_its_rules_in_the_old_place():
 
 def test_its_steps_are_hooks_of_its_role():
     entry, staged = survey(WEB)[0]["shop"], {"state": "changed", "starts_first": True}
-    assert [step.hook or step.do for step in steps.member_steps(entry, staged, steps.FORWARD)] == ["lock", "switch", "gate", "retire"]
+    assert [step.hook for step in release.member_steps(entry, staged, release.FORWARD)] == ["", "switch", "gate", "retire"]
     assert [step.state for step in steps.member_steps(entry, staged, steps.REVERT)] == ["", "reverted", ""]

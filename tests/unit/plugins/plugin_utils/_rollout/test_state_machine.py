@@ -9,8 +9,9 @@ import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import maintenance, members, model, outcome, rollback, turns
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Step, Turn
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import maintenance, members, model, outcome, release, rollback, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps as kinds
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Turn
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.outcome import Failure
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
@@ -55,11 +56,11 @@ def forward(run, **options):
 
 
 def words(steps):
-    return ", ".join(" ".join(filter(None, [each.hook if each.do in ("hook", "call") else each.do, detail(each)])) for each in steps)
+    return ", ".join(" ".join(filter(None, ["lock" if each == kinds.Lock() else each.name, detail(each)])) for each in steps)
 
 
 def detail(step):
-    return step.phase if step.hook == "gate" and step.do == "hook" else step.migrate or step.state
+    return step.phase if step.name == "gate" else getattr(step, "migrate", "") or getattr(step, "state", "")
 
 
 def told(planned):
@@ -124,7 +125,7 @@ def test_an_application_migrates_before_its_first_member_and_watches_its_canary_
         "my-shop a: migrate migrate",
     ]
     canary = forward(run)[2].steps[3]
-    assert (canary.do, canary.role, canary.prefix) == ("hook", "any.role", "app_my_shop")
+    assert (canary.hook, canary.role, canary.prefix) == ("canary", "any.role", "app_my_shop")
     assert [each.seen for each in member_turns(run)[1:]] == [["c"], ["c", "a"]]
     assert told(turns.dry_runs(run)) == ["my-shop a: migrate plan"]
 
@@ -196,7 +197,7 @@ DOWNGRADE = {**CHANGED, "version": "8.0.4", "proven": [{"set": "s1", "release": 
 )
 def test_what_follows_when_the_second_member_fails(tier, staged, failure, expected):
     turn = member_turns(run_of({tier: dict.fromkeys("abc", staged)}))[1]
-    decision = outcome.after_failure(turn, "b", failure)
+    decision = release.after_failure(turn, "b", failure)
     assert summary(decision) == expected
     assert decision.problems[0] == f"{tier} on b: a is slow"
     assert any(SPARED in problem for problem in decision.problems) == (decision.outcome == "unclear" and not failure.switched)
@@ -209,19 +210,19 @@ def summary(decision):
 
 def test_a_member_whose_data_the_older_server_cannot_open_keeps_its_release():
     (turn,) = member_turns(run_of({"mongodb": {"a": DOWNGRADE}}))
-    decision = outcome.after_failure(turn, "a", Failure(gate_failed(), SWITCHED))
+    decision = release.after_failure(turn, "a", Failure(gate_failed(), SWITCHED))
     assert summary(decision) == "failed diagnose" and decision.problems[1].startswith("mongodb on a keeps its release: version 6.0.1 cannot start")
     # A server that never started has not changed the data.
-    assert outcome.after_failure(turn, "a", Failure(gate_failed(), {"failed": True})).revert
+    assert release.after_failure(turn, "a", Failure(gate_failed(), {"failed": True})).revert
 
 
 def test_the_end_of_a_revert():
     revert = member_turns(run_of({"redis": {"a": CHANGED, "b": CHANGED}}))[0].revert
-    decision = outcome.after_success(revert, "a", {"rollout_switched": {"release": "old"}})
+    decision = outcome.after_success(revert, "a", {"switch": {"release": "old"}})
     assert (decision.outcome, decision.problems) == ("back", ["redis on a was rolled back to release old."])
     # The bad release stays known where nobody can tell whether the member is back.
     unknown = Failure(gate_failed(verdict="unknown"), SWITCHED)
-    assert summary(outcome.after_failure(revert, "a", unknown)) == "failed diagnose" and outcome.suspects(revert, "a", unknown) == []
+    assert summary(release.after_failure(revert, "a", unknown)) == "failed diagnose" and outcome.suspects(revert, "a", unknown) == []
 
 
 @pytest.mark.parametrize(
@@ -243,7 +244,7 @@ def test_who_is_checked_after_a_failure(failure, suspects):
 )
 def test_a_member_that_does_not_start(current, failure, expected):
     (turn,) = member_turns(run_of({"redis": {"a": {**NEW, "current": current}}}))
-    assert summary(outcome.after_failure(turn, "a", failure)) == expected
+    assert summary(release.after_failure(turn, "a", failure)) == expected
 
 
 @pytest.mark.parametrize(
@@ -259,11 +260,11 @@ def test_a_member_that_does_not_start(current, failure, expected):
     ids=["expand", "final gate", "inconclusive", "another host died", "lock lost", "migration"],
 )
 def test_what_a_failure_of_the_cluster_means(position, failure, expected):
-    assert summary(outcome.after_failure(forward(run_of({"api": {"a": FIRST}}))[position], "a", failure)) == expected
+    assert summary(release.after_failure(forward(run_of({"api": {"a": FIRST}}))[position], "a", failure)) == expected
 
 
 def test_a_good_release_stays_where_its_data_cannot_be_migrated():
-    decision = outcome.after_failure(forward(run_of({"api": {"a": FIRST}}))[-1], "a", Failure({"msg": "no graph"}))
+    decision = release.after_failure(forward(run_of({"api": {"a": FIRST}}))[-1], "a", Failure({"msg": "no graph"}))
     assert decision.problems == ["api as a whole: no graph", "api keeps its release, which is good. The next run goes on with the data."]
     run = run_of({"api": {"a": FIRST}}, {"a": ended(api="done", api_whole=decision.outcome)})
     assert rolled_back(run) == run.passed("a") == []
@@ -272,15 +273,6 @@ def test_a_good_release_stays_where_its_data_cannot_be_migrated():
 def test_a_loop_fails_by_its_items():
     failure = Failure({"msg": "One or more items failed", "results": [{"msg": "fine"}, gate_failed(verdict="unknown")]})
     assert (failure.cause, failure.inconclusive) == ("a is slow", True)
-
-
-@pytest.mark.parametrize(
-    ("facts", "lost"),
-    [({"api_gate": {"unreachable": True}}, True), ({"rollout_switched": {"unreachable": True}}, True), ({"host_reboot": {"failed": True}}, True)]
-    + [({"api_gate": {"failed": True}}, False), ({"redis_gate": {"unreachable": True}}, False)],
-)
-def test_registered_results_tell_of_a_lost_host(facts, lost):
-    assert outcome.is_unreachable([Step("hook", prefix="api"), Step("lock")], facts) is lost
 
 
 @pytest.mark.parametrize(
@@ -366,8 +358,8 @@ def test_a_host_waits_for_the_job_of_its_worker_before_anything_else_is_asked():
     steps = "lock, drain, silence made, gate before, gate before, drain, work, undrain, undrain, gate after, gate after"
     assert (turn.hosts, words(turn.steps), turn.steps[1].tier) == (["a"], steps, "worker")
     assert {each.tier: each.since for each in turn.steps[-2:]} == {"edge": "", "worker": "reboot"}
-    assert summary(outcome.after_failure(turn, "a", Failure({}))) == "failed diagnose undrain"
-    assert summary(outcome.after_failure(turn, "a", Failure({}, unreachable=True, lock_lost=True))) == "lost"
+    assert summary(release.after_failure(turn, "a", Failure({}))) == "failed diagnose undrain"
+    assert summary(release.after_failure(turn, "a", Failure({}, unreachable=True, lock_lost=True))) == "lost"
     assert [maintenance.restart_facts(run, host)["worker_release"]["state"] for host in "ab"] == ["changed", "current"]
     run.record.apply("b", ended(host="unclear"))
     assert maintenance.host_turns(run) == []
@@ -507,9 +499,9 @@ def test_a_member_without_peers_is_compared_with_the_old_release_before_that_is_
 
 def test_a_failed_canary_gets_no_requests_again_before_it_is_removed():
     (turn,) = member_turns(run_of({"web": {"a": FIRST}}))
-    decision = outcome.after_failure(turn, "a", Failure(gate_failed(), SWITCHED))
+    decision = release.after_failure(turn, "a", Failure(gate_failed(), SWITCHED))
     assert decision.revert and [step.old_only for step in decision.undrain] == [True]
-    assert not any(step.old_only for step in (*turn.revert.steps, *turn.revert.undrain))
+    assert not any(getattr(step, "old_only", False) for step in (*turn.revert.steps, *turn.revert.undrain))
 
 
 @pytest.mark.parametrize(
@@ -592,7 +584,7 @@ def test_the_evidence_of_a_canary_is_in_the_report_and_the_notification():
 
 def test_a_rollback_drains_the_bad_release_at_the_first_answer_and_stops_it_after_the_gate():
     run = run_of({"web": {"a": FIRST}}, back_to="s1")
-    shown = [(each.step, each.once) for each in member_turns(run)[0].steps[1:]]
+    shown = [(each.step, getattr(each, "once", False)) for each in member_turns(run)[0].steps[1:]]
     assert shown == [("switch", False), ("first answer", True), ("drain", False), ("gate after", False), ("drain", False), ("undrain", False)]
     assert turns.dry_runs(run) == []
 

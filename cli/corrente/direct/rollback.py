@@ -1,0 +1,87 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A rollback by the direct driver. If it needs a playbook, Unsuited is raised before any change."""
+
+from __future__ import annotations
+
+import contextlib
+import shlex
+import typing as t
+
+import yaml
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import PROXY
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan
+from corrente.direct import ending, limits, transfer
+from corrente.direct.driver import Driver
+from corrente.direct.site import Site, Unsuited
+from corrente.errors import Failure
+from corrente.inventory import Inventory
+
+# Seconds for which the probe watches a release that fails already, before the rollback begins.
+PATIENCE = 3
+
+
+@contextlib.contextmanager
+def driver_for(inventory: Inventory, app: str) -> t.Iterator[Driver]:
+    if app not in inventory.applications():
+        raise Unsuited(f"{app} is no application")
+    with Site(inventory, {"rollout_only": app, "probe_patience": PATIENCE}) as site:
+        limits.check_settings(site)
+        limits.check_tiers(site, site.context().tiers)
+        driver = Driver(site, f"rollback {app}")
+        for host in (driver.engine.keeper, *driver.engine.hosts):
+            site.session(host).preload("rollout_lock", "release", "app_gate")
+        yield driver
+
+
+def settings_in(compose_file: str) -> dict[str, t.Any]:
+    """What a release runs with, as the verb `release` of platform-run has it."""
+    services = yaml.safe_load(compose_file)["services"]
+    own = services["app"]
+    return {
+        "image": own["image"],
+        "env": {name: value.replace("$$", "$") for name, value in own.get("environment", {}).items()},
+        "replicas": len(services.keys() - {PROXY}),
+        "memory_mib": int(own["mem_limit"].removesuffix("m")),
+        "cpus": own["cpus"],
+    }
+
+
+def settings_of(site: Site, app: str) -> list[dict[str, t.Any]]:
+    """Those of a member's release before the rollback and after it. Empty if they cannot be read."""
+    for host in site.run.plan["tiers"][app]["roll"] + site.run.plan["tiers"][app]["new"]:
+        staged, found = site.run.staged(app, host), []
+        folder = f"{site.value('platform_root', host=host)}/{app}/releases"
+        # After an interrupted switch, the link `previous` names what ran last.
+        for release in (staged["current"] or "../previous", staged["release"]):
+            answer = site.session(host).command(shlex.join(["cat", f"{folder}/{release}/compose.yml"]))
+            found += [] if answer.get("failed") else [settings_in(answer["stdout"])]
+        if len(found) == 2:
+            return found
+    return []
+
+
+def roll_back(inventory: Inventory, app: str) -> list[dict[str, t.Any]]:
+    """Returns what settings_of does."""
+    with driver_for(inventory, app) as driver:
+        site = driver.site
+        with contextlib.closing(driver.probe):
+            driver.load_probe()
+            site.use_tunnel()
+            limits.check_authority(site, limits.ask_authority(site))
+            limits.check_sessions(site)
+            driver.run(driver.engine.roll_back())
+        ending.end(driver, "")
+        return settings_of(site, app)
+
+
+def plan(inventory: Inventory, app: str) -> Plan:
+    """What a deployment of the application would change."""
+    with driver_for(inventory, app) as driver, transfer.remembered_images(driver.site):
+        run = driver.site.run
+        run.dry = True
+        limits.check_sessions(driver.site)
+        found = driver.run(driver.engine.compare())
+        if run.record.problems:
+            raise Failure("\n".join(run.record.problems))
+        return found
