@@ -45,6 +45,8 @@ releases: pytest tests/e2e/releases
 # On hosts of their own.
 deprecated: pytest tests/e2e/deprecated
 one-host: pytest tests/e2e/rollout/test_one_host.py
+drivers: pytest tests/e2e/rollout/test_drivers.py -k one_host
+drivers-three-hosts: pytest tests/e2e/rollout/test_drivers.py -k three_hosts
 small-host: pytest tests/e2e/hosts/test_small_host.py
 alerts: pytest tests/e2e/hosts/test_alerts_of_one_host.py
 programs: pytest tests/e2e/apps/test_unchanged_programs.py

@@ -203,7 +203,10 @@ def act(path: str, params: Record, check: bool) -> Record:
     record = answer.pop("record", None)
     if check:
         return answer
-    if record:
+    if record and params["state"] == "renewed":
+        # It has to work on a full disk too.
+        os.utime(path)
+    elif record:
         record.pop("renewed", None)
         write_file(path, TreeFile("lock.json", json.dumps(record, sort_keys=True).encode("utf-8"), "0644"), ROOT)
     elif params["state"] == "released" and answer["changed"]:

@@ -14,6 +14,7 @@ import json
 import re
 import statistics
 import subprocess
+import sys
 import time
 import typing as t
 
@@ -21,7 +22,7 @@ from plays import write_files
 
 from harness import released, support, user_project, visitors
 
-RELEASED = "4380a3c6"
+RELEASED = "eeddf71b"
 APP = "web"
 NO_WAITS = {"platform_canary_seconds": 0, "rollout_gate_healthy_time": 0, "rollout_gate_interval": 0.05}
 LOAD = ("wrk", "--threads=1", "--connections=16", "--duration=8s", f"--header=Host: {user_project.DOMAIN}")
@@ -47,23 +48,30 @@ class Site:
 
     def set_up(self) -> float | None:
         """Seconds of the first run. None for a host that was kept."""
-        if self.project.inventory().exists():
-            self.timed("site.yml", rollout_probe=False, **NO_WAITS)
-            return None
-        self.project.init([self.address], "go-httpbin:2.18.3", port=8080, app=APP)
-        (self.project.inventory() / "group_vars/all/lab.yml").unlink()
-        return self.timed("site.yml")
+        is_new = not self.project.inventory().exists()
+        if is_new:
+            self.project.init([self.address], "go-httpbin:2.18.3", port=8080, app=APP)
+            (self.project.inventory() / "group_vars/all/lab.yml").unlink()
+        self.change()
+        seconds = self.corrente("deploy")
+        return seconds if is_new else None
 
     def timed(self, playbook: str, **variables: object) -> float:
         begin = time.monotonic()
         self.project.play(playbook, "-e", json.dumps(variables))
         return time.monotonic() - begin
 
-    def deploy(self, playbook: str = "playbooks/rolling_update.yml", **variables: object) -> float:
+    def corrente(self, *words: str) -> float:
+        command = self.project.machine.collections.parents[1] / "cli"
+        begin = time.monotonic()
+        self.project.run(sys.executable, "-P", "-m", "corrente", *words, PYTHONPATH=str(command))
+        return time.monotonic() - begin
+
+    def change(self, waits: bool = True) -> None:
         self.release += 1
         changed = {"env": {"HTTPBIN_ENV_RELEASE": str(self.release)}}
         self.project.edit("group_vars/all/apps.yml", lambda content: content["platform_apps"][APP].update(changed))
-        return self.timed(playbook, **variables)
+        write_files(self.project.inventory(), {"group_vars/all/waits.yml": {} if waits else NO_WAITS})
 
     def on_host(self, command: str) -> str:
         values = ["-i", self.project.machine.environment["ANSIBLE_PRIVATE_KEY_FILE"]]
@@ -73,23 +81,26 @@ class Site:
 
 
 def release(site: Site) -> float:
-    return site.deploy(tier=APP)
+    site.change()
+    return site.corrente("deploy")
 
 
 def release_without_waits(site: Site) -> float:
-    return site.deploy(tier=APP, **NO_WAITS)
+    site.change(waits=False)
+    return site.corrente("deploy")
 
 
 def release_by_site(site: Site) -> float:
-    return site.deploy("site.yml", **NO_WAITS)
-
-
-def nothing_to_do(site: Site) -> float:
+    site.change(waits=False)
     return site.timed("site.yml")
 
 
+def nothing_to_do(site: Site) -> float:
+    return site.corrente("deploy")
+
+
 def rollback(site: Site) -> float:
-    """Seconds from the start of rollback.yml until the last answer of the release that it removes."""
+    """Seconds from the start of `corrente rollback` until the last answer of the release that it removes."""
     release_without_waits(site)
     answered = []
 
@@ -103,7 +114,7 @@ def rollback(site: Site) -> float:
     with visitors.traffic(ask, rate=7) as traffic:
         time.sleep(1)
         begin = time.monotonic()
-        site.timed("playbooks/rollback.yml", rollback_tier=APP)
+        site.corrente("rollback", APP)
     assert not traffic.failures, traffic.failures
     return max(answered) - begin
 
@@ -163,10 +174,10 @@ class Row(t.NamedTuple):
 
 
 ROWS = {
-    "idle": Row("`site.yml` with nothing to do, s", nothing_to_do, ping),
-    "no-waits": Row("a release with all waits at zero, s", release_without_waits, release_by_hand),
+    "idle": Row("`corrente deploy` with nothing to do, s", nothing_to_do, ping),
+    "no-waits": Row("a release by `corrente deploy`, all waits at zero, s", release_without_waits, release_by_hand),
     "site": Row("the same by `site.yml`, s", release_by_site, release_by_hand),
-    "release": Row("a release with the defaults, s", release, release_by_hand),
+    "release": Row("a release with the defaults and no visitors, s", release, release_by_hand),
     "rollback": Row("a rollback, until the bad release's last answer, s", rollback, release_by_hand),
     "requests": Row("requests a second", requests, requests_by_plain_proxy, set_waf("off")),
     "waf": Row("requests a second with the WAF", requests, requests_by_plain_proxy, set_waf("block")),
@@ -182,7 +193,7 @@ def site_of(name: str, number: int, commit: str = "") -> t.Iterator[Site]:
 
 
 def show(title: str, now: float, then: float, floor: float | None = None) -> None:
-    print(f"| {title} | {now:.1f} | {then:.1f} | {now / then:.2f} | {'' if floor is None else f'{floor:.1f}'} |", flush=True)
+    print(f"| {title} | {now:.1f} | {then:.1f} | {now / then:.2f} | {'' if floor is None else f'{floor:.1f} ({now / floor:.1f})'} |", flush=True)
 
 
 def main() -> None:
@@ -191,7 +202,7 @@ def main() -> None:
     parser.add_argument("--only", nargs="*", choices=ROWS, default=list(ROWS))
     given = parser.parse_args()
     with site_of("bench1", 91) as current, site_of("bench2", 92, RELEASED) as old:
-        print(f"| median of {given.trials} | now | {RELEASED} | ratio | floor |\n|---|--:|--:|--:|--:|")
+        print(f"| median of {given.trials} | now | {RELEASED} | ratio | floor (ratio to it) |\n|---|--:|--:|--:|--:|")
         now, then = current.set_up(), old.set_up()
         if now and then:
             show("first set-up (one run), s", now, then)

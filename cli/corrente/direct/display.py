@@ -48,7 +48,8 @@ def in_short(why: str) -> str:
         if not INTERNAL.fullmatch(part):
             for pattern, replacement in SHORTER.items():
                 part = re.sub(pattern, replacement, part)
-            parts.append(part)
+            # Each container has the same change.
+            parts.append(", ".join(dict.fromkeys(part.split(", "))))
     text = "; ".join(dict.fromkeys(parts)) or why
     return text if len(text) <= LONGEST_CHANGE else f"{text[: LONGEST_CHANGE - 3]}..."
 

@@ -251,7 +251,9 @@ class Release:
         seen = self.seen(live_differs)
         state, reasons = compare(self.wanted(release, record["services"]), seen)
         # What runs after a switch that was interrupted is no release as a whole: any proven one differs from it.
-        between = {} if self.last_switch.rollback_target() is None else {"current": ""}
+        # An interrupted rollback counts as not begun, or the next one would lead to the release that it was to remove.
+        left = seen.switched_from if self.last_switch.is_returning() else ""
+        between = {} if seen.switched_from is None else {"current": left}
         known_good, answer = self.versions(), self.answer(state, False, reasons, release)
         images = {name: self.releases.recorded(name).get("images", []) for name in (answer["current"], *(each["release"] for each in known_good)) if name}
         slots = {}
@@ -344,6 +346,7 @@ class Release:
     def switch(self, wanted: Wanted, seen: Seen) -> dict[str, float]:
         """Start a release, and make it current once it is healthy. Returns how long stopping the old and starting the new took."""
         here, place, back = self.releases.here(), self.place_for(wanted, seen), self.last_switch.rollback_target()
+        self.last_switch.set_returning(bool(self.params["set"]))
         if back is None:
             back = here
             self.last_switch.begin(here)

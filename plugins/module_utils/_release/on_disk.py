@@ -77,6 +77,8 @@ class Switch:
         self.marker = os.path.join(base, "switching")
         # The same afterwards, until the next release is staged: the gate may still refuse what was healthy.
         self.ended_marker = os.path.join(base, "switched")
+        # Exists if the last switch was that of rollback.yml.
+        self.returning_marker = os.path.join(base, "returning")
 
     def rollback_target(self) -> Place | None:
         """What ran before a switch that has not come to its end."""
@@ -88,6 +90,16 @@ class Switch:
 
     def begin(self, here: Place) -> None:
         write_file(self.marker, TreeFile("switching", " ".join(here).encode("ascii"), "0600"), ROOT)
+
+    def is_returning(self) -> bool:
+        return os.path.exists(self.returning_marker)
+
+    def set_returning(self, returns: bool) -> None:
+        if returns and not self.is_returning():
+            write_file(self.returning_marker, TreeFile("returning", b"", "0600"), ROOT)
+        elif self.is_returning() and not returns:
+            os.unlink(self.returning_marker)
+            sync_directory(self.base)
 
     def end(self) -> None:
         if os.path.exists(self.marker):

@@ -158,7 +158,8 @@ def as_tested(source: Source, store: str) -> Source:
 def as_equal(source: Source, content: str, others: images.Locked, inventory: str) -> Source:
     """The image of another application with the same build, if there is one. Both then have one digest."""
     for name, entry in others.items():
-        if entry.get("content") == content:
+        # After a rollback an entry has the hash of the new files, and the tag of the old image.
+        if (entry.get("content"), entry.get("tag")) == (content, source.tag):
             layout = os.path.join(inventory, images.STORE, images.layout_name(name, entry["digest"]))
             if os.path.isdir(layout):
                 return dataclasses.replace(source, text=f"oci:{layout}:image")

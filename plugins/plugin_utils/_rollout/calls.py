@@ -20,6 +20,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.mod
     BACK,
     DRY_RUN,
     MAINTENANCE,
+    OLDER,
     Staged,
     Task,
     Values,
@@ -148,6 +149,8 @@ def switch(task: Task, step: steps.Switch, context: Context) -> Call:
     variables = context.variables
     arguments = {"state": step.state, "tier": step.tier, "root": variables["platform_root"]}
     arguments.update(release=release_of(task, context.run)["release"], wait_timeout=variables["rollout_start_deadline"])
+    if task.turn.way == OLDER:
+        arguments["set"] = context.run.back_to
     if step.tier == variables["platform_restart"]:
         arguments["restarted_since"] = context.run.record.rollout["started"]
     return Call("release", arguments)
@@ -295,12 +298,13 @@ def silences(task: Task, step: steps.Silence, context: Context) -> list[Call]:
         made = task.earlier.get(step.name, {}).get("ids", {})
         return [Call("alert_silence", {"state": step.state, "url": url, "id": made[url]}) for url in made]
     variables = context.variables
+    rollout = context.run.record.rollout or variables.get("rollout", {})
     longest_turn = int(float(variables["rollout_start_deadline"]) + float(variables["rollout_gate_deadline"])) + 300
     arguments = {
         "state": step.state,
         "labels": {"member": task.host, "tier": step.tier} if step.tier else {"member": task.host},
         "seconds": step.seconds or longest_turn,
-        "comment": f"{step.tier} on {task.host} is changed by rollout {context.run.record.rollout['run']}",
+        "comment": f"{step.tier} on {task.host} is changed by rollout {rollout.get('run', '')}",
         "created_by": variables["platform_name"],
     }
     urls = variables["platform_alertmanager_urls"]

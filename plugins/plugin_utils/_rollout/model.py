@@ -174,8 +174,9 @@ class Turn:
     proves: bool = False
     # A problem that it only reports.
     says: str = ""
-    # What follows a failure, and what follows however it ends.
+    # After a failure: the undrain, the drain of the new release, and the revert. Then what follows however it ends.
     undrain: t.Sequence[Step] = ()
+    withdraw: t.Sequence[kinds.Drain] = ()
     revert: Turn | None = None
     always: t.Sequence[Step] = ()
 
@@ -194,7 +195,7 @@ class Turn:
 
     def as_dict(self) -> dict[str, t.Any]:
         found = dict(vars(self))
-        for name in ("steps", "undrain", "always"):
+        for name in ("steps", "undrain", "withdraw", "always"):
             found[name] = [step.as_dict() for step in found[name]]
         found["members"] = {host: vars(target) for host, target in self.members.items()}
         found["revert"] = self.revert.as_dict() if self.revert else None
@@ -203,7 +204,7 @@ class Turn:
     @classmethod
     def from_dict(cls, given: Values) -> Turn:
         found = dict(given)
-        for name in ("steps", "undrain", "always"):
+        for name in ("steps", "undrain", "withdraw", "always"):
             found[name] = [kinds.from_dict(step) for step in given[name]]
         found["members"] = {host: Target(**target) for host, target in given["members"].items()}
         found["revert"] = cls.from_dict(given["revert"]) if given["revert"] else None

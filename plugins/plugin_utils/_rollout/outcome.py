@@ -31,6 +31,8 @@ class Failure(t.NamedTuple):
     unreachable: bool = False
     lock_lost: bool = False
     silent: t.Sequence[str] = ()
+    # The old release has been stopped already.
+    is_live: bool = False
 
     @property
     def answers(self) -> list[Values]:

@@ -11,6 +11,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import AFTER, BEFORE
@@ -142,7 +143,8 @@ class Taker:
     def recover(self, failed: Step, result: Values) -> Tasks[None]:
         """Decides what a failure means, leaves nothing drained, and returns to the old release if the new one is bad."""
         switched = self.earlier.get(steps.Switch.name, {})
-        failure = Failure(result, switched, bool(result.get("lost")), isinstance(failed, steps.Lock))
+        is_live = steps.Retire.name in self.earlier and not isinstance(failed, steps.Retire)
+        failure = Failure(result, switched, bool(result.get("lost")), isinstance(failed, steps.Lock), is_live=is_live)
         if peers := outcome.suspects(self.turn, self.host, failure):
             checked = yield from self.do(steps.CheckPeers(peers=peers))
             failure = failure._replace(silent=checked.get("silent", ()))
@@ -163,6 +165,9 @@ class Taker:
 
         # If the old release may be drained, the new one stays: it may be all that serves there.
         if decision.revert and is_undrained and self.turn.revert:
+            # Its requests end before it is stopped. It is removed even if this fails.
+            for step in self.turn.withdraw if switched.get("slot") else ():
+                yield from self.do(dataclasses.replace(step, slot=switched["slot"]))
             self.turn = self.turn.revert
             self.earlier.pop(steps.Switch.name, None)
             yield from self.take()
@@ -194,8 +199,8 @@ def after_failure(turn: Turn, host: str, failure: Failure) -> Decision:
     untouched = not (failure.switched or reverts or blamed)
     if failure.unreachable or failure.silent:
         ended = LOST
-    # A member that is being reverted has failed before, and that stays known.
-    elif untouched or (failure.inconclusive and not reverts):
+    # Once the old release has stopped, only the undrain can fail. A member that is being reverted has failed before.
+    elif untouched or failure.is_live or (failure.inconclusive and not reverts):
         ended = UNCLEAR
     else:
         ended = FAILED

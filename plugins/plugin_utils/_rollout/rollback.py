@@ -34,11 +34,28 @@ def rollback_set(reported: Reported, tiers: t.Iterable[str] | None = None) -> di
             if then is not None and releases[then] != member.get("current"):
                 wanted.setdefault(tier, {})[host] = releases[then]
                 forward |= "" < max((each for each in releases if releases[each] == member.get("current")), default="") < then
+        if is_recorded_in_part(members, name):
+            continue
         # All may be back already, with nobody to have checked it.
         if not forward and (wanted or interrupted):
             return {"set": name, "tiers": wanted}
         interrupted |= forward
     return {}
+
+
+def is_recorded_in_part(members: t.Sequence[tuple[str, str, Values]], name: str) -> bool:
+    """Whether a run has ended, or lost a host, while it recorded this set. A return to it would leave two releases.
+
+    Members that start beside the old release all change in one run, so none of them lacks a set for another reason.
+    """
+    recorded, behind = set(), set()
+    for tier, _host, member in members:
+        known_good = {each["set"]: each["release"] for each in member.get("proven") or ()}
+        if name in known_good:
+            recorded.add(tier)
+        elif member.get("starts_first") and known_good and max(known_good) < name:
+            behind |= {tier} if member.get("current") not in known_good.values() else set()
+    return bool(recorded & behind)
 
 
 def has_unproven(reported: Reported) -> bool:

@@ -77,6 +77,8 @@ def member_turn(run: Run, tier: str, staged: Members, taken: list[Step], way: st
     # It ends what the failed turn has begun.
     revert = dataclasses.replace(revert, always=found.always)
     replaces = bool(first.get("starts_first")) and first["state"] != RELOAD
+    if replaces and entry["role"] == ROLE and steps.Drain.name in entry["hooks"]:
+        found = dataclasses.replace(found, withdraw=[release.step(steps.Drain, entry, unchecked=True)])
     return dataclasses.replace(found, replaces=replaces, revert=None if way == BACK else revert)
 
 

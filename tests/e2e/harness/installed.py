@@ -2,6 +2,7 @@
 """The command `corrente` as a user has it: installed, and with nothing of the checkout in its environment."""
 
 import contextlib
+import json
 import os
 import subprocess
 
@@ -47,3 +48,21 @@ class Installed:
     def terminal(self, *words, environment="prod"):
         program, *rest = self.words(*words, environment=environment)
         return pexpect.spawn(program, rest, cwd=self.directory, env=self.variables, encoding="utf-8", timeout=300)
+
+    def kill_at(self, step, *words, end=support.kill):
+        """Run the command, and end it and all its processes by SIGKILL, or by ``end``, when a rollout begins ``step``."""
+        progress = self.machine.home / "progress.jsonl"
+        progress.write_text("")
+
+        def is_there():
+            return any(json.loads(line).get("step") == step for line in progress.read_text().split("\n")[:-1])
+
+        with (support.OUTPUT / "corrente.log").open("ab") as log:
+            options = {"cwd": self.directory, "stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
+            variables = {**self.variables, "PLATFORM_PROGRESS_PATH": str(progress)}
+            process = subprocess.Popen(self.words(*words), env=variables, start_new_session=True, **options)
+        try:
+            support.wait_for(step, lambda: process.poll() is not None or is_there(), user_project.SECONDS, 0.1)
+            assert process.poll() is None, f"The command ended before its {step}."
+        finally:
+            end(process)

@@ -7,12 +7,11 @@ A write is a task: Flower queues it in Redis, and the worker stores its result i
 import contextlib
 import json
 import secrets
-import subprocess
 import time
 
 from plays import write_files
 
-from harness import app_images, support, user_project, visitors
+from harness import app_images, user_project, visitors
 from harness.app_site import Site
 from harness.installed import Installed
 
@@ -118,21 +117,3 @@ class Journey(Installed):
         lost = self.lost()
         print(f"{what}: {len(lost)} of {len(self.acknowledged)} acknowledged writes are lost")
         assert self.acknowledged and not lost
-
-    def kill_at(self, step, *words):
-        """Run the command, and end it and all its processes by SIGKILL when a rollout begins ``step``."""
-        progress = self.machine.home / "progress.jsonl"
-        progress.write_text("")
-
-        def is_there():
-            return any(json.loads(line).get("step") == step for line in progress.read_text().split("\n")[:-1])
-
-        with (support.OUTPUT / "corrente.log").open("ab") as log:
-            options = {"cwd": self.directory, "stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
-            variables = {**self.variables, "PLATFORM_PROGRESS_PATH": str(progress)}
-            process = subprocess.Popen(self.words(*words), env=variables, start_new_session=True, **options)
-        try:
-            support.wait_for(step, lambda: process.poll() is not None or is_there(), user_project.SECONDS, 0.1)
-            assert process.poll() is None, f"The command ended before its {step}."
-        finally:
-            support.kill(process)

@@ -46,7 +46,8 @@ def test_the_first_deployment_serves(journey):
 def test_a_release_of_the_site_and_its_worker(journey):
     version = journey.commit()
     with journey.unnoticed("a release"):
-        journey.corrente("deploy")
+        shown = journey.corrente("deploy").stdout.decode()
+    assert "Running site.yml" not in shown and "Failed requests: 0 of" in shown, shown
     assert (journey.version(), journey.version("worker")) == (version, version)
 
 
@@ -56,6 +57,7 @@ def test_a_release_that_answers_500_gets_no_visitor(journey):
     with journey.unnoticed("a release that answers 500"):
         shown = refused(journey)
     assert "CONTAINER_SMOKE_TEST" in shown and journey.version() == before, shown
+    assert "Last lines of web" in shown and "NameError" in shown and "as before" in shown, shown
 
 
 def test_a_release_that_fails_only_writes_is_rolled_back_by_the_canary(journey):

@@ -60,7 +60,7 @@ def rollouts(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Rollout]:
         plays.append({"name": f"Prepare {name}", "hosts": "keeper", "gather_facts": False, "tasks": [begin, keeper]})
         role = {"ansible.builtin.include_role": {"name": "novacorrente.platform.rollout", "tasks_from": "call.yml"}}
         hold, resume = (
-            {**role, "vars": {"rollout_do": {"do": "call", "title": "backups", "hook": "backups", "tier": "", "state": state, "of": ["mongodb"]}}}
+            {**role, "vars": {"rollout_do": {"do": "Backups", "title": "backups", "tier": "", "state": state, "of": ["mongodb"]}}}
             for state in ("held", "resumed")
         )
         turn = {"ansible.builtin.raw": f"echo $(date +%s.%N) $(cd {sets}; ls *.rollout) >> {folders[name]}/seen"}

@@ -20,6 +20,8 @@ from plays import HERE, REPOSITORY, run_playbook, write_files
 from ports import free_ports
 from prometheus_client import generate_latest
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model, steps, tasks, turns
+
 PROMETHEUS, ALERTMANAGER = shutil.which("prometheus"), shutil.which("prometheus-alertmanager")
 pytestmark = pytest.mark.servers
 
@@ -30,10 +32,10 @@ Play = t.Callable[..., str]
 def play(tmp_path: pathlib.Path) -> Play:
     """Runs tasks on hosts of the group api, all of them this machine, and returns what was shown."""
 
-    def run(tasks: list[dict[str, t.Any]], hosts: t.Sequence[str] = ("app1",), members: t.Sequence[str] = (), **variables: t.Any) -> str:
+    def run(given: list[dict[str, t.Any]], hosts: t.Sequence[str] = ("app1",), members: t.Sequence[str] = (), **variables: t.Any) -> str:
         facts = {**HERE, "api_release": {"slot": "a"}, "rollout_switched": {"slot": "b"}}
         group = {"hosts": {name: facts for name in [*hosts, *members]}}
-        content = {"hosts": ",".join(hosts), "gather_facts": False, "vars": {"platform_name": "test", **variables}, "tasks": tasks}
+        content = {"hosts": ",".join(hosts), "gather_facts": False, "vars": {"platform_name": "test", **variables}, "tasks": given}
         write_files(tmp_path, {"hosts.json": {"all": {"children": {"api": group}}}, "play.json": [content]})
         code, shown = run_playbook(tmp_path, tmp_path / "play.json", "-vv")
         assert code == 0, shown
@@ -42,11 +44,11 @@ def play(tmp_path: pathlib.Path) -> Play:
     return run
 
 
-def included(name: str, state: str = "", **variables: t.Any) -> dict[str, t.Any]:
+def included(name: str, **variables: t.Any) -> dict[str, t.Any]:
     """A task file with the variables that a turn gives to a step of the API."""
     role = {"name": "novacorrente.platform.rollout", "tasks_from": f"{name}.yml", "rolespec_validate": False}
     step = {
-        "do": "hook",
+        "do": "MeasuredCanary",
         "title": name,
         "tier": "api",
         "role": "novacorrente.platform.api",
@@ -54,9 +56,16 @@ def included(name: str, state: str = "", **variables: t.Any) -> dict[str, t.Any]
         "step": name,
         "hook": "gate",
         "phase": "after",
-        "state": state,
     }
     return {"ansible.builtin.include_role": role, "vars": {"rollout_do": step, "rollout_tier": "api", **variables}}
+
+
+def silenced(ends: bool) -> dict[str, t.Any]:
+    """A turn that makes a silence, and maybe ends it."""
+    made = turns.turn(model.CHORE, "api", ["app1"], [steps.Silence(tier="api", state="made")])
+    planned = tasks.round_of([made if ends else dataclasses.replace(made, always=[])])
+    role = {"name": "novacorrente.platform.rollout", "tasks_from": "turn.yml", "rolespec_validate": False}
+    return {"ansible.builtin.include_role": role, "vars": {"rollout_planned": planned}}
 
 
 @dataclasses.dataclass
@@ -160,12 +169,12 @@ def test_only_the_member_in_work_is_silent_and_only_for_a_while(play: Play, tmp_
     listen = [f"--web.listen-address=127.0.0.1:{port}", "--cluster.listen-address="]
     see = [{"ansible.builtin.uri": {"url": f"{address}/api/v2/silences", "dest": str(tmp_path / name)}} for name in ("made", "expired")]
     with started([str(ALERTMANAGER), *files, *listen], address, tmp_path / "log"):
-        make, end = included("silence", state="made"), included("silence", state="expired")
-        # The second word about an end has nothing to end.
-        shown = play([make, see[0], end, see[1], end], platform_alertmanager_urls=["http://127.0.0.1:9", address], rollout={"run": "20261217T060000-a1b2"})
-    assert shown.count("Alertmanager did not make a silence") == 1  # the first is not there, and keeps nothing from the second
+        given = {"platform_alertmanager_urls": ["http://127.0.0.1:9", address], "rollout": {"run": "20261217T060000-a1b2"}}
+        shown = play([silenced(ends=True), see[1], silenced(ends=False), see[0]], **given)
+    assert shown.count("Alertmanager did not make a silence") == 2  # the first is not there, and keeps nothing from the second
     assert "Alertmanager did not end" not in shown
-    (made,), (expired,) = (json.loads((tmp_path / name).read_text(encoding="utf-8")) for name in ("made", "expired"))
+    both, (expired,) = (json.loads((tmp_path / name).read_text(encoding="utf-8")) for name in ("made", "expired"))
+    (made,) = [each for each in both if each["id"] != expired["id"]]
     assert (made["status"]["state"], expired["status"]["state"]) == ("active", "expired")
     assert [(match["name"], match["value"], match["isRegex"]) for match in made["matchers"]] == [("member", "app1", False), ("tier", "api", False)]
     assert "api on app1 is changed by rollout 20261217T060000-a1b2" in made["comment"]
@@ -174,9 +183,9 @@ def test_only_the_member_in_work_is_silent_and_only_for_a_while(play: Play, tmp_
 
 
 def test_an_alertmanager_that_is_not_there_stops_nothing(play: Play) -> None:
-    shown = play([included("silence", state="made"), included("silence", state="expired")], platform_alertmanager_urls=["http://127.0.0.1:9"])
+    shown = play([silenced(ends=True)], platform_alertmanager_urls=["http://127.0.0.1:9"])
     assert shown.count("Alertmanager did not make a silence") == 1
 
 
 def test_nothing_is_asked_without_an_alertmanager(play: Play) -> None:
-    assert "Alertmanager" not in play([included("silence", state="made")])
+    assert "Alertmanager" not in play([silenced(ends=True)])

@@ -52,9 +52,10 @@ def collection_with_stand_ins(folder):
         shutil.copytree(REPOSITORY / name, copy / name)
     for name in ("release", "rollout_lock"):
         write_files(copy, {f"plugins/modules/{name}.py": MODULE, f"plugins/action/{name}.py": PLAIN_ACTION})
+    diagnostics = MODULE.replace("given.setdefault(", 'given["hook"] = "diagnose"\ngiven.setdefault(')
     hook = copy / "roles/rollout/tasks/hook.yml"
     hook.write_text(hook.read_text().replace("group/novacorrente.platform.gates", "gate"))
-    write_files(copy, {"roles/rollout/tasks/diagnose.yml": [call("diagnose")], "roles/host/tasks/maintain.yml": MAINTAIN})
+    write_files(copy, {"plugins/modules/diagnostics.py": diagnostics, "roles/host/tasks/maintain.yml": MAINTAIN})
     return folder
 
 

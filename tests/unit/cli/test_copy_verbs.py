@@ -114,7 +114,7 @@ def test_a_deployment_of_the_same_files_locks_the_tested_image(tmp_path, played,
 def test_a_build_for_another_registry_gets_only_the_tag_of_its_digest(played, changed, monkeypatch):
     write_files(INVENTORY, {"group_vars/all/more.yml": {"registry_push_to": "127.0.0.1:1/team"}})
     push, run = mock.Mock(), images_fetch.run
-    monkeypatch.setattr(images_fetch, "run", lambda *argv: push(argv[-1]) if "://" in argv[-1] else run(*argv))
+    monkeypatch.setattr(images_fetch, "run", lambda *argv, **_: push(argv[-1]) if "://" in argv[-1] else run(*argv))
     corrente("test-release shop")
     push.assert_called_once_with(f"docker://127.0.0.1:1/team/app-shop:app-shop-{played['test_release_image'][-64:-48]}")
     assert "registry_images" not in played
@@ -132,7 +132,8 @@ def test_a_build_for_another_registry_gets_only_the_tag_of_its_digest(played, ch
         ("deploy blog --tag 2 --skip-test", {"test_release_skip": True}, ""),
     ],
 )
-def test_options_reach_the_playbook(played, words, variables, shown):
+def test_options_reach_the_playbook(played, monkeypatch, words, variables, shown):
+    monkeypatch.setattr("corrente.images.lock", lambda *_: False)
     assert shown in corrente(words).stdout
     assert {name: played.get(name) for name in variables} == variables
 
@@ -156,3 +157,16 @@ def test_options_reach_the_playbook(played, words, variables, shown):
 def test_bad_input_starts_nothing(played, words, apps, status, told):
     write_files(INVENTORY, {"group_vars/all/apps.yml": apps})
     assert told in corrente(words, status).output and not played
+
+
+@pytest.mark.parametrize("steps", [[()], [["app-shop"], ["app-worker"]]], ids=["together", "one after the other"])
+def test_equal_builds_are_built_once(tmp_path, monkeypatch, steps):
+    builds = {"app-shop": Build("shop"), "app-worker": Build("shop"), "app-other": Build("shop", target="other")}
+    given = (images.sources_of(builds), images.Destination("127.0.0.1:5000"), Access())
+    images_fetch.lock(str(INVENTORY.resolve()), os.getcwd(), *given, builds=builds)
+    write_files(tmp_path, {"shop/code": "new"})
+    monkeypatch.setattr(images_fetch, "build", mock.Mock(side_effect=build))
+    for only in [*steps, ["app-other"]]:
+        locked = images_fetch.lock(str(INVENTORY.resolve()), os.getcwd(), *given, builds=builds, only=only)["images"]
+    shop, worker, other = (locked[name].partition("@")[2] for name in builds)
+    assert shop == worker != other and images_fetch.build.call_count == 2

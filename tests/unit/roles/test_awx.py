@@ -26,8 +26,8 @@ PLAYBOOKS = REPOSITORY / "playbooks"
 DATA = read_yaml(str(REPOSITORY / "roles/awx/vars/main.yml"))
 TEMPLATES, QUESTIONS = DATA["__awx_templates"], DATA["__awx_questions"]
 SURVEYS = {name: {each["variable"]: each for each in survey(template, QUESTIONS)} for name, template in TEMPLATES.items()}
-# They need no inventory, or write into its directory, which a job does not keep.
-NOT_FOR_JOBS = {"awx", "images", "init", "lab", "rotate_secrets", "secrets"}
+# They need no inventory, or write into its directory, which a job does not keep. A job's site.yml includes the escrow.
+NOT_FOR_JOBS = {"awx", "escrow", "images", "init", "lab", "rotate_secrets", "secrets"}
 # Variables that a role or a plugin reads: the file that does, and the text by which a playbook gets there.
 READ_ELSEWHERE = {
     **dict.fromkeys([*SURVEYS["test_release"], *SURVEYS["preview"]], ("plugins/action/app_copy.py", "app_copy:")),

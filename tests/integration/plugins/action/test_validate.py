@@ -145,7 +145,7 @@ def test_all_mistakes_come_at_once(mistaken: str) -> None:
     wanted = {"ZONE_UNKNOWN", "ADDRESS_DUPLICATE", "MINIO_TOO_FEW_NODES", "REDIS_TOO_FEW_NODES", "IMAGE_UNPINNED", "IMAGE_MISSING", "IMAGE_NOT_FOUND"}
     wanted |= {"VARIABLE_TYPE", "VARIABLE_UNKNOWN", "VARIABLE_TEMPLATE", "EDGE_CERTIFICATE"}
     assert wanted <= found(mistaken), mistaken
-    assert "WARNING WORKER_TOO_FEW_HOSTS on app1, risk accepted" in mistaken
+    assert "Accepted risks: WORKER_TOO_FEW_HOSTS" in mistaken
     assert "refers to nobody_knows" in mistaken and "did you mean platform_address?" in mistaken
     assert "less than rollout_gate_deadline, 20" in mistaken
     assert PASSPHRASE not in mistaken

@@ -1,17 +1,25 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which poolers are told of a migration. tests/e2e/postgresql/test_availability.py has the effect on real ones."""
 
+import dataclasses
+
 import pytest
 from plays import HERE, NOWHERE, run_playbook, write_files
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model, release, steps, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.tasks import round_of
 
 pytestmark = pytest.mark.servers
 
 IMAGE = f"example.org/app@sha256:{'0' * 64}"
 
 
-@pytest.mark.parametrize("name", ["app", "app_kubernetes"])
-def test_a_failed_migration_reaches_the_poolers_that_answer_if_the_application_uses_them(tmp_path, name):
-    """Each application has a host of its name. Its before_deploy fails, since no release is staged."""
+def test_a_failed_migration_reaches_the_poolers_that_answer_if_the_application_uses_them(tmp_path):
+    """Each application's before_deploy fails, since no release is staged."""
     apps = {
         "shop": {"image": IMAGE, "hosts": "app", "before_deploy": "migrate", "uses": {"postgresql": {}}},
         "blog": {"image": IMAGE, "hosts": "app", "before_deploy": "migrate"},
@@ -24,14 +32,19 @@ def test_a_failed_migration_reaches_the_poolers_that_answer_if_the_application_u
         "platform_apps": apps,
         "platform_images": {"postgresql": IMAGE, "haproxy": IMAGE},
         "platform_ca_passphrase": "the passphrase of the CA",
-        "platform_release": {"release": "0" * 12},
-        "tier": "{{ inventory_hostname }}",
-        "migrate_phase": "expand",
+        **{f"app_{name}_release": {"state": "new", "release": "0" * 12} for name in apps},
+        "platform_module_cache": False,
+        "rollout": {"run": "r"},
+        "rollout_reports": str(tmp_path / "reports"),
     }
-    groups = {"postgresql": {"hosts": {"pg1": {}, "pg2": NOWHERE, "pg3": {}}}, "app": {"hosts": dict.fromkeys(apps)}}
-    role = {"name": f"novacorrente.platform.{name}", "tasks_from": "migrate.yml", "rolespec_validate": False}
-    rescue = {"ansible.builtin.debug": {"msg": "{{ tier }} failed in {{ ansible_failed_task.name }}"}}
-    tasks = [{"block": [{"ansible.builtin.include_role": role}], "rescue": [rescue]}]
+    groups = {"postgresql": {"hosts": {"pg1": {}, "pg2": NOWHERE, "pg3": {}}}, "app": {"hosts": {"app1": {}}}}
+    catalog = with_applications(own_sources(), apps, "roles/app", {name: list(each["hosts"]) for name, each in groups.items()}, [], "")[0]
+    tasks = []
+    for name in apps:
+        planned = turns.turn(model.CHORE, name, ["app1"], release.hook(steps.Migrate, catalog[name], migrate="expand"), way=model.BACK)
+        planned = dataclasses.replace(planned, always=turns.after_migration(Run(catalog, {}, Record()), catalog[name]))
+        role = {"name": "novacorrente.platform.rollout", "tasks_from": "turn.yml", "rolespec_validate": False}
+        tasks.append({"ansible.builtin.include_role": role, "vars": {"rollout_planned": round_of([planned])}})
     files = {
         "hosts.json": {"all": {"vars": variables, "children": groups}},
         "play.json": [{"hosts": "app", "gather_facts": False, "tasks": tasks}],
@@ -39,6 +52,6 @@ def test_a_failed_migration_reaches_the_poolers_that_answer_if_the_application_u
     }
     write_files(tmp_path, files)
     code, shown = run_playbook(tmp_path, tmp_path / "play.json")
-    assert code == 0 and "shop failed in Run before_deploy" in shown, shown
-    assert "pooler on pg2 did not renew" in shown
+    assert code == 0 and shown.count("before_deploy could not be started") + shown.count("before_deploy ended") >= 2, shown
+    assert "postgresql on pg2 was not told of the migration" in shown
     assert (tmp_path / "asked").read_text().count("RECONNECT") == 2

@@ -195,6 +195,16 @@ def test_another_release_takes_the_place_of_one_that_was_never_proven(host: Host
     assert running(host) == {"api": one}
 
 
+@pytest.mark.parametrize(("asked", "is_known"), [({"set": "s1"}, True), ({}, False)], ids=["a rollback", "a release"])
+def test_an_interrupted_rollback_counts_as_not_begun(host: Host, asked: dict, is_known: bool):
+    releases = []
+    for number in (1, 2):
+        host.roll(f"release {number}")
+        releases.append(host.call("record_known_good", set=f"s{number}")["release"])
+    host.call("activate", release=releases[0], **asked)
+    assert host.call("report")["current"] == (releases[1] if is_known else "")
+
+
 @pytest.mark.parametrize("retired", [False, True])
 def test_the_way_back(host: Host, retired: bool):
     host.roll("one")

@@ -126,4 +126,4 @@ def test_an_application_that_moves_keeps_its_rules_in_the_old_place():
 def test_its_steps_are_hooks_of_its_role():
     entry, staged = survey(WEB)[0]["shop"], {"state": "changed", "starts_first": True}
     assert [step.hook for step in release.member_steps(entry, staged, release.FORWARD)] == ["", "switch", "gate", "retire"]
-    assert [step.state for step in steps.member_steps(entry, staged, steps.REVERT)] == ["", "reverted", ""]
+    assert [getattr(step, "state", "") for step in release.member_steps(entry, staged, release.REVERT)] == ["", "reverted", ""]

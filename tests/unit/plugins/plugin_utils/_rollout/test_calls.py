@@ -1,70 +1,74 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a step asks of a gate, and what the steps of an application call."""
-
-from __future__ import annotations
+"""What a step asks of a gate, what the steps of an application call, and how Ansible's tasks follow the engine."""
 
 import dataclasses
 import subprocess
 
 import pytest
+import simulation
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Step
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import DESCRIPTOR, complete
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, model, results, steps, tasks, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Task, Turn
 
-ENTRY = {"name": "web", "hosts": ["a"], "ports": [80], "backend": {"name": "web"}, "update": {"slots": {"a": 1, "b": 2}}}
-WEB = calls.Application(ENTRY, "a", "192.0.2.1", {}, ["e1", "e2"], "a", 30, False)
-VARIABLES = {
-    "platform_root": "/srv",
-    "platform_canary_seconds": 60,
-    "platform_canary_patience": 300,
-    "platform_canary_requests": 100,
-    "rollout_policy": "strict",
-    "rollout_forced_because": "",
-    "rollout_accept_outages": ["web"],
-    "rollout_gate_interval": 2,
-    "rollout_gate_deadline": 200,
-    "rollout_gate_healthy_time": 30,
-    "rollout_switched": {"slot": "b", "begun": 17},
-}
+SWITCHED = {"switch": {"slot": "b", "begun": 17}}
+OLD = [{"set": "s1", "release": "old"}]
+STAGED = {"state": "changed", "release": "new", "current": "old", "slot": "a", "starts_first": True, "proven": OLD}
+
+
+def platform_of(name="three hosts", staged=STAGED, **keys):
+    """``keys`` replace those of the catalog's entry."""
+    catalog = dict(simulation.catalog_of(name))
+    catalog["web"] = {**catalog["web"], **keys}
+    platform = simulation.Platform(catalog, "new")
+    platform.variables = {**simulation.VARIABLES, "rollout_accept_outages": ["web"]}
+    for host in catalog["web"]["hosts"]:
+        platform.run.facts[host]["app_web_release"] = staged
+    platform.run.record.gates["web", "a"] = {"verdict": "pass"}
+    platform.run.record.rollout = {"run": "r", "plan": platform.plan()}
+    return platform
+
+
+def task_of(step, kind=model.MEMBER):
+    step = dataclasses.replace(step, tier="web")
+    return Task(Turn(kind, "web", ["a"], [step]), "a", step, SWITCHED)
 
 
 @pytest.mark.parametrize(
-    ("keys", "members", "expected"),
+    ("keys", "platform", "expected"),
     [
-        ({"phase": "preflight", "version": "8"}, 1, {"required": False, "expect_version": "8", "hard_deadline": 60}),
-        ({"phase": "before"}, 1, {"policy": "forced", "target": "a"}),
-        ({"phase": "before"}, 2, {"policy": "strict"}),
-        ({"phase": "after", "step": "gate after", "since": "switch"}, 1, {"not_before": 17, "min_healthy_time": 30}),
-        ({"phase": "after", "step": "gate after", "reloads": True}, 1, {"not_before": None, "min_healthy_time": 0}),
-        ({"phase": "after", "step": "canary"}, 2, {"min_healthy_time": 60, "healthy_deadline": 300}),
-        ({"phase": "final", "once": True}, 1, {"successes": 1, "target": None}),
+        ({"phase": "preflight", "version": "8"}, "one host", {"required": False, "expect_version": "8", "hard_deadline": 60}),
+        ({"phase": "before"}, "one host", {"policy": "forced", "target": "a"}),
+        ({"phase": "before"}, "three hosts", {"policy": "strict"}),
+        ({"phase": "after", "step": "gate after", "since": "switch"}, "one host", {"not_before": 17, "min_healthy_time": 30}),
+        ({"phase": "after", "step": "gate after", "reloads": True}, "one host", {"not_before": None, "min_healthy_time": 0}),
+        ({"phase": "after", "step": "canary"}, "three hosts", {"min_healthy_time": 60, "healthy_deadline": 300}),
+        ({"phase": "final", "once": True}, "one host", {"successes": 1, "target": None}),
     ],
 )
-def test_the_question_of_a_step(keys, members, expected):
-    asked = calls.question(Step("hook", "web", **keys), "a", members, VARIABLES)
+def test_the_question_of_a_step(keys, platform, expected):
+    asked = calls.question(task_of(steps.Gate(**keys)), platform_of(platform))
     assert {name: asked.get(name) for name in expected} == expected
 
 
 @pytest.mark.parametrize(
-    ("keys", "old_slot", "servers", "instead"),
+    ("step", "kind", "slots", "instead"),
     [
-        ({"hook": "drain"}, "a", ["web/a-a"], ["web/a-b"]),
-        ({"hook": "drain"}, "", ["web/a-a", "web/a-b"], []),
-        ({"hook": "undrain"}, "a", ["web/a-a", "web/a-b"], None),
-        ({"hook": "undrain", "old_only": True}, "a", ["web/a-a"], None),
+        (steps.Drain(), model.MEMBER, "a", ["app_web/a-b"]),
+        (steps.Drain(slot="b"), model.MEMBER, "b", ["app_web/a-a"]),
+        (steps.Drain(), model.MAINTENANCE, "ab", []),
+        (steps.Undrain(), model.MEMBER, "ab", None),
+        (steps.Undrain(old_only=True), model.MEMBER, "a", None),
     ],
 )
-def test_each_edge_drains_and_undrains_the_slots(keys, old_slot, servers, instead):
-    made = calls.application(Step("call", "web", **keys), dataclasses.replace(WEB, old_slot=old_slot), VARIABLES)
+def test_each_edge_drains_and_undrains_the_slots(step, kind, slots, instead):
+    made = calls.of(task_of(step, kind), platform_of())
     found = [(call.host, call.arguments["servers"], call.arguments.get("instead")) for call in made]
-    assert found == [(edge, servers, instead) for edge in ("e1", "e2")]
+    assert found == [(edge, [f"app_web/a-{slot}" for slot in slots], instead) for edge in "ab"]
 
 
 def test_a_member_without_routes_drains_its_own_proxy():
-    app = dataclasses.replace(WEB, edges=[], old_slot="b", drains_itself=True)
-    (call,) = calls.application(Step("call", "web", hook="drain"), app, VARIABLES)
+    (call,) = calls.of(task_of(steps.Drain(slot="b")), platform_of(backend=None, clients=["other"]))
     assert "docker exec web-b-proxy-1 " in call.command and "drain.sh 30" in call.command and call.optional
 
 
@@ -77,13 +81,52 @@ def test_a_slot_that_does_not_run_is_passed_over_without_an_error():
         *) echo "No such container" >&2 ;;
       esac
     }"""
-    made = calls.application(Step("call", "web", hook="undrain"), dataclasses.replace(WEB, edges=[], drains_itself=True), VARIABLES)
-    shown = [subprocess.run(["sh", "-c", f"{docker}\n{call.command}"], capture_output=True, text=True, check=True).stderr for call in made]
+    shown = []
+    for call in calls.of(task_of(steps.Undrain()), platform_of(backend=None, clients=["other"])):
+        done = subprocess.run(["sh", "-c", f"{docker}\n{call.command}"], capture_output=True, text=True, check=True)
+        shown.append(done.stderr)
     assert shown == ["", "web-b-proxy-1 undo\n"]
 
 
-def test_a_canary_beside_the_old_release_is_drained_only_after_a_failure():
-    step = Step("call", "web", step="canary", hook="local_canary", phase="after")
-    gate, *drains = calls.application(step, WEB, VARIABLES)
+@pytest.mark.parametrize(("verdict", "drains"), [("fail", 2), ("unknown", 0)])
+def test_a_canary_beside_the_old_release_is_drained_only_after_a_failure(verdict, drains):
+    task = task_of(steps.LocalCanary(step="canary", phase="after"))
+    made = results.perform(task, calls.of(task, platform_of()))
+    gate = next(made)
     assert [gate.arguments[name] for name in ("beside_seconds", "min_healthy_time", "healthy_deadline")] == [60, 30, 200]
-    assert [(call.after_failure, call.arguments["servers"]) for call in drains] == [(True, ["web/a-b"])] * 2
+    later, answer = [], {"failed": True, "verdict": verdict, "msg": "slow"}
+    with pytest.raises(StopIteration) as ended:
+        while True:
+            later.append(made.send(answer).arguments["servers"])
+            answer = results.LOST
+    assert later == [["app_web/a-b"]] * drains and ended.value.value["msg"] == "slow"
+
+
+def test_another_number_of_containers_needs_no_migration_and_no_canary():
+    def names(staged):
+        planned = turns.forward(platform_of("one host", staged).run)
+        return {step.name for (turn,) in planned for step in turn.steps}
+
+    assert names(STAGED) - names({**STAGED, "only_scales": True}) == {"migrate", "local_canary"}
+
+
+def test_tasks_get_the_rest_of_a_turn_from_the_results_so_far():
+    turn = next(turn for (turn,) in turns.forward(platform_of("one host").run) if turn.kind == model.MEMBER)
+    turn = Turn.from_dict(turn.as_dict())
+
+    def titles(*earlier):
+        return [item["title"].partition(": ")[2] for item in tasks.items_of(turn, "a", earlier, turn.who, False)]
+
+    assert titles() == ["renew the lock", "switch", "local_canary", "drain", "retire", "undrain", "record the outcome"]
+    failed = ({}, {"slot": "b"}, {"failed": True})
+    revert = ["renew the lock", "switch", "undrain", "gate after", "record the outcome"]
+    assert titles(*failed) == ["record the outcome", "diagnose", "undrain", "drain", *revert]
+    assert titles(*failed, {}, {}, {"failed": True}) == ["record the problem"]
+
+
+def test_the_typed_entry_has_only_keys_of_the_catalog():
+    entry = simulation.catalog_of("one host")["web"]
+    parts = {"update": model.Update, "gate": model.GateRules, "backend": model.Backend, "backup": model.Backup}
+    assert model.Entry.__annotations__.keys() <= entry.keys()
+    for key, typed in {**parts, "offers": model.Offers}.items():
+        assert typed.__annotations__.keys() <= complete({}, DESCRIPTOR[key]["options"]).keys()

@@ -7,7 +7,7 @@ import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import APP_ROLE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import members, model, outcome, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import members, model, outcome, release, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import DONE, WHOLE, Run
@@ -54,7 +54,7 @@ def test_the_place_of_a_migration(web, worker, related, first, in_parallel):
 def test_a_relative_that_came_first_by_its_order_is_rolled_back_if_the_migration_fails():
     run = run_of({"order": 1})
     migration = next(turn for (turn,) in turns.forward(run) if turn.kind == model.CHORE)
-    failed = outcome.after_failure(migration, "a", outcome.Failure({"msg": "no"})).outcome
+    failed = release.after_failure(migration, "a", outcome.Failure({"msg": "no"})).outcome
     done = {subject: DONE for name in ("blog", "worker") for subject in (name, name + WHOLE)}
     run.record.apply("a", {"outcomes": {**done, migration.subject: failed}})
     assert [(turn.tier, turn.members["a"].release) for turn in turns.backward(run)] == [("worker", "old")]

@@ -29,7 +29,7 @@ def test_accepted_risks_become_warnings() -> None:
     findings = shrink(minio=["data1", "data2", "data3"])
     result = accept_risks(findings.sorted(), {"data1": {"platform_accept_risks": ["MINIO_TOO_FEW_NODES"]}})
     assert [(item.code, item.level, item.accepted_risk) for item in result] == [("MINIO_TOO_FEW_NODES", "warning", True)]
-    assert "risk accepted" in report(result)
+    assert report(result).splitlines()[1:] == ["Accepted risks: MINIO_TOO_FEW_NODES"]
 
 
 def test_a_risk_must_be_accepted_for_each_host_concerned() -> None:

@@ -1,0 +1,242 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hosts, edges and a lock in memory, which answer the calls of the rollout engine and check its promises.
+
+A member follows module_utils/_release/member.py, and uses the same pure decisions. A release behaves as its name says.
+tests/e2e shows that real hosts do what this model does.
+"""
+
+import dataclasses
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import model
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import SLOTS, Container, Place, Seen, Wanted
+
+# It never starts. It starts and fails its smoke test. It passes all but a canary. Its before_deploy fails.
+CRASHES, UNREADY, ERRS, UNMIGRATED = BAD = ("crashes", "unready", "errs", "unmigrated")
+PASS = {"verdict": "pass", "elapsed": 0, "observed": {"evidence": "None failed."}, "reasons": []}
+FAIL = {"failed": True, "verdict": "fail", "msg": "The gate has failed.", "reasons": []}
+
+
+class Broken(AssertionError):
+    """A promise."""
+
+
+def promise(holds, text):
+    if not holds:
+        raise Broken(text)
+
+
+@dataclasses.dataclass
+class Member:
+    """``slots`` has the release in each slot that has containers."""
+
+    world: "World"
+    tier: str
+    host: str
+    starts_first: bool
+    here: Place
+    slots: dict
+    known_good: list
+    staged: str
+    switching: Place | None = None
+    switched: Place | None = None
+    is_returning: bool = False
+
+    def is_ready(self, slot):
+        return self.slots.get(slot, CRASHES) not in (CRASHES, UNREADY)
+
+    def seen(self):
+        containers = []
+        for slot, release in self.slots.items():
+            containers.append(Container(slot, "app", "restarting" if release == CRASHES else "running", release, slot=slot))
+        return Seen(self.here.release, containers, switched_from=self.switching and self.switching.release, slot=self.here.slot)
+
+    def answer(self, release, **more):
+        state, reasons = model.compare(Wanted(release, ["app"]), self.seen())
+        slots = {"slot": self.here.slot if self.starts_first else "", "starts_first": self.starts_first}
+        found = {"state": state, "reasons": reasons, "release": release, "current": self.here.release}
+        return {**found, **slots, "proven": self.known_good, **more}
+
+    def slot_for(self, release):
+        return model.slot_to_start(Wanted(release, ["app"]), self.seen()) if self.starts_first else SLOTS[0]
+
+    def slot_to_drain(self, release):
+        return model.slot_to_drain(Wanted(release, ["app"]), self.seen())
+
+    def stop(self, slot):
+        if slot in self.slots:
+            self.world.check_stop(self, slot)
+            del self.slots[slot]
+
+    def start(self, place):
+        if self.slots.get(place.slot) != place.release:
+            self.stop(place.slot)
+            self.world.check_start(self, place.release)
+            self.slots[place.slot] = place.release
+
+    def keep_only(self, slot):
+        for other in set(self.slots) - {slot}:
+            self.stop(other)
+        self.switching, self.switched = None, self.switching or self.switched
+
+    # The states of the module release
+
+    def on_staged(self, release, **_):
+        self.staged, self.switched = release, None
+        more = {"current": (self.switching or self.here).release, "unfinished": self.switching is not None}
+        serving = model.serving(Wanted(release, ["app"]), self.seen())
+        return self.answer(release, **more, serving=serving, slot_to_drain=self.slot_to_drain(release))
+
+    def on_reported(self, **_):
+        slots = {each["release"]: self.slot_to_drain(each["release"]) for each in self.known_good}
+        between = {"current": self.switching.release if self.is_returning else ""} if self.switching else {}
+        return self.answer(self.staged, slots_to_drain=slots, **between)
+
+    def on_active(self, release, **arguments):
+        self.staged = release
+        if self.answer(release)["state"] == model.CURRENT:
+            return self.answer(release)
+        place = Place(release, self.slot_for(release))
+        self.switching, self.is_returning = self.switching or self.here, "set" in arguments
+        self.start(place)
+        if release == CRASHES:
+            return {"failed": True, "msg": "It keeps crashing."}
+        self.here = place
+        if len(self.slots) == 1:
+            self.keep_only(place.slot)
+        return self.answer(release)
+
+    def on_retired(self, **_):
+        if len(self.slots) > 1 and self.slots.get(self.here.slot, CRASHES) == CRASHES:
+            return {"failed": True, "msg": "The current slot has no healthy container."}
+        if len(self.slots) > 1:
+            self.keep_only(self.here.slot)
+        return self.answer(self.here.release)
+
+    def on_reverted(self, release, **_):
+        back = self.switching or (self.switched if release == self.here.release else None) or self.here
+        if self.slots.get(back.slot) != back.release:
+            back = Place(back.release, self.slot_for(back.release))
+        self.start(back)
+        self.here = back
+        self.keep_only(back.slot)
+        self.switched = None
+        return self.answer(back.release)
+
+    def on_proven(self, **arguments):
+        promise(self.here.release not in BAD or self.world.is_unwatched(self), "A bad release became the last known good.")
+        self.known_good = model.add_known_good(self.known_good, arguments["set"], self.here.release)
+        return {}
+
+
+class World:
+    """All members of ``catalog`` run the release `old`, and ran `older` before."""
+
+    def __init__(self, catalog, stopping_first):
+        self.catalog, self.members = catalog, {}
+        for name, entry in catalog.items():
+            for host in entry["hosts"] if entry["kind"] == "application" else ():
+                known_good = [{"set": "run-0002", "release": "old"}, {"set": "run-0001", "release": "older"}]
+                starts_first = name not in stopping_first
+                self.members[name, host] = Member(self, name, host, starts_first, Place("old", "a"), {"a": "old"}, known_good, "old")
+        # By edge host, the servers that it has drained. They are its journal too.
+        self.drained = {host: set() for host in catalog["edge"]["hosts"]}
+        # The hosts that did not take a call. An edge finds out by its own checks, and a run goes on without its lock host.
+        self.unreached = set()
+        self.migrated, self.holder, self.runs = {"old", "older"}, "", 2
+        # The checks of the lock that no switch has used yet.
+        self.checks = 0
+
+    # Promises
+
+    def servers_of(self, member, slots=SLOTS):
+        backend = self.catalog[member.tier]["backend"]
+        return {f"{backend['name']}/{member.host}-{slot}" for slot in slots if member.is_ready(slot)} if backend else set()
+
+    def check_stop(self, member, slot):
+        for edge, drained in self.drained.items():
+            is_spared = edge in self.unreached or not member.starts_first
+            promise(is_spared or self.servers_of(member, [slot]) <= drained, "A container was stopped while it got requests.")
+
+    def check_start(self, member, release):
+        promise(release in self.migrated or "migrate" not in self.catalog[member.tier]["hooks"], "It began before its migration.")
+
+    def check_serving(self):
+        for tier in {tier for (tier, _host), member in self.members.items() if member.starts_first}:
+            members = [member for member in self.members.values() if member.tier == tier]
+            promise(all(any(map(member.is_ready, SLOTS)) for member in members), "A member has no working container.")
+            for drained in self.drained.values() if self.catalog[tier]["backend"] else ():
+                promise(any(self.servers_of(member) - drained for member in members), "An edge has no server left.")
+
+    def is_unwatched(self, member):
+        """Only a canary finds this fault, and an application that stops first on one host has none."""
+        return member.here.release == ERRS and not member.starts_first
+
+    def running(self):
+        return {release for member in self.members.values() for release in member.slots.values()}
+
+    def is_tidy(self):
+        return not self.holder and not any(self.drained.values())
+
+    # Calls
+
+    def answer(self, call):
+        if call.command:
+            return {"stdout": "open" if "journal/open" in call.command and self.drained.get(call.host) else ""}
+        found = getattr(self, f"on_{call.module}")(call.host, call.dry, **call.arguments)
+        self.check_serving()
+        return found
+
+    def on_release(self, host, _dry, state, tier, **arguments):
+        if state in ("active", "reverted"):
+            promise(self.checks or self.unreached, "A member was switched without a check of the lock.")
+            self.checks = max(0, self.checks - 1)
+        return getattr(self.members[tier, host], f"on_{state}")(**arguments)
+
+    def on_app_gate(self, host, _dry, tier, phase, canary, **arguments):
+        member = self.members[tier, host]
+        if phase in ("preflight", "before"):
+            return PASS
+        is_compared = canary or "beside_seconds" in arguments
+        fails = not member.is_ready(member.here.slot) or (is_compared and member.here.release == ERRS)
+        return FAIL if fails else PASS
+
+    def on_haproxy_server(self, host, dry, state, servers, instead=(), **_):
+        ready = {server for member in self.members.values() for server in self.servers_of(member)}
+        if state == "ready":
+            self.drained[host] -= set(servers)
+        elif not dry:
+            if ready & set(servers) - self.drained[host] and not ready >= set(instead):
+                return {"failed": True, "msg": "HAProxy does not find all servers healthy."}
+            self.drained[host] |= set(servers)
+        return {}
+
+    def on_journal(self, host, _dry, **_):
+        self.drained.get(host, set()).clear()
+        return {}
+
+    def on_app_command(self, _host, _dry, release, **_):
+        promise(release != "older", "A rollback has run a migration.")
+        if release == UNMIGRATED:
+            return {"failed": True, "msg": "before_deploy ended with code 1."}
+        self.migrated.add(release)
+        return {}
+
+    def on_rollout_lock(self, _host, _dry, state, run="", **_):
+        """Whoever held it before a new run is dead."""
+        if state == "taken":
+            self.runs += 1
+            self.holder = run = f"run-{self.runs:04}"
+        self.checks = self.checks + (run == self.holder) if state == "renewed" else 0
+        if run != self.holder:
+            return {} if state == "released" else {"refused": True, "msg": "This rollout has lost the lock."}
+        self.holder = "" if state == "released" else run
+        return {"run": run, "since": 0}
+
+    def on_diagnostics(self, _host, _dry, **_):
+        return {"log": ["Traceback"]}
+
+    def on_alert_silence(self, _host, _dry, **_):
+        return {"id": "1"}
+
+    def on_probe_program(self, _host, _dry, **_):
+        return {"ok": True}

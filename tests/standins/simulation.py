@@ -1,0 +1,195 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Drives the rollout engine against simulated_hosts.py, with a fault at one call, and runs it again."""
+
+import dataclasses
+import functools
+import random
+
+from simulated_hosts import BAD, ERRS, World, promise
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, members, plan, results
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Engine
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.strands import Strand, advance
+
+# The call fails. Its connection drops before it. It is made, and its host answers no more.
+# The controller is killed before it or after it. Ctrl-C comes during it. Another run takes the lock before it.
+FAULTS = ("fail", "drop", "hang", "kill", "kill after", "interrupt", "take over")
+VARIABLES = {
+    "platform_root": "/srv",
+    "platform_name": "test",
+    "platform_restart": "",
+    "platform_alertmanager_urls": ["https://alerts.test"],
+    "platform_canary_seconds": 60,
+    "platform_canary_patience": 300,
+    "platform_canary_requests": 100,
+    "rollout_policy": "strict",
+    "rollout_forced_because": "",
+    "rollout_accept_outages": [],
+    "rollout_gate_interval": 2,
+    "rollout_gate_deadline": 200,
+    "rollout_gate_healthy_time": 30,
+    "rollout_start_deadline": 900,
+}
+WEB = {"image": "example.org/web:1", "hosts": "app", "port": 80, "routes": ["/"]}
+MIGRATES = {"before_deploy": "migrate"}
+# The applications, their hosts, and those of the edge.
+PLATFORMS = {
+    "one host": ({"web": {**WEB, **MIGRATES}}, "a", "a"),
+    "three hosts": ({"web": {**WEB, **MIGRATES}}, "abc", "ab"),
+    "two applications": ({"web": WEB, "api": {**WEB, "routes": ["/api/"]}}, "ab", "e"),
+    "stop first": ({"web": {**WEB, "strategy": "stop_first"}}, "a", "a"),
+}
+
+
+@functools.cache
+def catalog_of(name):
+    apps, hosts, edges = PLATFORMS[name]
+    groups = {"app": list(hosts), "edge": list(edges)}
+    catalog, problems = with_applications(own_sources(), apps, "roles/app", groups, ["haproxy"], "example.org")
+    assert not problems
+    return selected(catalog)
+
+
+class Platform:
+    """An inventory that wants one ``release`` of all applications."""
+
+    variables = VARIABLES
+
+    def __init__(self, catalog, release):
+        self.release = release
+        self.tiers = {name: entry for name, entry in catalog.items() if entry["kind"] == "application"}
+        self.hosts = sorted({host for entry in catalog.values() for host in entry["hosts"]})
+        self.run = Run(catalog, {host: {} for host in self.hosts}, Record())
+
+    def context(self, _host):
+        return self
+
+    def application(self, name):
+        return calls.Application(dict.fromkeys(self.tiers[name]["hosts"], "192.0.2.1"), 30, 60, False)
+
+    def staging(self, tier, _host):
+        return calls.Call("release", {"state": "staged", "tier": tier, "release": self.release})
+
+    def plan(self):
+        gates = {tier: answer for (tier, _host), answer in self.run.record.gates.items()}
+        return plan.plan(self.tiers, members.collected(self.tiers, self.run.facts), gates, {}, {})
+
+    def relatives(self):
+        return {}
+
+
+@dataclasses.dataclass
+class Attempt:
+    """One run. The call ``number``, from 0, meets the ``fault``. The ``seed`` orders the calls that are due together."""
+
+    world: World
+    seed: int
+    fault: str = ""
+    number: int = -1
+    made: list = dataclasses.field(default_factory=list)
+    hung: set = dataclasses.field(default_factory=set)
+    is_killed: bool = False
+
+    def run(self, release):
+        """Without a release it is a rollback. Returns the engine's Run."""
+        platform = Platform(self.world.catalog, release)
+        engine = Engine(platform, platform.tiers, platform.hosts, platform.hosts[0])
+        self.world.unreached.clear()
+        self.drive(engine.deploy() if release else engine.roll_back(), engine)
+        return platform.run
+
+    def drive(self, flow, engine):
+        order = random.Random(self.seed)
+        due = advance(Strand(flow), None, lambda _news: 0)
+        while due:
+            strand, call = due.pop(order.randrange(len(due)))
+            fault = self.fault if len(self.made) == self.number else ""
+            self.made.append(call)
+            answer = self.answer(call, fault)
+            if fault == "interrupt":
+                if call.module == "rollout_lock" and call.arguments["state"] == "taken":
+                    engine.note_lock(answer)
+                self.drive(engine.abort(), engine)
+            if fault in ("kill", "kill after", "interrupt"):
+                self.is_killed = True
+                return
+            due += advance(strand, answer, lambda _news: 0)
+
+    def answer(self, call, fault):
+        if fault == "take over":
+            self.world.holder = "another run"
+        is_withdrawn = any(made.module == "diagnostics" for made in self.made) and call.arguments.get("state") == "drained"
+        if fault == "fail" and is_withdrawn:
+            # A bad release is removed even if its drain fails.
+            self.world.unreached.add(call.host)
+        if fault in ("fail", "kill") or (fault in ("drop", "hang") and not call.host):
+            return {"failed": True, "msg": "It has failed."}
+        if fault in ("drop", "hang"):
+            self.world.unreached.add(call.host)
+        if fault == "drop" or call.host in self.hung:
+            return results.LOST
+        answer = self.world.answer(call)
+        if fault == "hang":
+            self.hung.add(call.host)
+            return results.LOST
+        return answer
+
+
+def check_ending(attempt, run, release):
+    """What must hold after any run that came to its end."""
+    world = attempt.world
+    if run.succeeded() and release:
+        promise(world.running() == {release}, "A run has succeeded, and another release runs.")
+    if attempt.fault in ("drop", "hang") and release and release not in BAD:
+        was_reverted = any(call.arguments.get("state") == "reverted" for call in attempt.made)
+        promise(not was_reverted, "A lost host has caused a rollback.")
+    if attempt.fault == "fail" and release and run.rolls_back() and release not in BAD:
+        promise(world.running() == {"old"}, "A failed run has left its release on a member.")
+    faulty = attempt.made[attempt.number] if attempt.fault else calls.Call()
+    undoes = faulty.arguments.get("state") in ("ready", "released", "reverted", "renewed")
+    if attempt.fault in ("", "interrupt") or (attempt.fault == "fail" and not undoes):
+        promise(world.is_tidy(), "The run has left a drain or its lock.")
+
+
+def simulate(platform, release, seed, fault="", number=-1, then=None):
+    """A run with a fault, then one without. That is of the same release, or of ``then``. Returns the first attempt."""
+    world = World(catalog_of(platform), ["web"] if platform == "stop first" else [])
+    first = Attempt(world, seed, fault, number)
+    run = first.run(release)
+    if first.is_killed:
+        promise(fault != "interrupt" or world.is_tidy(), "Ctrl-C has left a drain or the lock.")
+    else:
+        check_ending(first, run, release)
+
+    wanted = release if then is None else then
+    if fault and (wanted or world.running() != {"older"} or not world.is_tidy()):
+        again = Attempt(world, seed + 1)
+        run = again.run(wanted)
+        check_ending(again, run, wanted)
+
+    if wanted in BAD and not (wanted == ERRS and platform == "stop first"):
+        promise(not run.succeeded() and world.running() == {"old"}, "A bad release was not rolled back everywhere.")
+    elif wanted:
+        promise(run.succeeded(), "The next run has not finished the rollout.")
+        recorded = {member.known_good[0]["release"] for member in world.members.values()}
+        promise(recorded == {wanted}, "The release is not the last known good one.")
+    else:
+        promise(world.running() in ({"older"}, {"old"}) and (release or world.running() == {"older"}), "It is not rolled back.")
+    return first
+
+
+def with_every_fault(platform, release, seed=0, then=None, faults=FAULTS):
+    """Returns the calls of the run without a fault."""
+    made = simulate(platform, release, seed).made
+    for number, call in enumerate(made):
+        for fault in faults:
+            try:
+                simulate(platform, release, seed, fault, number, then)
+            except AssertionError as error:
+                error.add_note(f"{platform}, {release or 'rollback'}, seed {seed}: {fault} at call {number}, {call}")
+                raise
+    return made

@@ -1,0 +1,108 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The engine against modelled hosts: every fault at every call, then another run. simulated_hosts.py has the promises."""
+
+import pytest
+import simulation
+from simulated_hosts import CRASHES, ERRS, UNMIGRATED, UNREADY, Broken
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, engine, release, steps, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
+
+ROLLBACK = ""
+KILLS = ("kill", "kill after", "hang")
+AROUND = {"rollout_lock taken", "rollout_lock renewed", "rollout_lock released", "command", "app_gate preflight"}
+AROUND |= {"probe_program start", "probe_program baseline", "probe_program stop"}
+SWITCH = {"release active", "app_gate after", "haproxy_server drained", "haproxy_server ready"}
+PASSED = {"release retired", "app_gate final", "release proven"}
+
+
+def kinds_of(made):
+    found = set()
+    for call in made:
+        detail = call.arguments.get("state") or call.arguments.get("phase") or call.arguments.get("do")
+        found.add(" ".join(filter(None, [call.module or "command", detail])))
+    return found
+
+
+@pytest.mark.parametrize("platform", ["one host", "three hosts"])
+@pytest.mark.parametrize(
+    ("wanted", "covered"),
+    [
+        ("new", {"release staged", "app_command", *SWITCH, *PASSED}),
+        (ERRS, {"release staged", "app_command", *SWITCH, "diagnostics", "release reverted"}),
+        (ROLLBACK, {"release reported", *SWITCH, *PASSED}),
+    ],
+    ids=["a release", "a failed release", "a rollback"],
+)
+def test_every_fault_at_every_call(platform, wanted, covered):
+    assert kinds_of(simulation.with_every_fault(platform, wanted)) == AROUND | covered
+
+
+@pytest.mark.parametrize(
+    ("platform", "wanted", "call"),
+    [
+        ("one host", CRASHES, "release reverted"),
+        ("one host", UNREADY, "release reverted"),
+        ("one host", UNMIGRATED, "app_command"),
+        ("stop first", "new", "alert_silence expired"),
+        ("stop first", CRASHES, "release reverted"),
+        ("stop first", ROLLBACK, "app_gate before"),
+    ],
+)
+def test_other_releases(platform, wanted, call):
+    assert call in kinds_of(simulation.with_every_fault(platform, wanted))
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_applications_that_are_updated_in_parallel(seed):
+    made = simulation.with_every_fault("two applications", "new", seed, faults=("fail", "kill after"))
+    assert sum(call.arguments.get("state") == "retired" for call in made) == 4
+
+
+@pytest.mark.parametrize("platform", ["one host", "three hosts"])
+@pytest.mark.parametrize(("first", "then"), [("new", "newer"), (ERRS, "new"), ("new", ROLLBACK)])
+def test_a_killed_run_is_followed_by_another_kind(platform, first, then):
+    assert simulation.with_every_fault(platform, first, then=then, faults=KILLS)
+
+
+def test_a_seed_decides_the_order_of_calls():
+    def order(seed):
+        return [(call.host, call.module) for call in simulation.simulate("three hosts", "new", seed).made]
+
+    assert order(1) == order(1) != order(2)
+
+
+def without(kind):
+    planned = release.member_steps
+    return lambda *given: [step for step in planned(*given) if not isinstance(step, kind)]
+
+
+def without_undrain(decide):
+    return lambda *given: release.Decision(**{**vars(decide(*given)), "undrain": []})
+
+
+def rolling_back_for_lost_hosts(decide):
+    return lambda turn, host, failure: decide(turn, host, failure._replace(unreachable=False, silent=()))
+
+
+@pytest.mark.parametrize(
+    ("owner", "name", "faulty", "broken"),
+    [
+        (release, "member_steps", without(steps.Drain), "stopped while it got requests"),
+        (release, "member_steps", without(steps.Lock), "without a check of the lock"),
+        (calls, "old_slot", lambda task, _run: task.switched.get("slot", "a"), "stopped while it got requests"),
+        (release, "after_failure", without_undrain(release.after_failure), "no server left|left a drain"),
+        (release, "after_failure", rolling_back_for_lost_hosts(release.after_failure), "lost host has caused"),
+        (turns, "migration", lambda *_given, **_fields: [], "before its migration"),
+        (turns, "to_roll_back", lambda _run, _tier: {}, "failed run has left"),
+        (Run, "passed", lambda _run, _host: [], "not the last known good"),
+        (engine.Engine, "repair", lambda *_given, **_options: (yield from ()), "left a drain"),
+    ],
+    ids=["no drain", "no lock", "wrong slot", "no undrain", "blame", "no migration", "no rollback", "no record", "no repair"],
+)
+def test_it_finds_a_fault_in_the_engine(monkeypatch, owner, name, faulty, broken):
+    monkeypatch.setattr(owner, name, faulty)
+    with pytest.raises(Broken, match=broken):
+        for platform in ("one host", "three hosts"):
+            simulation.with_every_fault(platform, "new")
+            simulation.with_every_fault(platform, ERRS)
