@@ -34,6 +34,7 @@ VARIABLES = {
     "rollout_gate_healthy_time": 30,
     "rollout_start_deadline": 900,
 }
+UNCHANGED = {"state": "current", "release": "r", "current": "r", "proven": [{"set": "run-0001", "release": "r"}]}
 WEB = {"image": "example.org/web:1", "hosts": "app", "port": 80, "routes": ["/"]}
 MIGRATES = {"before_deploy": "migrate"}
 # The applications, their hosts, and those of the edge.
@@ -48,7 +49,7 @@ PLATFORMS = {
 @functools.cache
 def catalog_of(name):
     apps, hosts, edges = PLATFORMS[name]
-    groups = {"app": list(hosts), "edge": list(edges)}
+    groups = {"app": list(hosts), "edge": list(edges), "mongodb": list(edges)}
     catalog, problems = with_applications(own_sources(), apps, "roles/app", groups, ["haproxy"], "example.org")
     assert not problems
     return selected(catalog)
@@ -61,9 +62,15 @@ class Platform:
 
     def __init__(self, catalog, release):
         self.release = release
-        self.tiers = {name: entry for name, entry in catalog.items() if entry["kind"] == "application"}
         self.hosts = sorted({host for entry in catalog.values() for host in entry["hosts"]})
         self.run = Run(catalog, {host: {} for host in self.hosts}, Record())
+        others = [name for name, entry in catalog.items() if entry["kind"] != "application"]
+        # A deployment is about all tiers, and has found the others unchanged.
+        self.tiers = {name: entry for name, entry in catalog.items() if release or name not in others}
+        self.run.record.unchanged.tiers = others
+        for name in others:
+            for host in catalog[name]["hosts"]:
+                self.run.facts[host][f"{name}_release"] = UNCHANGED
 
     def context(self, _host):
         return self

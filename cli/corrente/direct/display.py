@@ -25,6 +25,7 @@ BACK = "take back"
 # What the plan's reasons say that only the hosts need.
 INTERNAL = re.compile(r"release \S+ -> \S+|back to release set \S+|(before_deploy|job)\.yml: .*|secrets/proxy/.*")
 SHORTER = {
+    r"(, )?proxy\.environment\.PLATFORM_IMAGE [^,]*": "",
     r"^compose\.yml: |\bapp\d*\.(environment\.)?|^secrets/shared/(env|files)/": "",
     r"^image app\d* ": "image ",
     r" \([0-9a-f]{12}\)": "",
@@ -49,8 +50,8 @@ def in_short(why: str) -> str:
             for pattern, replacement in SHORTER.items():
                 part = re.sub(pattern, replacement, part)
             # Each container has the same change.
-            parts.append(", ".join(dict.fromkeys(part.split(", "))))
-    text = "; ".join(dict.fromkeys(parts)) or why
+            parts.append(", ".join(dict.fromkeys(filter(None, part.split(", ")))))
+    text = "; ".join(dict.fromkeys(filter(None, parts))) or why
     return text if len(text) <= LONGEST_CHANGE else f"{text[: LONGEST_CHANGE - 3]}..."
 
 

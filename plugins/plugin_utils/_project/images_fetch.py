@@ -24,7 +24,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError, image_of, inspect
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, layers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import revision_of
 
 DOCKERFILES = os.path.join(os.path.dirname(ROLES), "images")
@@ -108,7 +108,9 @@ def store_local(source: Source, store: str, base: str, destination: images.Desti
     with tempfile.TemporaryDirectory(dir=store, prefix=".new-") as folder:
         if source.text.startswith("build:"):
             build(source, base, destination.architecture, f"{folder}/image.tar")
-            origin = f"docker-archive:{folder}/image.tar"
+            known = layers.known_layers(pathlib.Path(store).glob(f"{source.name}-*"))
+            reuses = known and layers.write_layout(f"{folder}/image.tar", known, pathlib.Path(folder, "built"))
+            origin = f"oci:{folder}/built" if reuses else f"docker-archive:{folder}/image.tar"
         else:
             origin = f"oci:{os.path.join(base, source.text.removeprefix('oci:'))}"
         run("skopeo", "copy", "--all", origin, f"oci:{folder}/layout:image", show=source.showing("Storing"))

@@ -194,7 +194,8 @@ class Engine:
         """After a failure nothing more is begun, and what was changed is rolled back."""
         yield from self.walk([[turn] for turn in turns.dry_runs(self.run)])
         yield from self.require_probe()
-        yield from self.walk(turns.forward(self.run, in_parallel=self.in_parallel))
+        # What is configured in a cluster, such as its users, does not depend on a release of an application.
+        yield from self.walk(turns.forward(self.run, configures=False, in_parallel=self.in_parallel))
         yield from self.walk([[turn] for turn in turns.backward(self.run)])
 
     def start_probe(self) -> Flow[None]:

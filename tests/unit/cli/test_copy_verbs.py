@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The verbs test-release and preview, with a real inventory and skopeo. The playbooks and Docker are replaced."""
 
+import gzip
 import hashlib
 import io
 import json
@@ -15,7 +16,7 @@ from plays import NOWHERE, write_files
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch, layers
 from corrente import main
 
 INVENTORY = pathlib.Path("inventories/prod")
@@ -170,3 +171,16 @@ def test_equal_builds_are_built_once(tmp_path, monkeypatch, steps):
         locked = images_fetch.lock(str(INVENTORY.resolve()), os.getcwd(), *given, builds=builds, only=only)["images"]
     shop, worker, other = (locked[name].partition("@")[2] for name in builds)
     assert shop == worker != other and images_fetch.build.call_count == 2
+
+
+def test_a_layer_is_compressed_once(tmp_path, changed):
+    """All builds have the same layer. The earlier one gets another compression, which skopeo would not choose."""
+    (earlier,) = (INVENTORY / images.STORE).glob("app-shop-*")
+    (known,) = layers.known_layers([earlier]).items()
+    packed = gzip.compress(bytes(1024), compresslevel=0)
+    descriptor = layers.add_blob(earlier, "layer.v1.tar+gzip", packed)
+    reused = {known[0]: layers.Layer(descriptor, layers.blob_of(earlier, descriptor["digest"]))}
+    with mock.patch.object(layers, "known_layers", return_value=reused):
+        built = INVENTORY / images.STORE / images.layout_name("app-shop", lock().partition("@")[2])
+    (layer,) = layers.known_layers([built]).values()
+    assert layer.file.read_bytes() == packed and not layer.file.is_symlink()
