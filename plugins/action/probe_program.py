@@ -42,7 +42,8 @@ class ActionModule(RolloutAction):
             self.shell(["mkdir", "-p", directory])
             for name in ("client.py", "assets.py", "content.py", "stop.py"):
                 self._transfer_file(f"{PROGRAMS}/{name}", f"{directory}/{name}")
-        answer = self.shell([*self.program("client.py", directory), "start"], config_of(self.inputs, plan_of(self.inputs)))
+        config = config_of(self.inputs, plan_of(self.inputs))
+        answer = self.shell([*self.program("client.py", directory), "start"], config)
         for line in waiting_in(json.loads(answer)):
             self._display.display(line)
         time.sleep(baseline)

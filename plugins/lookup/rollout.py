@@ -91,7 +91,8 @@ class Questions(Inputs):
 
     def ask_mine(self) -> list[Values]:
         """The run's tiers on this host."""
-        return [release.step(Step, entry).as_dict() for entry in self.run.hosted(self.host) if entry["name"] in self.tiers]
+        mine = [entry for entry in self.run.hosted(self.host) if entry["name"] in self.tiers]
+        return [release.step(Step, entry).as_dict() for entry in mine]
 
     def ask_concerned(self) -> list[str]:
         return self.concerned

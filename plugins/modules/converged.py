@@ -37,7 +37,7 @@ options:
     elements: str
     default: []
   inputs:
-    description: The fingerprint of the inputs of each part. Without it nothing is recorded, and RV(unchanged) is returned.
+    description: The fingerprint of the inputs of each part. Without it, it only returns RV(unchanged).
     type: dict
   root:
     description: Directory in which all tiers are stored.

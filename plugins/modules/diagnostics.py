@@ -99,7 +99,8 @@ LARGEST = 5_000_000
 HEADERS = 100_000
 KEPT = 5
 LINES = 200
-SHOWN_LINES, LONGEST_LINE = 20, 300
+SHOWN_LINES = 20
+LONGEST_LINE = 300
 # Seconds that a command may take: on a host that is not well some never end.
 WAIT_TIMEOUT = "20"
 

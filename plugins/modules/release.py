@@ -215,7 +215,7 @@ options:
       - With O(state=reverted) the release that was to be activated. Where the member never came to it, what runs stays.
     type: str
   set:
-    description: Name of the release set that O(state=proven) is about, or that a rollback leads to with O(state=active).
+    description: The release set that O(state=proven) is about. With O(state=active), the one of a rollback.
     type: str
   restarted_since:
     description:

@@ -193,7 +193,8 @@ def site_of(name: str, number: int, commit: str = "") -> t.Iterator[Site]:
 
 
 def show(title: str, now: float, then: float, floor: float | None = None) -> None:
-    print(f"| {title} | {now:.1f} | {then:.1f} | {now / then:.2f} | {'' if floor is None else f'{floor:.1f} ({now / floor:.1f})'} |", flush=True)
+    against = "" if floor is None else f"{floor:.1f} ({now / floor:.1f})"
+    print(f"| {title} | {now:.1f} | {then:.1f} | {now / then:.2f} | {against} |", flush=True)
 
 
 def main() -> None:

@@ -8,7 +8,13 @@ tests/e2e shows that real hosts do what this model does.
 import dataclasses
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import model
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import SLOTS, Container, Place, Seen, Wanted
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
+    SLOTS,
+    Container,
+    Place,
+    Seen,
+    Wanted,
+)
 
 # It never starts. It starts and fails its smoke test. It passes all but a canary. Its before_deploy fails.
 CRASHES, UNREADY, ERRS, UNMIGRATED = BAD = ("crashes", "unready", "errs", "unmigrated")
@@ -47,8 +53,15 @@ class Member:
     def seen(self):
         containers = []
         for slot, release in self.slots.items():
-            containers.append(Container(slot, "app", "restarting" if release == CRASHES else "running", release, slot=slot))
-        return Seen(self.here.release, containers, switched_from=self.switching and self.switching.release, slot=self.here.slot)
+            containers.append(
+                Container(slot, "app", "restarting" if release == CRASHES else "running", release, slot=slot),
+            )
+        return Seen(
+            self.here.release,
+            containers,
+            switched_from=self.switching and self.switching.release,
+            slot=self.here.slot,
+        )
 
     def answer(self, release, **more):
         state, reasons = model.compare(Wanted(release, ["app"]), self.seen())
@@ -123,7 +136,10 @@ class Member:
         return self.answer(back.release)
 
     def on_proven(self, **arguments):
-        promise(self.here.release not in BAD or self.world.is_unwatched(self), "A bad release became the last known good.")
+        promise(
+            self.here.release not in BAD or self.world.is_unwatched(self),
+            "A bad release became the last known good.",
+        )
         self.known_good = model.add_known_good(self.known_good, arguments["set"], self.here.release)
         return {}
 
@@ -137,10 +153,19 @@ class World:
             for host in entry["hosts"] if entry["kind"] == "application" else ():
                 known_good = [{"set": "run-0002", "release": "old"}, {"set": "run-0001", "release": "older"}]
                 starts_first = name not in stopping_first
-                self.members[name, host] = Member(self, name, host, starts_first, Place("old", "a"), {"a": "old"}, known_good, "old")
+                self.members[name, host] = Member(
+                    self,
+                    name,
+                    host,
+                    starts_first,
+                    Place("old", "a"),
+                    {"a": "old"},
+                    known_good,
+                    "old",
+                )
         # By edge host, the servers that it has drained. They are its journal too.
         self.drained = {host: set() for host in catalog["edge"]["hosts"]}
-        # The hosts that did not take a call. An edge finds out by its own checks, and a run goes on without its lock host.
+        # The hosts that missed a call. An edge finds out by its own checks, and a run goes on without its lock host.
         self.unreached = set()
         self.migrated, self.holder, self.runs = {"old", "older"}, "", 2
         # The checks of the lock that no switch has used yet.
@@ -155,10 +180,16 @@ class World:
     def check_stop(self, member, slot):
         for edge, drained in self.drained.items():
             is_spared = edge in self.unreached or not member.starts_first
-            promise(is_spared or self.servers_of(member, [slot]) <= drained, "A container was stopped while it got requests.")
+            promise(
+                is_spared or self.servers_of(member, [slot]) <= drained,
+                "A container was stopped while it got requests.",
+            )
 
     def check_start(self, member, release):
-        promise(release in self.migrated or "migrate" not in self.catalog[member.tier]["hooks"], "It began before its migration.")
+        promise(
+            release in self.migrated or "migrate" not in self.catalog[member.tier]["hooks"],
+            "It began before its migration.",
+        )
 
     def check_serving(self):
         for tier in {tier for (tier, _host), member in self.members.items() if member.starts_first}:

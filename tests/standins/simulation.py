@@ -91,7 +91,7 @@ class Platform:
 
 @dataclasses.dataclass
 class Attempt:
-    """One run. The call ``number``, from 0, meets the ``fault``. The ``seed`` orders the calls that are due together."""
+    """One run. The call ``number``, from 0, meets the ``fault``. The ``seed`` orders calls that are due together."""
 
     world: World
     seed: int
@@ -185,7 +185,10 @@ def simulate(platform, release, seed, fault="", number=-1, then=None):
         recorded = {member.known_good[0]["release"] for member in world.members.values()}
         promise(recorded == {wanted}, "The release is not the last known good one.")
     else:
-        promise(world.running() in ({"older"}, {"old"}) and (release or world.running() == {"older"}), "It is not rolled back.")
+        promise(
+            world.running() in ({"older"}, {"old"}) and (release or world.running() == {"older"}),
+            "It is not rolled back.",
+        )
     return first
 
 

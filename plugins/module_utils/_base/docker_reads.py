@@ -42,7 +42,12 @@ def listed(get: Get, label: str, quiet: bool) -> str:
     lines = []
     for each in json.loads(get(f"/containers/json?{query}")):
         labels = ",".join(f"{name}={value}" for name, value in each["Labels"].items())
-        row = {"Names": each["Names"][0].lstrip("/"), "State": each["State"], "Status": each["Status"], "Labels": labels}
+        row = {
+            "Names": each["Names"][0].lstrip("/"),
+            "State": each["State"],
+            "Status": each["Status"],
+            "Labels": labels,
+        }
         lines.append(each["Id"] if quiet else json.dumps(row))
     return "".join(f"{line}\n" for line in lines)
 

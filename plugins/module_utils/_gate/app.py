@@ -264,7 +264,8 @@ class BesideFetcher:
             return proxy
         try:
             if project not in self.processes:
-                found = self.member.engine.call("inspect", "--type", "container", "--format", "{{.State.Pid}}", f"{project}-proxy-1")
+                asked = ("container", "inspect", "--format", "{{.State.Pid}}", f"{project}-proxy-1")
+                found = self.member.engine.call(*asked)
                 self.processes[project] = found.out.strip()
             words = ["nsenter", "--net", "--target", self.processes[project], *ADMIN_SOCKET]
             done = subprocess.run(words, input=SHOW_PAGES, capture_output=True, timeout=container.TIMEOUT, check=True)

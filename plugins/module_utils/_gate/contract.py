@@ -285,7 +285,8 @@ def wait_for(
             return Outcome(ended, seen, now - begin, polls, tuple(history), Reason(code, ended, deadline_text(code, timing)))
 
         # A little chance, so that gates that began together do not ask together.
-        pause = (timing.interval if verdict == PASS else min(timing.interval, timing.eager_interval)) * random.uniform(0.9, 1.0)
+        eager = min(timing.interval, timing.eager_interval)
+        pause = (timing.interval if verdict == PASS else eager) * random.uniform(0.9, 1.0)
         if verdict == PASS and successes >= timing.successes:
             pause = min(pause, unproven)
         sleep(max(0.01, min(pause, deadline - now)))

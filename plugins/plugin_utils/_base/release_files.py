@@ -47,11 +47,19 @@ def compose_services(files: t.Iterable[TreeFile]) -> list[str]:
                 document = yaml.load(item.content, Loader=LOADER)
                 return sorted(document["services"])
             except (yaml.YAMLError, KeyError, TypeError) as exc:
-                raise AnsibleActionFail(f"templates/release/compose.yml.j2 did not render to a Compose file with services: {exc}") from exc
+                raise AnsibleActionFail(
+                    f"templates/release/compose.yml.j2 did not render to a Compose file with services: {exc}",
+                ) from exc
     raise AnsibleActionFail("The role has no templates/release/compose.yml.j2; a release needs one.")
 
 
-def rendered(loader: t.Any, templar: t.Any, role: str, variables: dict[str, t.Any], more: t.Iterable[TreeFile]) -> dict[str, t.Any]:
+def rendered(
+    loader: t.Any,
+    templar: t.Any,
+    role: str,
+    variables: dict[str, t.Any],
+    more: t.Iterable[TreeFile],
+) -> dict[str, t.Any]:
     """The options `services` and `payload`, from ``more`` files and the templates in the directory of a ``role``."""
     files = []
     for top in ("release", "live"):

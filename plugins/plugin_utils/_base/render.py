@@ -59,7 +59,13 @@ def render_tree(action: ActionBase, base: str, task_vars: dict[str, t.Any], mode
     return render_files(action._loader, action._templar, base, variables, mode_of)
 
 
-def render_files(loader: t.Any, parent: t.Any, base: str, variables_of: t.Callable[[], dict[str, t.Any]], mode_of: ModeOf) -> list[TreeFile]:
+def render_files(
+    loader: t.Any,
+    parent: t.Any,
+    base: str,
+    variables_of: t.Callable[[], dict[str, t.Any]],
+    mode_of: ModeOf,
+) -> list[TreeFile]:
     """Render every file under ``base``.
 
     ``X.j2`` is templated to ``X``; any other file is taken as it is. A file whose rendered text is blank is left out, so

@@ -14,7 +14,11 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import records, relatives, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build, image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of, outline_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import (
+    REGISTRY_VARIABLES,
+    access_of,
+    outline_of,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
@@ -33,7 +37,12 @@ def builds_of(inventory: Inventory) -> dict[str, Build]:
     return found
 
 
-def lock_images(inventory: Inventory, args: t.Mapping[str, t.Any], dry: bool = False, show: images_fetch.Show = images_fetch.hide) -> dict[str, t.Any]:
+def lock_images(
+    inventory: Inventory,
+    args: t.Mapping[str, t.Any],
+    dry: bool = False,
+    show: images_fetch.Show = images_fetch.hide,
+) -> dict[str, t.Any]:
     """``args`` and the result are those of the module image_lock. Raises ImageError and OSError."""
     if problems := images.source_problems(args["sources"], "registry_sources"):
         raise ImageError("\n".join(problems))

@@ -13,7 +13,12 @@ import json
 import shlex
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import BEFORE, FINAL, FORCED, PREFLIGHT
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import (
+    BEFORE,
+    FINAL,
+    FORCED,
+    PREFLIGHT,
+)
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, SLOTS, project_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import outcome, steps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import (
@@ -142,7 +147,8 @@ def record_as_good(run: Run, tier: str, root: str) -> Call:
 
 def read_journal(root: str) -> Call:
     """A large journal is rotated, also during a rollout."""
-    return Call(command=f"cd {shlex.quote(root)}/journal && cat journal.jsonl.1 journal.jsonl 2>/dev/null | tail -n 1000")
+    folder = f"{shlex.quote(root)}/journal"
+    return Call(command=f"cd {folder} && cat journal.jsonl.1 journal.jsonl 2>/dev/null | tail -n 1000")
 
 
 def switch(task: Task, step: steps.Switch, context: Context) -> Call:

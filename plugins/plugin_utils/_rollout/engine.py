@@ -14,9 +14,22 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, members, results, rollback, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
+    calls,
+    members,
+    results,
+    rollback,
+    turns,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Entry, Plan, Task, Turn, Values, outside_turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import (
+    Entry,
+    Plan,
+    Task,
+    Turn,
+    Values,
+    outside_turns,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.parallel import Round
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.release import Taker
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import PROBE, UNCLEAR, Run

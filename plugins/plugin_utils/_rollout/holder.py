@@ -70,7 +70,10 @@ def new_run() -> str:
     return f"{time.strftime('%Y%m%dT%H%M%S', time.gmtime())}-{secrets.token_hex(2)}"
 
 
-def ask_for_lock(ask: t.Callable[[dict[str, t.Any]], t.Mapping[str, t.Any]], given: dict[str, t.Any]) -> dict[str, t.Any]:
+def ask_for_lock(
+    ask: t.Callable[[dict[str, t.Any]], t.Mapping[str, t.Any]],
+    given: dict[str, t.Any],
+) -> dict[str, t.Any]:
     """``ask`` runs the module. A holder that has died on this controller is replaced."""
     answer = ask(given)
     if answer.get("refused") and given.get("state", "taken") == "taken" and is_gone(answer["held_by"]):

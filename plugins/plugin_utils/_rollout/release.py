@@ -141,7 +141,7 @@ class Taker:
         yield from self.clean_up()
 
     def recover(self, failed: Step, result: Values) -> Tasks[None]:
-        """Decides what a failure means, leaves nothing drained, and returns to the old release if the new one is bad."""
+        """Decides what a failure means, leaves nothing drained, and reverts the member if its release is bad."""
         switched = self.earlier.get(steps.Switch.name, {})
         is_live = steps.Retire.name in self.earlier and not isinstance(failed, steps.Retire)
         failure = Failure(result, switched, bool(result.get("lost")), isinstance(failed, steps.Lock), is_live=is_live)

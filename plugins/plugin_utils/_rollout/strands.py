@@ -12,7 +12,12 @@ import dataclasses
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Flow, Planned, Progress, Together
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import (
+    Flow,
+    Planned,
+    Progress,
+    Together,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lets Ansible's tasks drive a turn. Each task is a new process, so it first gives the engine all earlier results again.
+"""Lets Ansible's tasks drive a turn. Each task is a new process, so it gives the engine all earlier results again.
 
 Ansible has no `while`. So a host loops over the steps that follow if all goes well, and asks again after a failure.
 

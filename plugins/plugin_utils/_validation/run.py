@@ -95,7 +95,13 @@ class Validation:
             check_data(findings, checked.get("applications", {}), preflight, allowed)
         return self._result(findings, hosts, set(), checked.get("stoppable", []))
 
-    def _result(self, findings: Findings, hosts: dict[str, t.Any], secrets: set[str], stoppable: list[str]) -> dict[str, t.Any]:
+    def _result(
+        self,
+        findings: Findings,
+        hosts: dict[str, t.Any],
+        secrets: set[str],
+        stoppable: list[str],
+    ) -> dict[str, t.Any]:
         risks = {name: {"platform_accept_risks": host["risks"]} for name, host in hosts.items()}
         self.findings = accept_risks(findings.sorted(), risks)
         for finding in self.findings:

@@ -50,7 +50,7 @@ class Installed:
         return pexpect.spawn(program, rest, cwd=self.directory, env=self.variables, encoding="utf-8", timeout=300)
 
     def kill_at(self, step, *words, end=support.kill):
-        """Run the command, and end it and all its processes by SIGKILL, or by ``end``, when a rollout begins ``step``."""
+        """Run the command, and ``end`` it when a rollout begins ``step``. By default all its processes get SIGKILL."""
         progress = self.machine.home / "progress.jsonl"
         progress.write_text("")
 

@@ -19,7 +19,9 @@ pytestmark = pytest.mark.long
 HOSTS = {"drivers1": 94, "drivers2": 95, "drivers3": 96}
 DIRECT, BY_PLAYBOOK = ("deploy",), ("playbook", "site")
 # What a module writes into its host's log when it starts.
-INVOKED = re.compile(r"(\S+) .* ansible-novacorrente\.platform\.(release|app_gate|app_command|haproxy_server)\[\d+\]: Invoked with (.*)")
+MODULES = "release|app_gate|app_command|haproxy_server"
+INVOKED = re.compile(rf"(\S+) .* ansible-novacorrente\.platform\.({MODULES})\[\d+\]: Invoked with (.*)")
+LEFT = "cd /srv/platform/journal; ls open 2>/dev/null; ls lock.json 2>/dev/null; true"
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -53,7 +55,9 @@ class Platform(Installed):
         return [self.site.on_host(command, number) for number in range(len(self.site.hosts))]
 
     def releases(self):
-        return self.on_hosts("docker ps --filter label=novacorrente.app=web --format '{{.Label \"novacorrente.release\"}}'")
+        return self.on_hosts(
+            "docker ps --filter label=novacorrente.app=web --format '{{.Label \"novacorrente.release\"}}'",
+        )
 
     def calls_of(self, words):
         """By host, each module that a run has started there, with its options."""
@@ -61,7 +65,10 @@ class Platform(Installed):
         self.run(words)
         found = []
         for number, cursor in enumerate(cursors):
-            log = self.site.on_host(f"journalctl --sync; journalctl --all --after-cursor='{cursor.split()[-1]}'", number)
+            log = self.site.on_host(
+                f"journalctl --sync; journalctl --all --after-cursor='{cursor.split()[-1]}'",
+                number,
+            )
             calls = [(call[2], re.sub(r"set=\d\S+", "set=RUN", call[3])) for call in INVOKED.finditer(log)]
             found.append([(module, sorted(options.split())) for module, options in calls])
         return found
@@ -69,7 +76,7 @@ class Platform(Installed):
     def assert_only(self, name):
         answers = {self.site.ask("/env").json()["env"]["HTTPBIN_ENV_RELEASE"] for _time in range(8)}
         assert answers == {name} and all(len(set(each.split())) <= 1 for each in self.releases())
-        assert "".join(self.on_hosts("cd /srv/platform/journal; ls open lock.json 2>/dev/null | grep -v : || true")).strip() == ""
+        assert not any(self.on_hosts(LEFT))
 
     @contextlib.contextmanager
     def unnoticed(self, what):
@@ -106,7 +113,11 @@ def test_both_make_the_same_calls_and_the_same_release(platform):
     assert "Nothing to change" in platform.run(DIRECT)
 
 
-@pytest.mark.parametrize(("killed", "finishing"), [(DIRECT, BY_PLAYBOOK), (BY_PLAYBOOK, DIRECT)], ids=["corrente", "playbook"])
+@pytest.mark.parametrize(
+    ("killed", "finishing"),
+    [(DIRECT, BY_PLAYBOOK), (BY_PLAYBOOK, DIRECT)],
+    ids=["corrente", "playbook"],
+)
 def test_each_finishes_a_run_that_the_other_has_left(platform, killed, finishing):
     name = platform.change()
     with platform.unnoticed("a killed run"):
@@ -123,7 +134,7 @@ def test_ctrl_c_leaves_no_drain_and_no_lock(platform):
     name = platform.change()
     with platform.unnoticed("Ctrl-C"):
         platform.kill_at("canary", *DIRECT, end=interrupt)
-        assert not any(platform.on_hosts("cd /srv/platform/journal; ls open 2>/dev/null; ls lock.json 2>/dev/null; true"))
+        assert not any(platform.on_hosts(LEFT))
         platform.run(DIRECT)
     platform.assert_only(name)
 
@@ -168,7 +179,9 @@ def test_the_escrow_follows_a_direct_release(platform):
     platform.corrente("deploy")
 
     def escrow():
-        return "".join(platform.on_hosts("cd /srv/platform/backup/escrow 2>/dev/null && sha256sum *.age; true")).splitlines()
+        return "".join(
+            platform.on_hosts("cd /srv/platform/backup/escrow 2>/dev/null && sha256sum *.age; true"),
+        ).splitlines()
 
     before = escrow()
     for _time in range(2):

@@ -12,7 +12,10 @@ DIGEST = "@sha256:" + "a" * 64
 @pytest.mark.parametrize(
     ("why", "shown"),
     [
-        ("release 1a -> 2b; image app 1.4 (0123456789ab) -> 1.5 (ba9876543210); before_deploy.yml: x", "image 1.4 -> 1.5"),
+        (
+            "release 1a -> 2b; image app 1.4 (0123456789ab) -> 1.5 (ba9876543210); before_deploy.yml: x",
+            "image 1.4 -> 1.5",
+        ),
         ("release 1a -> 2b; compose.yml: app.environment.MODE a -> b, app2.environment.MODE a -> b", "MODE a -> b"),
         ("release 1a -> 2b; secrets/shared/env/TOKEN: changed", "TOKEN: changed"),
         ("image app 1 -> 2; compose.yml: proxy.environment.PLATFORM_IMAGE 3a -> 4b", "image 1 -> 2"),

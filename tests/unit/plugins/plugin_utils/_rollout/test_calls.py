@@ -8,7 +8,14 @@ import pytest
 import simulation
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import DESCRIPTOR, complete
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, model, results, steps, tasks, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
+    calls,
+    model,
+    results,
+    steps,
+    tasks,
+    turns,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Task, Turn
 
 SWITCHED = {"switch": {"slot": "b", "begun": 17}}
@@ -37,11 +44,23 @@ def task_of(step, kind=model.MEMBER):
 @pytest.mark.parametrize(
     ("keys", "platform", "expected"),
     [
-        ({"phase": "preflight", "version": "8"}, "one host", {"required": False, "expect_version": "8", "hard_deadline": 60}),
+        (
+            {"phase": "preflight", "version": "8"},
+            "one host",
+            {"required": False, "expect_version": "8", "hard_deadline": 60},
+        ),
         ({"phase": "before"}, "one host", {"policy": "forced", "target": "a"}),
         ({"phase": "before"}, "three hosts", {"policy": "strict"}),
-        ({"phase": "after", "step": "gate after", "since": "switch"}, "one host", {"not_before": 17, "min_healthy_time": 30}),
-        ({"phase": "after", "step": "gate after", "reloads": True}, "one host", {"not_before": None, "min_healthy_time": 0}),
+        (
+            {"phase": "after", "step": "gate after", "since": "switch"},
+            "one host",
+            {"not_before": 17, "min_healthy_time": 30},
+        ),
+        (
+            {"phase": "after", "step": "gate after", "reloads": True},
+            "one host",
+            {"not_before": None, "min_healthy_time": 0},
+        ),
         ({"phase": "after", "step": "canary"}, "three hosts", {"min_healthy_time": 60, "healthy_deadline": 300}),
         ({"phase": "final", "once": True}, "one host", {"successes": 1, "target": None}),
     ],
@@ -93,7 +112,11 @@ def test_a_canary_beside_the_old_release_is_drained_only_after_a_failure(verdict
     task = task_of(steps.LocalCanary(step="canary", phase="after"))
     made = results.perform(task, calls.of(task, platform_of()))
     gate = next(made)
-    assert [gate.arguments[name] for name in ("beside_seconds", "min_healthy_time", "healthy_deadline")] == [60, 30, 200]
+    assert [gate.arguments[name] for name in ("beside_seconds", "min_healthy_time", "healthy_deadline")] == [
+        60,
+        30,
+        200,
+    ]
     later, answer = [], {"failed": True, "verdict": verdict, "msg": "slow"}
     with pytest.raises(StopIteration) as ended:
         while True:

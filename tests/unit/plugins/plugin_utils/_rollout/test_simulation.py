@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The engine against modelled hosts: every fault at every call, then another run. simulated_hosts.py has the promises."""
+"""The engine against modelled hosts: every fault at every call. simulated_hosts.py has the promises."""
 
 import pytest
 import simulation
@@ -98,7 +98,17 @@ def rolling_back_for_lost_hosts(decide):
         (Run, "passed", lambda _run, _host: [], "not the last known good"),
         (engine.Engine, "repair", lambda *_given, **_options: (yield from ()), "left a drain"),
     ],
-    ids=["no drain", "no lock", "wrong slot", "no undrain", "blame", "no migration", "no rollback", "no record", "no repair"],
+    ids=[
+        "no drain",
+        "no lock",
+        "wrong slot",
+        "no undrain",
+        "blame",
+        "no migration",
+        "no rollback",
+        "no record",
+        "no repair",
+    ],
 )
 def test_it_finds_a_fault_in_the_engine(monkeypatch, owner, name, faulty, broken):
     monkeypatch.setattr(owner, name, faulty)
