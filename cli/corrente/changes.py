@@ -7,9 +7,7 @@ import os
 import typing as t
 
 import click
-from ansible.errors import AnsibleError
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from corrente import playbooks, summary
 from corrente.direct.deployment import deploy
 from corrente.direct.inspection import Invalid
@@ -34,10 +32,11 @@ class Deployment:
         except Unsuited as reason:
             click.echo(f"Running site.yml, because {reason}.")
             return False
-        except (AnsibleError, Problem):
-            # The playbook's validation names all that is wrong.
-            if self.is_valid:
+        except Exception as error:
+            if self.is_valid or isinstance(error, Failure):
                 raise
+            # A wrong value can raise anything. The playbook's validation names it.
+            click.echo(f"Running site.yml, because the inventory could not be checked here ({type(error).__name__}).")
             return False
         return True
 

@@ -175,7 +175,8 @@ class World:
 
     def servers_of(self, member, slots=SLOTS):
         backend = self.catalog[member.tier]["backend"]
-        return {f"{backend['name']}/{member.host}-{slot}" for slot in slots if member.is_ready(slot)} if backend else set()
+        ready = filter(member.is_ready, slots if backend else ())
+        return {f"{backend['name']}/{member.host}-{slot}" for slot in ready}
 
     def check_stop(self, member, slot):
         for edge, drained in self.drained.items():

@@ -129,8 +129,8 @@ class Attempt:
     def answer(self, call, fault):
         if fault == "take over":
             self.world.holder = "another run"
-        is_withdrawn = any(made.module == "diagnostics" for made in self.made) and call.arguments.get("state") == "drained"
-        if fault == "fail" and is_withdrawn:
+        has_failed = fault == "fail" and any(made.module == "diagnostics" for made in self.made)
+        if has_failed and call.arguments.get("state") == "drained":
             # A bad release is removed even if its drain fails.
             self.world.unreached.add(call.host)
         if fault in ("fail", "kill") or (fault in ("drop", "hang") and not call.host):

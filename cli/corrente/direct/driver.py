@@ -71,6 +71,9 @@ class Driver:
         for future, (_strand, call) in self.waiting.items():
             if call.module == "rollout_lock" and call.arguments["state"] == "taken" and "since" in future.result():
                 self.engine.note_lock(future.result())
+            elif call.module == "haproxy_server":
+                # A drain that is on its way must not arrive after the repair.
+                future.result()
         self.waiting = {}
         self.drive(self.engine.abort())
 

@@ -66,10 +66,10 @@ def validate(site: Site, expects_change: t.Callable[[], None]) -> list[Finding]:
         raise Invalid(checked)
 
     wanted = {}
-    for host in site.hosts:
+    for host in managed:
         given = {**site.variables(host), "validate_checked": checked}
         wanted[host] = plain({**wanted_of(given, site.context(host).variables.get), "drift": False})
-    asked = site.ask_hosts(site.hosts, lambda host, session: preflight(session, wanted[host]))
+    asked = site.ask_hosts(managed, lambda host, session: preflight(session, wanted[host]))
     drift = {host: {"unchanged": answer.get("unchanged", {})} for host, answer in answers_to(drifting).items()}
     for tier in likely_staged(site, checked, drift):
         expects_change()
@@ -77,7 +77,7 @@ def validate(site: Site, expects_change: t.Callable[[], None]) -> list[Finding]:
 
     answers = answers_to(asked)
     for host, answer in answers.items():
-        if host in checked["hosts"] and "findings" not in answer:
+        if "findings" not in answer:
             raise Unsuited(f"{host} does not answer")
         site.register(host, validate_asked={**answer, **drift.get(host, {})})
     result = validation.with_hosts(checked, answers)
@@ -97,8 +97,7 @@ def find_unchanged(site: Site) -> Unchanged:
     check_tiers(site, [tier for tier in inputs.tiers if tier not in unchanged.tiers])
     if deployed.held or deployed.to_resume():
         raise Unsuited("a restore has not ended")
-    has_left = [host for host in deployed.running if deployed.running[host] and host not in inputs.managed]
-    if has_left or deployed.former() or deployed.is_narrowed():
+    if deployed.former() or deployed.is_narrowed():
         raise Unsuited("the data of an application change")
     return unchanged
 
@@ -111,6 +110,10 @@ def inspect(site: Site, validated: t.Callable[[], None], expects_change: t.Calla
     check_settings(site)
     if site.context().flag("image_scan_gate"):
         raise Unsuited("image_scan_gate is on")
+    if not site.context().flag("platform_fast_path", True):
+        raise Unsuited("platform_fast_path is off")
+    if site.value("leave_data") or site.value("forget_data"):
+        raise Unsuited("the data of an application change")
     if not os.path.isfile(os.path.join(site.value("platform_pki_dir"), "ca.crt")):
         raise Unsuited("this is the first deployment from here")
     findings = validate(site, expects_change)

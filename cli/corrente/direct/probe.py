@@ -33,7 +33,7 @@ class Program:
     def cancel(self) -> None:
         if self.process.returncode is None:
             self.process.kill()
-            self.process.communicate()
+            self.process.wait()
 
 
 class Probe:
@@ -103,7 +103,7 @@ class Probe:
     def close(self) -> None:
         unused = "" if self.site.run.record.prober else self.directory
         self.stop()
-        if unused and not self.site.value("probe_reports"):
+        if unused and "probe_reports" not in self.site.context().raw:
             shutil.rmtree(unused, ignore_errors=True)
         for program in self.programs.values():
             program.cancel()

@@ -138,6 +138,8 @@ class Site:
     def engine(self) -> Engine:
         inputs = self.context()
         keeper = self.value("rollout_keeper") or (inputs.groups.get("ops") or inputs.managed)[0]
+        if keeper not in self.hosts:
+            raise Unsuited("rollout_keeper names no host")
         flags = inputs.flag("rollout_probe", True), inputs.flag("rollout_parallel", True)
         return Engine(self, t.cast(dict[str, Entry], inputs.tiers), inputs.concerned, keeper, *flags)
 

@@ -67,5 +67,7 @@ def rendered(
         for item in render_files(loader, templar, base, lambda: variables, functools.partial(mode_below, top)):
             files.append(dataclasses.replace(item, path=f"{top}/{item.path}"))
     files += more
-    files = [dataclasses.replace(each, secret=each.secret or each.path.startswith("release/secrets/")) for each in files]
+    for number, item in enumerate(files):
+        if item.path.startswith("release/secrets/"):
+            files[number] = dataclasses.replace(item, secret=True)
     return {"services": compose_services(files), "payload": pack(files)}

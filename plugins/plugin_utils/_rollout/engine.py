@@ -137,7 +137,9 @@ class Engine:
 
     def prepare(self, read: Flow[None]) -> Flow[None]:
         yield from read
-        yield Planned((yield from self.decide()))
+        # A member that could not be staged would only be reported again, as one that did not answer.
+        if not self.run.record.problems:
+            yield Planned((yield from self.decide()))
 
     def lock(self) -> Flow[bool]:
         answer = yield Call("rollout_lock", {"state": "taken", "root": self.root_of(self.keeper)}, host=self.keeper)

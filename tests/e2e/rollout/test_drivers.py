@@ -159,7 +159,8 @@ def test_a_release_takes_a_few_lines_and_a_failure_says_what_to_do(platform):
     platform.change(MAX_BODY_SIZE="much")
     with platform.unnoticed("a release that crashes"):
         shown = platform.run(DIRECT, status=2)
-    assert all(part in shown for part in ("keeps crashing", "MAX_BODY_SIZE", "as before", "`corrente deploy` again")), shown
+    for part in ("keeps crashing", "MAX_BODY_SIZE", "as before", "`corrente deploy` again"):
+        assert part in shown
     platform.assert_only(good)
     platform.change(good)
     assert "Nothing to change" in platform.run(DIRECT)

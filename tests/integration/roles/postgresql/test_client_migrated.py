@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which poolers are told of a migration. tests/e2e/postgresql/test_availability.py has the effect on real ones."""
 
-import dataclasses
-
 import pytest
 from plays import HERE, NOWHERE, run_playbook, write_files
 
@@ -38,11 +36,14 @@ def test_a_failed_migration_reaches_the_poolers_that_answer_if_the_application_u
         "rollout_reports": str(tmp_path / "reports"),
     }
     groups = {"postgresql": {"hosts": {"pg1": {}, "pg2": NOWHERE, "pg3": {}}}, "app": {"hosts": {"app1": {}}}}
-    catalog = with_applications(own_sources(), apps, "roles/app", {name: list(each["hosts"]) for name, each in groups.items()}, [], "")[0]
+    hosts = {name: list(each["hosts"]) for name, each in groups.items()}
+    catalog, _problems = with_applications(own_sources(), apps, "roles/app", hosts, [], "")
     tasks = []
     for name in apps:
-        planned = turns.turn(model.CHORE, name, ["app1"], release.hook(steps.Migrate, catalog[name], migrate="expand"), way=model.BACK)
-        planned = dataclasses.replace(planned, always=turns.after_migration(Run(catalog, {}, Record()), catalog[name]))
+        migration = release.hook(steps.Migrate, catalog[name], migrate="expand")
+        notices = turns.after_migration(Run(catalog, {}, Record()), catalog[name])
+        # As a rollback, it is taken although the other one has failed.
+        planned = turns.turn(model.CHORE, name, ["app1"], migration, way=model.BACK, always=notices)
         role = {"name": "novacorrente.platform.rollout", "tasks_from": "turn.yml", "rolespec_validate": False}
         tasks.append({"ansible.builtin.include_role": role, "vars": {"rollout_planned": round_of([planned])}})
     files = {
@@ -52,6 +53,6 @@ def test_a_failed_migration_reaches_the_poolers_that_answer_if_the_application_u
     }
     write_files(tmp_path, files)
     code, shown = run_playbook(tmp_path, tmp_path / "play.json")
-    assert code == 0 and shown.count("before_deploy could not be started") + shown.count("before_deploy ended") >= 2, shown
+    assert code == 0 and all(f"No member of {name} was changed" in shown for name in apps), shown
     assert "postgresql on pg2 was not told of the migration" in shown
     assert (tmp_path / "asked").read_text().count("RECONNECT") == 2
