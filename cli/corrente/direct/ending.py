@@ -98,7 +98,9 @@ def measured(report: Values) -> list[str]:
         return []
     kinds = [kind for kind in report["kinds"] if not kind["unmeasured"]]
     failed, announced, sent = (sum(kind[key] for kind in kinds) for key in ("failed", "announced", "requests"))
-    counted = f"{failed} of {sent}" + (f", {announced} of them in the announced outage" if announced else "")
+    counted = f"{failed} of {sent} that the probe sent" + (
+        f", {announced} of them in the announced outage" if announced else ""
+    )
     lines = [*report["noticed"], *(f"Not measured from the beginning: {title}" for title in report["blind"])]
     where = os.path.relpath(pathlib.Path(report["directory"], "report.html"))
     return [*lines, f"Failed requests: {counted if kinds else 'not measured'}. Report: {where}"]
