@@ -3,7 +3,7 @@
 
 import pytest
 
-from harness import released, user_project
+from harness import released, support, user_project, visitors
 from harness.app_site import Site
 
 pytestmark = pytest.mark.long
@@ -42,3 +42,34 @@ def test_a_project_of_4380a3c6_works_unchanged():
         assert project.ask(address, "/get?q=%3Cscript%3Ealert(1)%3C/script%3E")[0] == 403
         assert project.play().changed() == {}
         project.play("playbooks/status.yml")
+
+
+def test_a_project_of_eeddf71b_keeps_its_databases_running_and_can_return_to_its_release():
+    """Redis is left out: it restarts once, as docs/guides/upgrade.md says."""
+    with user_project.project("upgrade-project", 1, "", HOSTS) as project:
+        machine, (address,) = project.machine, project.addresses
+        current, machine.collections = machine.collections, released.check_out("eeddf71b") / ".ansible/collections"
+        project.init([address], "go-httpbin:2.18.3", port=8080, app="web", services=["postgresql", "mongodb"])
+        site = Site(project, HOSTS, address)
+        project.play()
+
+        def started():
+            listed = "; ".join(f"docker ps -q -f label=novacorrente.tier={tier}" for tier in ("postgresql", "mongodb"))
+            return site.on_host(f"({listed}) | xargs docker inspect -f '{{{{.Name}}}} {{{{.State.StartedAt}}}}' | sort")
+
+        def release():
+            return site.on_host("readlink /srv/platform/web/current")
+
+        def corrente(*words, status=0):
+            code, shown = machine.run(support.REPO / "tools/corrente", *words, timeout=user_project.SECONDS)
+            assert code == status, shown
+            return shown
+
+        databases, old, machine.collections = started(), release(), current
+        with visitors.traffic(lambda _number: site.visit("/post", method="POST"), 3) as traffic:
+            assert "Running site.yml" in corrente("deploy") and release() != old
+            # The inventory cannot describe the files that the older version has rendered.
+            assert "the old release is live" in corrente("rollback", "web", status=3) and release() == old
+            assert "the new release is live" in corrente("deploy")
+        traffic.assert_none_failed("an upgrade")
+        assert started() == databases and "mongodb" in databases and "postgresql" in databases
