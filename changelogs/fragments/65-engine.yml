@@ -11,6 +11,9 @@ minor_changes:
     applications - equal builds are built once, and only new layers are compressed and pushed. A change of ``replicas``
     alone runs no ``before_deploy`` and no canary.
   - >-
+    canary - it ends after 10 seconds if no visitor has come by then, and the last hour had fewer visits than
+    ``platform_canary_requests``. One visit in that hour made it last 30 seconds.
+  - >-
     validation - accepted risks share one line of the report. They stay in ``findings``.
   - >-
     escrow.yml - a new playbook that only updates the escrow.

@@ -85,6 +85,13 @@ def release(site: Site) -> float:
     return site.corrente("deploy")
 
 
+def release_after_a_visit(site: Site) -> float:
+    """The operator has looked at the running release once, and nobody comes during the next one."""
+    status, _body = site.project.ask(site.address, "/env")
+    assert status == 200, status
+    return release(site)
+
+
 def release_without_waits(site: Site) -> float:
     site.change(waits=False)
     return site.corrente("deploy")
@@ -178,6 +185,7 @@ ROWS = {
     "no-waits": Row("a release by `corrente deploy`, all waits at zero, s", release_without_waits, release_by_hand),
     "site": Row("the same by `site.yml`, s", release_by_site, release_by_hand),
     "release": Row("a release with the defaults and no visitors, s", release, release_by_hand),
+    "visited": Row("the same after one look at the page, s", release_after_a_visit, release_by_hand),
     "rollback": Row("a rollback, until the bad release's last answer, s", rollback, release_by_hand),
     "requests": Row("requests a second", requests, requests_by_plain_proxy, set_waf("off")),
     "waf": Row("requests a second with the WAF", requests, requests_by_plain_proxy, set_waf("block")),

@@ -149,7 +149,7 @@ def has_evidence(snapshot: Snapshot, first: Snapshot | None, wanted_visits: int)
     if new is None or old is None or (snapshot.peers and sum(peers) < FEWEST_REQUESTS):
         return False
     new_first, old_first = ((each.by_page or {}) if each else {} for each in (first.own, first.beside))
-    return evidence.is_enough(pages.compare(new_first, new, old_first, old), old, wanted_visits)
+    return evidence.is_enough(pages.compare(new_first, new, old_first, old), old_first, old, wanted_visits)
 
 
 def counts_of(proxy: Proxy, by_page: bool) -> pages.Pages:

@@ -13,12 +13,18 @@ FEWEST_ANSWERS = 20
 COVERAGE = 0.99
 
 
-def is_enough(comparison: pages.Comparison, old: pages.Pages, wanted_visits: int) -> bool:
-    """``old`` has the pages that the old release was asked for. If no visitor is among them, none is waited for."""
+def visits_of(counts: pages.Pages) -> dict[str, int]:
+    return {name: count.answers for name, count in counts.items() if not name.startswith(pages.PROBE)}
+
+
+def is_enough(comparison: pages.Comparison, old_first: pages.Pages, old: pages.Pages, wanted_visits: int) -> bool:
+    """``old_first`` and ``old`` have the old release's pages of the last hour, at the canary's start and now."""
     if comparison.suspects or sum(page.new.answers for page in comparison.pages) < FEWEST_ANSWERS:
         return False
-    old_visits = {name: count.answers for name, count in old.items() if not name.startswith(pages.PROBE)}
-    if not old_visits and not comparison.visits:
+    old_visits, earlier_visits = visits_of(old), visits_of(old_first)
+    is_visited = comparison.visits or any(count > earlier_visits.get(name, 0) for name, count in old_visits.items())
+    # A few visits in an hour, such as the operator's own, are no reason to wait for the next one.
+    if not is_visited and sum(old_visits.values()) < wanted_visits:
         return True
     covered = sum(old_visits.get(page.name, 0) for page in comparison.visited)
     return comparison.visits >= wanted_visits and covered >= COVERAGE * sum(old_visits.values())

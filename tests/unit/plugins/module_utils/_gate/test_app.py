@@ -190,7 +190,8 @@ def has_evidence(new, old=None, wanted=100, peers=None):
     [
         pytest.param({"probe:/": (20, 0)}, {"probe:/": (90, 0)}, True, id="the site has no visitors"),
         pytest.param({"probe:/": (19, 0)}, {}, False, id="too few answers"),
-        pytest.param({"probe:/": (70, 0)}, {"GET:/": (1, 0)}, False, id="it had a visitor in the last hour"),
+        pytest.param({"probe:/": (70, 0)}, {"GET:/": (99, 0)}, True, id="it had few visits in the last hour"),
+        pytest.param({"probe:/": (70, 0)}, {"GET:/": (60, 0), "GET:/a": (40, 0)}, False, id="it had many"),
         pytest.param({"probe:/": (70, 0), "GET:/": (1, 0)}, {}, False, id="its first visitor has come"),
         pytest.param({"GET:/": (100, 0)}, {"GET:/": (5000, 0)}, True, id="enough visits"),
         pytest.param({"GET:/": (99, 0), "probe:/": (70, 0)}, {"GET:/": (5000, 0)}, False, id="the probe is no visitor"),
@@ -204,6 +205,13 @@ def has_evidence(new, old=None, wanted=100, peers=None):
 def test_when_a_canary_has_seen_enough(new, old, enough):
     assert has_evidence(counting(new), counting(old)) is enough
     assert not has_evidence(counting(new), counting(old), wanted=0)
+
+
+@pytest.mark.parametrize(("page", "enough"), [("GET:/", False), ("GET:/new", False), ("probe:/", True)])
+def test_a_visit_to_the_old_release_during_the_canary_is_a_reason_to_wait(page, enough):
+    first = dataclasses.replace(snapshot(Proxy("refused")), beside=counting({"GET:/": (1, 0)}))
+    now = dataclasses.replace(snapshot(counting({"probe:/": (70, 0)})), beside=counting({"GET:/": (1, 0), page: (2, 0)}))
+    assert app.has_evidence(now, first, 100) is enough
 
 
 @pytest.mark.parametrize(("theirs", "enough"), [(19, False), (20, True)])
