@@ -62,8 +62,11 @@ def plan_lines(plan: Plan) -> list[str]:
         hosts = [*planned["new"], *planned["roll"]]
         changes = dict.fromkeys(in_short(planned["members"][host]["why"]) for host in hosts)
         if hosts:
-            outage = f" ({planned['outage']})" if planned["outage"] else ""
-            lines.append(f"{tier} on {', '.join(hosts)}: {'; '.join(changes)}{outage}")
+            lines.append(f"{tier} on {', '.join(hosts)}: {'; '.join(changes)}")
+    # The table's notes follow its heading and its rows. Each begins with the name of its tier.
+    for note in plan["table"][plan["changes"] + 1 :]:
+        if note.split()[0].removesuffix(":") in plan["tiers"]:
+            lines.append(note)
     return lines
 
 

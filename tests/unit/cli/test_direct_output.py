@@ -3,6 +3,7 @@
 
 import pytest
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
 from corrente import summary
 from corrente.direct import display, ending
 
@@ -44,3 +45,16 @@ def test_the_version_of_an_image(image, version):
 )
 def test_what_runs_after_a_failure(answer, said):
     assert ending.described({**answer, "release_images": {"r1": ["r/a:1"], "r2": ["r/a:2"]}}, "r1") == said
+
+
+def test_the_plan_keeps_its_notes_and_drops_its_table():
+    changed = {"state": "changed", "reasons": ["image app 1 -> 2"], "starts_first": True}
+    members = {"web": {"node1": changed, "node2": changed}, "worker": {"node1": {"state": "current"}}}
+    gates = {"web": {"verdict": "pass", "margin": 1, "reasons": [], "observed": {}}}
+    planned = plan({}, members, gates, {}, {}, tests={"web": {"note": "its release test was skipped"}})
+    planned["table"].append("web changes too, because it runs the migration of the code of worker.")
+    assert display.plan_lines(planned) == [
+        "web on node1, node2: image 1 -> 2",
+        "web: its release test was skipped",
+        "web changes too, because it runs the migration of the code of worker.",
+    ]
