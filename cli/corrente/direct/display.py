@@ -100,7 +100,7 @@ class Display:
             click.echo(line)
 
     def plan(self, plan: Plan) -> None:
-        for line in [] if plan["refused"] else plan_lines(plan):
+        for line in plan_lines(plan) if plan["changes"] and not plan["refused"] else []:
             self.say(line)
 
     def waits(self, calls: t.Iterable[Call]) -> None:

@@ -115,9 +115,8 @@ def say_success(driver: Driver) -> None:
     if not run.plan["changes"]:
         click.echo("\n".join(run.plan["table"]))
         return
-    remarks = [line for line in site.of_run().deployed.remarks(run.plan) if not run.back_to]
     seconds = f"{time.monotonic() - driver.display.began:.0f} s"
-    lines = [*remarks, f"{'Rolled back' if run.back_to else 'Deployed'} in {seconds}."]
+    lines = [f"{'Rolled back' if run.back_to else 'Deployed'} in {seconds}."]
     for tier in changing(site):
         if run.back_to:
             staged: Values = run.staged(tier, run.answering(tier)[0])
