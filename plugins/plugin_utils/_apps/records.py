@@ -96,12 +96,14 @@ def in_volumes(app: App, declared: t.Iterable[str], data_names: t.Mapping[str, s
 
 
 def public_requests(app: App, domain: str) -> list[dict[str, t.Any]]:
-    """The probe's requests, and one for each route that they leave out."""
-    found = [dict(request) for request in app["requests"]]
+    """The probe's requests, and one for each route that they leave out. Each has the path of its `route`."""
     covered = [routes.route_of(app["routes"], request["path"]) for request in app["requests"]]
+    found = []
+    for request, serving in zip(app["requests"], covered, strict=True):
+        found.append({**request, "route": serving["path"] if serving else ""})
     for route in routes.served(app["routes"]) if found else ():
         if route not in covered and not route["login"]:
-            found.append({"host": routes.asked_host(route), "path": route["path"], "below": 500})
+            found.append({"host": routes.asked_host(route), "path": route["path"], "route": route["path"], "below": 500})
     return [{**request, "host": request["host"] or domain, "tier": app["name"]} for request in found]
 
 

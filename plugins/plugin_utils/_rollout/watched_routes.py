@@ -23,6 +23,10 @@ def place_of(request: Request) -> tuple[str, str]:
     return request["host"], request["path"]
 
 
+def route_of(request: Request) -> tuple[str, str, str | None]:
+    return request["tier"], request["host"], request.get("route")
+
+
 def rows_of(old: t.Sequence[Request], new: t.Sequence[Request]) -> tuple[list[Request], list[Request]]:
     """What is asked all the time, and what only at the end.
 
@@ -34,7 +38,10 @@ def rows_of(old: t.Sequence[Request], new: t.Sequence[Request]) -> tuple[list[Re
     rows, late = [], []
     for request in new:
         before = served.get(place_of(request)) or (gone.pop(0) if gone else None)
-        if before is None:
+        if before is None and route_of(request) in map(route_of, old):
+            # Only the probe's page is new.
+            rows.append(request)
+        elif before is None:
             late.append({**request, "strict": True})
         elif (place_of(before), before["tier"]) == (place_of(request), request["tier"]):
             rows.append(request)

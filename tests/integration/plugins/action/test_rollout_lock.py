@@ -15,8 +15,8 @@ import typing as t
 import pytest
 from plays import HERE, run_playbook, start_playbook, write_files
 
-from ansible_collections.novacorrente.platform.plugins.action import rollout_lock
-from ansible_collections.novacorrente.platform.plugins.action.rollout_lock import is_gone, machine, started
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.holder import is_gone, machine, started
 
 LOCK = "journal/lock.json"
 HOLD = """
@@ -139,9 +139,9 @@ def test_a_process_is_known_by_its_start():
 
 def test_nothing_outlives_a_new_start_of_the_controller(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     name = tmp_path / "machine-id"
-    monkeypatch.setattr(rollout_lock, "MACHINE_ID", name)
+    monkeypatch.setattr(holder, "MACHINE_ID", name)
     name.write_text("5f3c\n")
-    before = {"machine": "earlier pid:[1]", "computer": rollout_lock.computer(), "pid": os.getpid(), "pid_started": started(os.getpid())}
+    before = {"machine": "earlier pid:[1]", "computer": holder.computer(), "pid": os.getpid(), "pid_started": started(os.getpid())}
     assert is_gone(before)
     # Another container on the same machine may live.
     assert not is_gone({**before, "machine": f"{machine().split()[0]} pid:[1]"})

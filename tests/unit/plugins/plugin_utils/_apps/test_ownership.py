@@ -254,6 +254,7 @@ def test_the_probe_asks_every_route_that_is_served_before_or_after():
     root, admin = "web shop.example/", "web shop.example/admin"
     assert watched(two, two) == ([root, admin], [])
     assert watched(one, two) == ([root], [admin])
+    assert watched(one, {"web": {**WEB, "probe": ["/", "/admin"]}}) == ([root, admin], [])
     assert watched(two, one) == ([root, f"leaving {admin}"], [])
     assert watched(one, {"blog": BLOG}) == ([f"leaving {root}"], [])
     assert watched({"blog": BLOG}, one, new=["web"]) == ([], [root])
