@@ -29,9 +29,10 @@ from corrente.text import printable
 def record_converged(site: Site) -> None:
     """Without this record the next run only takes longer."""
     unchanged, arguments = site.run.record.unchanged, {}
+    staged = [SURROUNDINGS, *(tier for tier in site.run.catalog if tier not in unchanged.tiers)]
+    inspects_all = changes_record(site)
     for host, inputs in unchanged.record.items():
-        staged = [SURROUNDINGS, *(tier for tier in site.run.catalog if tier not in unchanged.tiers)]
-        keep = [part for part in inputs if part not in staged and not changes_record(site)]
+        keep = [] if inspects_all else [part for part in inputs if part not in staged]
         arguments[host] = {"inputs": inputs, "keep": keep, "root": site.value("platform_root", host=host)}
     site.on_hosts(arguments, lambda host, session: session.module("converged", arguments[host]))
 
