@@ -14,6 +14,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, outcome, record, results, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.reports import archive_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import UNCLEAR, selected
 
 
@@ -143,7 +144,7 @@ class ActionModule(RolloutAction):
         elif report:
             self._display.display(pathlib.Path(report["directory"], "report.md").read_text(encoding="utf-8"))
         for (tier, member), lines in run.record.logs.items():
-            archive = f"{self.variables['rollout_reports']}/{tier}-{member}.tar.gz"
+            archive = archive_of(self.variables["rollout_reports"], tier, member)
             self._display.display("\n    ".join([f"Last lines of {tier} on {member} (more in {archive}):", *lines]))
         if host := self._task.delegate_to:
             reports, name = self.variables["rollout_reports"], self.inputs.raw["rollout"]["run"]

@@ -15,6 +15,7 @@ import click
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SURROUNDINGS
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.reports import archive_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import BACK, FAILED
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import report_files
 from corrente import playbooks
@@ -133,7 +134,7 @@ def failure(driver: Driver, findings: t.Sequence[str], advice: str) -> Failure:
     site, run = driver.site, driver.site.run
     lines = [line for finding in findings for line in finding.splitlines()]
     for (tier, host), logged in run.record.logs.items():
-        archive = os.path.relpath(f"{site.of_run().variables['rollout_reports']}/{tier}-{host}.tar.gz")
+        archive = os.path.relpath(archive_of(site.of_run().variables["rollout_reports"], tier, host))
         new = [f"    {line}" for line in logged if not any(line in shown for shown in lines)]
         lines += [f"Last lines of {tier} on {host} (more in {archive}):", *new] if new else [f"More is in {archive}."]
     lines += measured(driver.engine.report)

@@ -16,14 +16,18 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.cal
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 
 
+def archive_of(directory: str, tier: str, host: str) -> str:
+    return f"{directory}/{tier}-{host}.tar.gz"
+
+
 def save_diagnostics(answer: Values, directory: str, call: Call, host: str) -> Values:
     """``answer`` is that of the module diagnostics. Returns it without the archive."""
     found = dict(answer)
     if content := found.pop("content", ""):
-        name = f"{call.arguments['tier']}-{host}.tar.gz"
+        path = archive_of(directory, call.arguments["tier"], host)
         try:
             os.makedirs(directory, 0o750, exist_ok=True)
-            write_file(os.path.join(directory, name), TreeFile(name, base64.b64decode(content), "0644"), None)
+            write_file(path, TreeFile(os.path.basename(path), base64.b64decode(content), "0644"), None)
         except OSError as error:
             return {**found, "failed": True, "msg": str(error)}
     return found
