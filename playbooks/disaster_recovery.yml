@@ -68,7 +68,7 @@
   vars_files: [backup.yml]
   roles: [novacorrente.platform.platform]
   tasks:
-    # What has no time gets no backup, by whatever starts one (platform_backup/jobs.py): it would be of nothing. What has a time is left as it is: an earlier
+    # What has no time gets no backup, by whatever starts one (programs/backup/jobs.py): it would be of nothing. What has a time is left as it is: an earlier
     # attempt has brought it back, however long ago, or it has members, and nobody asked for it. What is lost again has no members.
     - name: Record which tiers to restore
       ansible.builtin.copy:

@@ -25,7 +25,7 @@ BEGIN = "<!-- variables: written by tools/docs_variables.py from meta/argument_s
 END = "<!-- variables: end -->"
 # A longer default would make the table unreadable.
 LONGEST = 160
-USERS = ("roles", "plugins", "playbooks")
+USERS = ("roles", "plugins", "programs", "playbooks")
 SUFFIXES = {".yml", ".j2", ".py", ".sh", ".conf"}
 
 

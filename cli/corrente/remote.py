@@ -16,7 +16,7 @@ from corrente.errors import Failure
 from corrente.layout import Host
 from corrente.project import Project
 
-# Every person may run the first, and only admins the second. They are in roles/host/files/platform_ops.
+# Every person may run the first, and only admins the second. They are in programs/ops.
 VIEW, RUN = "/usr/local/lib/platform/platform-view", "/usr/local/lib/platform/platform-run"
 SSH_FAILED = 255
 TIMEOUT = 120

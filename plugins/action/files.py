@@ -12,6 +12,7 @@ import typing as t
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import digest_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import programs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render import pack, read_extra, read_variable, render_tree, role_path
@@ -40,6 +41,7 @@ class ActionModule(CachedModuleAction):
                 "modes": {"type": "dict", "default": {}},
                 "extra_files": {"type": "list", "elements": "dict", "default": []},
                 "files_from": {"type": "str"},
+                "program": {"type": "str", "choices": list(programs.PROGRAMS)},
                 "absent": {"type": "list", "elements": "str", "default": []},
                 "directories": {"type": "list", "elements": "dict", "default": []},
                 "validate": {"type": "dict", "default": {}},
@@ -52,9 +54,10 @@ class ActionModule(CachedModuleAction):
             return str(modes.get(path, default_mode))
 
         base = os.path.join(role_path(self), "templates", args.pop("tree", "files"))
-        files = render_tree(self, base, task_vars, mode_of) + read_extra(valid["extra_files"], mode_of)
+        files = programs.files_of(valid["program"]) if valid["program"] else []
+        files += render_tree(self, base, task_vars, mode_of) + read_extra(valid["extra_files"], mode_of)
         files += read_variable(self, valid["files_from"], task_vars, mode_of)
-        for name in ("mode", "modes", "extra_files", "files_from"):
+        for name in ("mode", "modes", "extra_files", "files_from", "program"):
             args.pop(name, None)
         args.setdefault("name", os.path.basename(role_path(self)))
         key = str(self._templar.template(task_vars.get("platform_ca_passphrase", ""))).encode()

@@ -13,8 +13,9 @@ import time
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.programs import COLLECTION, sources_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.probing import PROGRAMS, config_of, plan_of, waiting_in
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.probing import RUN, RUN_HERE, config_of, plan_of, waiting_in
 
 
 class ActionModule(RolloutAction):
@@ -32,18 +33,19 @@ class ActionModule(RolloutAction):
         return str(answer["stdout"])
 
     def program(self, name: str, directory: str) -> list[str]:
-        folder = PROGRAMS if self._task.delegate_to == "localhost" else directory
-        return [self.variables["probe_python"], f"{folder}/{name}"]
+        file = RUN_HERE if self._task.delegate_to == "localhost" else f"{directory}/{RUN}"
+        return [self.variables["probe_python"], file, name]
 
     def do_start(self, directory: str, baseline: int) -> Result:
         if self._task.check_mode:
             return {"skipped": True}
         if self._task.delegate_to != "localhost":
-            self.shell(["mkdir", "-p", directory])
-            for name in ("client.py", "assets.py", "content.py", "stop.py"):
-                self._transfer_file(f"{PROGRAMS}/{name}", f"{directory}/{name}")
+            sources = sources_of(["probe/run.py", "probe/client.py", "probe/stop.py"])
+            self.shell(["mkdir", "-p", *(f"{directory}/{path.parent}" for path in sources)])
+            for path in sources:
+                self._transfer_file(str(COLLECTION / path), f"{directory}/{path}")
         config = config_of(self.inputs, plan_of(self.inputs))
-        answer = self.shell([*self.program("client.py", directory), "start"], config)
+        answer = self.shell([*self.program("client", directory), "start"], config)
         for line in waiting_in(json.loads(answer)):
             self._display.display(line)
         time.sleep(baseline)
@@ -53,11 +55,11 @@ class ActionModule(RolloutAction):
         """Returns the report."""
         if self._task.check_mode:
             return {"skipped": True}
-        self.shell([*self.program("stop.py", directory), directory])
+        self.shell([*self.program("stop", directory), directory])
         if self._task.delegate_to != "localhost":
             os.makedirs(question["directory"], exist_ok=True)
             self._connection.fetch_file(f"{directory}/samples.jsonl", f"{question['directory']}/samples.jsonl")
-        words, text = [sys.executable, f"{PROGRAMS}/report.py"], json.dumps(plan_of(self.inputs) | question)
+        words, text = [sys.executable, RUN_HERE, "report"], json.dumps(plan_of(self.inputs) | question)
         done = subprocess.run(words, input=text, capture_output=True, text=True, check=False)
         if done.returncode != 0:
             raise AnsibleActionFail(done.stderr.strip())

@@ -73,6 +73,9 @@ options:
     description: Name of a variable that has further files, as a dictionary of paths relative to C(/) and contents.
     type: str
     version_added: 0.3.0
+  program:
+    description: A program of this collection that is installed with the files. Only for the collection's own roles.
+    type: str
   absent:
     description: Absolute paths of files that must not exist.
     type: list
@@ -206,6 +209,7 @@ def main() -> t.NoReturn:
             "mode": {"type": "str", "default": "0644"},
             "modes": {"type": "dict", "default": {}},
             "files_from": {"type": "str"},
+            "program": {"type": "str"},
             "extra_files": {
                 "type": "list",
                 "elements": "dict",

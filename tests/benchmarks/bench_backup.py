@@ -25,8 +25,10 @@ SERVED = "127.0.0.1:8441"  # a server of its own, as the platform's keeps what i
 # Runs there: one process measures all, so that nothing else differs. The platform's own sets and repositories are left alone.
 SCRIPT = f"""
 import json, os, pathlib, shutil, subprocess, sys, time
-sys.path.insert(0, "/usr/local/lib/platform")
-from platform_backup import minio, repository, restore, settings
+sys.path.insert(0, "/usr/local/lib/platform/programs")
+from platform_backup.programs.backup import repository, restore
+from platform_backup.programs.backup_base import settings
+from platform_backup.programs.minio import backup as minio
 login = json.load(sys.stdin)
 home, files = pathlib.Path({HOME!r}), pathlib.Path({HOME!r}, "files")
 found = json.load(open(settings.FILE))

@@ -23,11 +23,13 @@ import timeit
 from ansible.plugins.loader import init_plugin_loader
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests/standins"), str(ROOT / "roles/prometheus/files")]
+sys.path[:0] = [str(ROOT / "tests/standins"), str(ROOT / ".ansible/collections")]
 init_plugin_loader([str(ROOT / ".ansible/collections")])  # type: ignore[no-untyped-call]
 
 from log_stores import Stores  # noqa: E402
-from platform_watch import files, log_index, log_rows, log_search  # noqa: E402
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import files  # noqa: E402
+from ansible_collections.novacorrente.platform.programs.watch import log_index, log_rows, log_search  # noqa: E402
 
 PERIOD, BATCH = 23 * 3600, 2000
 

@@ -20,12 +20,13 @@ import time
 import typing as t
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path += [str(ROOT / "roles/backup/files"), str(ROOT / "tests/standins")]
+sys.path += [str(ROOT / ".ansible/collections"), str(ROOT / "tests/standins")]
 
 from authority import Authority  # noqa: E402
-from platform_backup import volumes  # noqa: E402
-from platform_backup.containers import Revived  # noqa: E402
 from volume_hosts import CLIENT, PASSWORD, VolumeHost  # noqa: E402
+
+from ansible_collections.novacorrente.platform.programs.backup_base.containers import Revived  # noqa: E402
+from ansible_collections.novacorrente.platform.programs.volumes import backup as volumes  # noqa: E402
 
 
 @contextlib.contextmanager

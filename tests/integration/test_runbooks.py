@@ -12,12 +12,12 @@ import pytest
 import runbook_hosts
 import runbook_text
 import yaml
-from platform_backup.jobs import SYSTEMS
 from plays import REPOSITORY
 from projects import Machine
 from runbook_hosts import source, words_in
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places, playbook_options
+from ansible_collections.novacorrente.platform.programs.backup.jobs import SYSTEMS
 
 PAGES = [REPOSITORY / "docs/runbooks.md", *sorted(REPOSITORY.glob("docs/runbooks/**/*.md"))]
 VALUES = {
@@ -94,7 +94,7 @@ class Page:
         elif re.fullmatch(r"[\w@-]+\.(timer|service)", span):
             runbook_hosts.check_unit(span)
         elif re.fullmatch(r"\w*_\w+", span):
-            known = span in words_in("roles/**/*") or span in words_in("plugins/**/*")
+            known = span in words_in("roles/**/*") or span in words_in("plugins/**/*", "programs/**/*")
             assert known or span in NAMES_OF_VENDORS, "no such variable, metric or code"
         elif " " not in span:
             self.check_path(span)

@@ -17,9 +17,11 @@ import typing as t
 
 import backup_runner
 from backup_program import settings_in
-from platform_backup.containers import docker, wait
-from platform_backup.order import iso
+from program_names import python_path
 from store_servers import REPOSITORY, MongoDB, Server
+
+from ansible_collections.novacorrente.platform.programs.backup_base.containers import docker, wait
+from ansible_collections.novacorrente.platform.programs.backup_base.order import iso
 
 RELEASE = "4380a3c6"
 PROGRAMS = "novacorrente-lab/backup-programs"
@@ -27,8 +29,6 @@ RECIPE = """FROM novacorrente-lab/debian:trixie-slim
 RUN apt-get update && apt-get install -y --no-install-recommends restic restic-rest-server rclone
 """
 SECONDS = 900
-# The program, and what its symbolic links lead to.
-SOURCES = ("roles/backup/files", "plugins")
 
 
 def programs() -> pathlib.Path:
@@ -59,14 +59,7 @@ class BackupHost:
         self.commit = os.environ.get("BACKUP_TEST_COMMIT", "")
 
     def source(self) -> pathlib.Path:
-        if not self.commit:
-            return REPOSITORY / "roles/backup/files"
-        folder = self.folder / self.commit
-        if not folder.exists():
-            folder.mkdir()
-            archive = subprocess.check_output(["git", "archive", self.commit, *SOURCES], cwd=REPOSITORY)
-            subprocess.run(["tar", "x", "-C", folder], input=archive, check=True)
-        return folder / SOURCES[0]
+        return python_path(self.commit, self.folder)
 
     def start(self, *arguments: str, pause_at: str = "") -> subprocess.Popen[str]:
         repositories = [self.folder / "repository"]

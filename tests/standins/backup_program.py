@@ -7,14 +7,16 @@ import importlib
 import pathlib
 import typing as t
 
-from platform_backup.settings import Failure
+from program_names import PACKAGE
+
+from ansible_collections.novacorrente.platform.programs.backup_base.settings import Failure
 
 NOW = 1797500000.0
 
 
 def part(name: str) -> t.Any:
     """A module of the program, whose functions a test may replace."""
-    return importlib.import_module(f"platform_backup.{name}")
+    return importlib.import_module(f"{PACKAGE}.{name}")
 
 
 def code(work: t.Callable[[], object]) -> str:
@@ -27,7 +29,7 @@ def code(work: t.Callable[[], object]) -> str:
 
 
 def snapshots(*spans: tuple[float, float]) -> list[t.Any]:
-    return [part("order").Snapshot(f"{begin}-{end}", NOW, begin, end) for begin, end in spans]
+    return [part("backup_base.order").Snapshot(f"{begin}-{end}", NOW, begin, end) for begin, end in spans]
 
 
 def settings_in(home: pathlib.Path, **changes: t.Any) -> t.Any:
@@ -36,4 +38,4 @@ def settings_in(home: pathlib.Path, **changes: t.Any) -> t.Any:
         "key": "key", "keep": {"all_hours": 48, "hourly_days": 7, "daily_days": 30, "weekly_days": 90}, "tiers": {"redis": {}},
         "s3": {"AWS_ACCESS_KEY_ID": "who", "AWS_SECRET_ACCESS_KEY": "s3-secret"},
     }  # fmt: skip
-    return part("settings").Settings(**{**values, **changes})
+    return part("backup_base.settings").Settings(**{**values, **changes})

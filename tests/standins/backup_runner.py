@@ -10,6 +10,7 @@ pattern, the program creates FOLDER/paused and waits until the file is gone.
 from __future__ import annotations
 
 import importlib
+import os
 import pathlib
 import pkgutil
 import re
@@ -19,13 +20,21 @@ import time
 import typing as t
 import zlib
 
+from program_names import module_in
+
 
 def name_of(folder: pathlib.Path) -> str:
     return f"backup-test-{zlib.crc32(bytes(folder)):x}"
 
 
+def own(name: str) -> str:
+    return module_in(os.environ["PYTHONPATH"], name)
+
+
 def set_breakpoint(where: str, mark: pathlib.Path) -> None:
     module, function, pattern = where.split(":", 2)
+    if module.startswith("programs."):
+        module = own(module.removeprefix("programs."))
     parent, _, name = f"{module}.{function}".rpartition(".")
     owner = pkgutil.resolve_name(parent)
     original, pending = getattr(owner, name), [True]
@@ -44,14 +53,14 @@ def set_breakpoint(where: str, mark: pathlib.Path) -> None:
 
 def main() -> None:
     folder, where = pathlib.Path(sys.argv.pop(1)), sys.argv.pop(1)
-    containers: t.Any = importlib.import_module("platform_backup.containers")
+    containers: t.Any = importlib.import_module(own("backup_base.containers"))
     containers.NETWORK = containers.LABEL = name_of(folder)
     containers.Scratch.__init__.__defaults__ = (containers.NETWORK,)
-    vars(importlib.import_module("platform_backup.neo4j_member"))["CLIENT"] = str(folder / "client")
-    vars(importlib.import_module("platform_backup.mongodb"))["LOGIN"] = folder / "login.yml"
+    vars(importlib.import_module(own("neo4j.client")))["CLIENT"] = str(folder / "client")
+    vars(importlib.import_module(own("mongodb.backup")))["LOGIN"] = folder / "login.yml"
     if where:
         set_breakpoint(where, folder / "paused")
-    runpy.run_module("platform_backup", run_name="__main__")
+    runpy.run_module(own("commands.backup"), run_name="__main__")
 
 
 if __name__ == "__main__":

@@ -17,6 +17,7 @@ import pytest
 import yaml
 from authority import Authority
 from plays import REPOSITORY, write_files
+from program_names import COLLECTIONS, PACKAGE
 from projects import Machine
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services
@@ -36,9 +37,9 @@ exec platform-run "$4" "$5"
 """
 RUN = f"""#!{sys.executable}
 import sys, syslog
-sys.path[:0] = {[str(folder) for folder in REPOSITORY.glob("roles/*/files")]}
+sys.path.insert(0, "{COLLECTIONS}")
 syslog.syslog = lambda _level, text: print(text, file=open(__file__ + ".audit", "a"), flush=True)
-from platform_ops import entry
+from {PACKAGE}.ops import entry
 sys.exit(entry.main(entry.RUN))
 """
 DOCKER = """#!/bin/sh

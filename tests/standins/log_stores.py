@@ -17,16 +17,18 @@ import typing as t
 from unittest import mock
 
 from monitoring_hosts import Site, until
-from platform_watch import container_logs, log_search, web
-from platform_watch.__main__ import main
-from platform_watch.engine import Engine
-from platform_watch.files import Json
-from platform_watch.log_server import Server
 from ports import free_ports
-from templates import REPOSITORY
+from program_names import COLLECTIONS, PACKAGE
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import web
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import Json
+from ansible_collections.novacorrente.platform.programs.commands.watch import main
+from ansible_collections.novacorrente.platform.programs.watch import container_logs, log_search
+from ansible_collections.novacorrente.platform.programs.watch.engine import Engine
+from ansible_collections.novacorrente.platform.programs.watch.log_server import Server
 
 IMAGES = {name: f"registry.test/{name}@sha256:{'1' * 64}" for name in ("logsearch", "tracestore", "tracereceiver")}
-WATCH = ["/usr/bin/env", f"PYTHONPATH={REPOSITORY}/roles/prometheus/files", sys.executable, "-m", "platform_watch"]
+WATCH = ["/usr/bin/env", f"PYTHONPATH={COLLECTIONS}", sys.executable, "-m", f"{PACKAGE}.commands.watch"]
 LIMITS = {"logstore_retention_days": 14, "logstore_max_mib": 16}
 
 

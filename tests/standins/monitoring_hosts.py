@@ -19,9 +19,10 @@ import urllib.parse
 
 import pytest
 from authority import Authority, Leaf
-from platform_watch import web
 from ports import free_ports
 from templates import REPOSITORY, evaluate, inventory
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import web
 
 PASSWORD = "password-of-prometheus"
 DOMAIN = "platform.test"

@@ -16,23 +16,26 @@ import sys
 import typing as t
 
 import postgresql_servers as servers
-from backup_host import SOURCES
-from plays import REPOSITORY
+from program_names import python_path
 
 PROGRAM = os.environ.get("BACKUP_TEST_COMMIT", "")
-# Gives the containers names of their own. With STOP_AT=module.function:N[:word], it stops before the Nth call that has this word in its arguments.
+# Gives the containers names of their own.
+# With STOP_AT=package.module.function:N[:word], it stops before the Nth call that has this word in its arguments.
 LAUNCHER = """
 import functools, importlib, os, runpy, signal, sys, time
 time.time = lambda true=time.time: true() + float(os.environ.get("CLOCK_OFFSET", 0))
-from platform_backup import containers, settings
+sys.path.append(sys.argv.pop(1))
+from program_names import module_in
+own = functools.partial(module_in, os.environ["PYTHONPATH"])
+containers, settings = (importlib.import_module(own("backup_base." + name)) for name in ("containers", "settings"))
 containers.LABEL = containers.NETWORK = os.environ["PREFIX"]
 containers.Scratch.__init__.__defaults__ = (containers.NETWORK,)
 settings.FILE = os.environ["SETTINGS"]
 settings.Settings.load.__func__.__defaults__ = (settings.FILE,)
 if os.environ["STOP_AT"]:
     path, count, word = (os.environ["STOP_AT"] + ":").split(":")[:3]
-    module, *owners, name = path.split(".")
-    owner = functools.reduce(getattr, owners, importlib.import_module("platform_backup." + module))
+    package, module, *owners, name = path.split(".")
+    owner = functools.reduce(getattr, owners, importlib.import_module(own(package + "." + module)))
     function, calls = getattr(owner, name), []
     def stopping(*arguments, **options):
         if not word or word in repr(arguments):
@@ -41,7 +44,7 @@ if os.environ["STOP_AT"]:
                 os.kill(os.getpid(), signal.SIGSTOP)
         return function(*arguments, **options)
     setattr(owner, name, stopping)
-runpy.run_module(sys.argv.pop(1), run_name="__main__")
+runpy.run_module(own(sys.argv.pop(1)), run_name="__main__")
 """
 
 
@@ -92,15 +95,7 @@ class Backups:
         }  # fmt: skip
         (home / "repository").mkdir()
 
-    def sources(self) -> pathlib.Path:
-        root = self.home / self.commit if self.commit else REPOSITORY
-        if not root.exists():
-            root.mkdir()
-            archive = subprocess.check_output(["git", "archive", self.commit, *SOURCES], cwd=REPOSITORY)
-            subprocess.run(["tar", "x", "-C", root], input=archive, check=True)
-        return root / "roles/backup/files"
-
-    def start(self, *words: str, stop_at: str = "", module: str = "platform_backup") -> subprocess.Popen[str]:
+    def start(self, *words: str, stop_at: str = "", module: str = "commands.backup") -> subprocess.Popen[str]:
         """With `stop_at`, it returns once the program has stopped there."""
         settings = {
             "platform": "p", "directory": str(self.home), "metrics": str(self.home), "ca_file": str(self.platform.authority.file), "keep": {}, "s3": {},
@@ -109,9 +104,15 @@ class Backups:
         file, logins = self.home / f"{module}.json", self.home / "logins.json"
         file.write_text(json.dumps(settings), encoding="utf-8")
         logins.write_text(json.dumps({"postgresql": {"username": "admin", "password": servers.SECRETS["postgresql_admin_password"]}}), encoding="utf-8")
-        environment = {**os.environ, "PYTHONPATH": str(self.sources()), "PREFIX": servers.PREFIX, "SETTINGS": str(file), "STOP_AT": stop_at}
+        environment = {
+            **os.environ,
+            "PYTHONPATH": str(python_path(self.commit, self.home)),
+            "PREFIX": servers.PREFIX,
+            "SETTINGS": str(file),
+            "STOP_AT": stop_at,
+        }
         with logins.open() as stream:
-            command = [sys.executable, "-c", LAUNCHER, module, *words]
+            command = [sys.executable, "-c", LAUNCHER, os.path.dirname(__file__), module, *words]
             process = subprocess.Popen(command, env=environment, stdin=stream, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
         if stop_at:
             assert os.WIFSTOPPED(os.waitpid(process.pid, os.WUNTRACED)[1]), process.communicate()
@@ -129,7 +130,7 @@ class Backups:
     @contextlib.contextmanager
     def collector(self) -> t.Iterator[None]:
         """What platform-backup-wal.service runs."""
-        process = self.start(module="platform_backup.postgresql_collector")
+        process = self.start(module="postgresql.collector")
         try:
             yield
         finally:

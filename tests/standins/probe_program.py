@@ -10,12 +10,13 @@ import types
 import typing as t
 
 from plays import REPOSITORY
+from program_names import PACKAGE
 
-FILES = REPOSITORY / "roles" / "probe" / "files"
+FILES = REPOSITORY / "programs" / "probe"
 
 
 def load(path: pathlib.Path) -> types.ModuleType:
-    specification = importlib.util.spec_from_file_location(f"probe_test_{path.stem}", path)
+    specification = importlib.util.spec_from_file_location(f"{PACKAGE}.probe.test_{path.stem}", path)
     assert specification and specification.loader
     module = sys.modules[specification.name] = importlib.util.module_from_spec(specification)
     specification.loader.exec_module(module)

@@ -8,14 +8,17 @@ import itertools
 import re
 from unittest import mock
 
-from platform_backup import __main__ as platform_backup
-from platform_backup.jobs import SYSTEMS
-from platform_backup.settings import Settings
-from platform_watch import __main__ as platform_watch
 from plays import REPOSITORY
+
+from ansible_collections.novacorrente.platform.programs.backup.jobs import SYSTEMS
+from ansible_collections.novacorrente.platform.programs.backup_base.settings import Settings
+from ansible_collections.novacorrente.platform.programs.commands import backup as platform_backup
+from ansible_collections.novacorrente.platform.programs.commands import watch as platform_watch
 
 # Of the shell, or of every Debian system.
 BASIC = r"apt-get|awk|cat|cd|chown|cp|date|df|dmesg|du|export|grep|logger|mv|namei|sort|tail|uniq"
+# The programs that write into the directory of a role.
+PROGRAMS = {"backup": ["programs/**/*"]}
 PACKAGES = {"pgrep": "procps", "ss": "iproute2", "smartctl": "smartmontools", "curl": "curl"}
 PACKAGES |= {name: name for name in ("docker-registry", "rclone", "restic", "rsync")}
 IN_CONTAINERS = {"postgresql-server-1": ("patronictl", "psql", "python3", "vacuumdb"), "neo4j": ("cypher-shell",)}
@@ -55,12 +58,12 @@ def check_path(path: str) -> None:
         owner, *parts = path.split("/")[3:]
         role = {"web": "app", "journal": "rollout"}.get(owner, owner)
         assert (REPOSITORY / "roles" / role).is_dir(), f"no path {path}"
-        known = words_in(f"roles/{role}/**/*", "plugins/module_utils/_release/*", "plugins/module_utils/_base/*")
+        known = words_in(f"roles/{role}/**/*", *PROGRAMS.get(role, ()), "plugins/module_utils/_release/*", "plugins/module_utils/_base/*")
     else:
         names, depth = path.split("/"), 4 if path.startswith("/var/") else 3
         directory = "/".join(names[:depth])
-        assert re.search(rf"{re.escape(directory)}(?![\w-])", source("roles/**/*")), f"no path {path}"
-        parts, known = names[depth:], words_in("roles/**/*")
+        assert re.search(rf"{re.escape(directory)}(?![\w-])", source("roles/**/*", "programs/**/*")), f"no path {path}"
+        parts, known = names[depth:], words_in("roles/**/*", "programs/**/*")
     assert all(fnmatch.filter(known, part) for part in parts if part), f"no path {path}"
 
 

@@ -25,10 +25,12 @@ import urllib3
 import yaml
 from authority import Authority
 from minio.credentials.providers import StaticProvider
-from platform_backup.containers import docker, wait
-from platform_neo4j import replace
-from platform_neo4j.member import Member
 from ports import free_ports
+from program_names import COLLECTIONS, module_in
+
+from ansible_collections.novacorrente.platform.programs.backup_base.containers import docker, wait
+from ansible_collections.novacorrente.platform.programs.neo4j.agent import replace
+from ansible_collections.novacorrente.platform.programs.neo4j.agent.member import Member
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 HOST = "127.0.0.1"
@@ -233,10 +235,10 @@ class MinIO(Server):
 
 
 class Neo4j(Server):
-    """Two threads stand in for systemd's socket unit and path unit. They run the platform_neo4j in `program`."""
+    """Two threads stand in for systemd's socket unit and path unit. They run the platform-neo4j in `program`."""
 
     tier = "neo4j"
-    program = REPOSITORY / "roles/backup/files"
+    program = COLLECTIONS
     ended: threading.Event | None = None
 
     def start(self, port: int, second_port: int) -> None:
@@ -257,7 +259,7 @@ class Neo4j(Server):
         wait("Neo4j answers", lambda: succeeds(self.read), 600)
 
     def agent(self, command: str, stdin: socket.socket | None = None) -> None:
-        words = [sys.executable, "-m", "platform_neo4j", command, f"--settings={self.folder}/member.json"]
+        words = [sys.executable, "-m", module_in(self.program, "commands.neo4j"), command, f"--settings={self.folder}/member.json"]
         subprocess.run(words, cwd=self.program, stdin=stdin.fileno() if stdin else None, check=False)
 
     def socket_unit(self, ended: threading.Event, port: int) -> None:

@@ -14,8 +14,8 @@ import sys
 import threading
 import typing as t
 
-import platform_volumes
 from authority import Authority
+from program_names import COLLECTIONS, PACKAGE
 
 PASSWORD = "may restore"
 CLIENT = ("backup.example.test", "127.0.0.1")
@@ -40,7 +40,7 @@ class VolumeHost:
         self.environment = {
             "PATH": f"{home}:{os.environ['PATH']}",
             "HOME": str(home),
-            "PYTHONPATH": str(pathlib.Path(platform_volumes.__file__).parents[1]),
+            "PYTHONPATH": str(COLLECTIONS),
         }
         self.data.mkdir(parents=True)
         (self.data.parent / "current").mkdir()
@@ -69,7 +69,7 @@ class VolumeHost:
         return file
 
     def run(self, *words: str, stdin: int | None = None) -> int:
-        command = [sys.executable, "-m", "platform_volumes", *words, f"--settings={self.settings}"]
+        command = [sys.executable, "-m", f"{PACKAGE}.commands.volumes", *words, f"--settings={self.settings}"]
         return subprocess.call(command, stdin=stdin, env=self.environment)
 
     @contextlib.contextmanager

@@ -48,14 +48,14 @@ class Probe:
     def program(self, name: str, *words: str) -> Program:
         if name not in self.programs:
             python, environment = sys.executable, {}
-            if name == "client.py":
+            if name == "client":
                 python = self.site.value("probe_python") or python
                 environment = self.site.value("__platform_tunnel_environment", {})
-            self.programs[name] = Program([python, os.path.join(probing.PROGRAMS, name), *words], environment)
+            self.programs[name] = Program([python, probing.RUN_HERE, name, *words], environment)
         return self.programs[name]
 
     def load(self) -> Program:
-        return self.program("client.py", "start")
+        return self.program("client", "start")
 
     def starter(self) -> t.Callable[[], Answer]:
         inputs, client = self.site.of_run("probe"), self.load()
@@ -74,7 +74,7 @@ class Probe:
     def waiter(self) -> t.Callable[[], Answer]:
         """Where members stop, the report compares the latency with that before."""
         seconds = int(self.site.of_run("probe").variables["__probe_baseline"])
-        self.program("report.py")
+        self.program("report")
 
         def wait() -> Answer:
             time.sleep(seconds)
@@ -90,14 +90,14 @@ class Probe:
 
         def stop() -> Answer:
             problem = self.stop()
-            return {"failed": True, "msg": problem} if problem else self.program("report.py").ask(question)
+            return {"failed": True, "msg": problem} if problem else self.program("report").ask(question)
 
         return stop
 
     def stop(self) -> str:
         """Ends the client. Returns what went wrong."""
         directory, self.directory = self.directory, ""
-        words = [sys.executable, "-I", "-S", os.path.join(probing.PROGRAMS, "stop.py"), directory]
+        words = [sys.executable, "-I", "-S", probing.RUN_HERE, "stop", directory]
         return subprocess.run(words, capture_output=True, text=True, check=False).stderr.strip() if directory else ""
 
     def close(self) -> None:

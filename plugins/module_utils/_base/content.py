@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Whether an answer has what an entry of an application's `probe` expects. Pure.
 
-Programs outside Ansible get a copy of this file, so it imports nothing of the collection.
-
 Private to this collection.
 """
 

@@ -14,7 +14,7 @@ import socket
 import subprocess
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker_reads
+from . import docker_reads
 
 CONTAINERD_CONFIG = "/etc/containerd/config.toml"
 

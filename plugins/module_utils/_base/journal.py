@@ -17,7 +17,7 @@ import os
 import time
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, list_files, read_file, sync_directory, write_file
+from .tree import ROOT, TreeFile, list_files, read_file, sync_directory, write_file
 
 # Bytes after which the journal is put aside; one earlier file is kept.
 LARGEST = 4 * 1024 * 1024

@@ -16,8 +16,8 @@ import stat
 import subprocess
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import with_first
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, json_bytes, read_file, write_file
+from .certificate_series import with_first
+from .tree import TreeFile, json_bytes, read_file, write_file
 
 STATE = "/var/lib/novacorrente"
 

@@ -21,7 +21,7 @@ import tempfile
 import typing as t
 import zlib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import with_current
+from .certificate_series import with_current
 
 MAX_DIFF_BYTES = 64 * 1024
 

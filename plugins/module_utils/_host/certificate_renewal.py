@@ -16,16 +16,15 @@ import glob
 import json
 import os
 import stat
-import sys
 import time
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import certificate_series
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import Series, series_path, stored_series
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal, lock_path
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import Owner, TreeFile, read_file, write_file
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_users import RenewalError, read_json, users, write_json
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.public_certificates import (
+from .._base import certificate_series
+from .._base.certificate_series import Series, series_path, stored_series
+from .._base.journal import Journal, lock_path
+from .._base.tree import Owner, TreeFile, read_file, write_file
+from .certificate_users import RenewalError, read_json, users, write_json
+from .public_certificates import (
     DAY,
     HOUR,
     PublicCertificates,
@@ -177,19 +176,3 @@ class Renewal:
         write_json(state_path("report.json"), dataclasses.asdict(self.report))
         lines = [f"platform_certificate_unrenewed_expiry_seconds{{certificate={json.dumps(name)}}} {end:.0f}\n" for name, end in self.report.expiring.items()]
         write_file(state_path("metrics/certificates.prom"), TreeFile("certificates.prom", "".join(lines).encode()), None)
-
-
-def main() -> int:
-    claim()
-    renewal = Renewal(time.time())
-    if rollout_is_active(renewal.root, renewal.now):
-        print("A rollout is in progress. Certificates are checked next time.")
-        return 0
-    report = renewal.run(order=True, asked=False)
-    for line in [*(f"renewed: {name}" for name in report.renewed), *report.notes, *report.problems]:
-        print(line)
-    return 1 if report.problems else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())

@@ -17,8 +17,8 @@ import signal
 import subprocess
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import certificate_series, manifests
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, json_bytes, list_files, read_file, write_file
+from .._base import certificate_series, manifests
+from .._base.tree import TreeFile, json_bytes, list_files, read_file, write_file
 
 # The label of a container whose server reads its certificate only when it starts.
 LABEL_RESTART = "novacorrente.certificate"

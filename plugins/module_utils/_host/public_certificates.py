@@ -22,9 +22,9 @@ import ssl
 import tempfile
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import certificate_series
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import Owner, TreeFile, read_file, write_file
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_users import RenewalError, read_json, run, write_json
+from .._base import certificate_series
+from .._base.tree import Owner, TreeFile, read_file, write_file
+from .certificate_users import RenewalError, read_json, run, write_json
 
 HOUR = 3600
 DAY = 24 * HOUR

@@ -63,7 +63,7 @@ def target_of(applications: Applications, app: str, wanted: str, clients: t.Sequ
 
 
 def login_of(applications: Applications, app: str, service: str) -> dict[str, t.Any]:
-    """The fields of platform_ops.db_client.Login."""
+    """The fields of programs.ops_base.db_client.Login."""
     provider = applications.providers[service]
     fields = applications.fields(app, service, applications.read(app, spec.SHAPING)["uses"][service])
     return {

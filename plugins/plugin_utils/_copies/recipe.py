@@ -118,7 +118,7 @@ def replaced_in(copy: App, original: App) -> list[str]:
 
 
 def recipe_of(member: compose.Member, site: Site, host_name: str = "") -> dict[str, t.Any]:
-    """The fields of platform_copy.recipe.Recipe. A preview has a ``host_name`` of its own."""
+    """The fields of programs.copies.recipe.Recipe. A preview has a ``host_name`` of its own."""
     copy = copy_of(member, site.vault, host_name)
     app, stores, service = copy.app, stores_of(copy), service_of(copy)
     is_masked = bool(host_name and app["copies"]["mask"]) or not (stores or copy.volumes)

@@ -101,7 +101,7 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin:
         key = str(first.get("platform_ca_passphrase")).encode()
         return hmac.new(key, json.dumps(parts, default=str).encode(), "sha256").hexdigest()
 
-    code = [os.path.join(ROLES, os.pardir, folder) for folder in ("plugins", "roles", "playbooks")]
+    code = [os.path.join(ROLES, os.pardir, folder) for folder in ("plugins", "programs", "roles", "playbooks")]
     code += [entry["path"] for entry in catalog.values() if not entry["role"].startswith(f"{COLLECTION}.")]
     entries = [{**entry, "path": "", "role": ""} for entry in catalog.values()]
     program = digest_of_files(code)

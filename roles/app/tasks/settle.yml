@@ -3,9 +3,8 @@
 - name: Schedule the job
   novacorrente.platform.files:
     name: job-{{ tier }}
-    extra_files: [{path: usr/local/lib/platform/platform-job, src: "{{ role_path }}/files/platform_job.py"}]
+    program: job
     files_from: __app_job_files
-    modes: {usr/local/lib/platform/platform-job: "0755"}
     reactions:
       - paths: [^/etc/]
         command: [/usr/local/lib/platform/platform-job, enable, "{{ tier }}"]

@@ -37,13 +37,11 @@
 
 - name: Write the program, its settings and its timers
   novacorrente.platform.files:
-    extra_files: "{{ __backup_program }}"
+    program: backup
     files_from: __backup_schedule_files
     modes:
       etc/platform-backup/settings.json: "0600"
       etc/platform-backup/neo4j/private.key: "0600"
-      usr/local/sbin/platform-backup: "0755"
-      usr/local/sbin/platform-copy: "0755"
     directories:
       # The server's user has to pass.
       - path: "{{ backup_directory }}"

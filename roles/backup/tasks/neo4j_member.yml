@@ -4,10 +4,9 @@
   novacorrente.platform.files:
     name: backup-neo4j
     tree: neo4j
-    extra_files: "{{ __backup_program | selectattr('path', 'search', '/platform_neo4j/') }}"
+    program: neo4j
     modes:
       etc/platform-neo4j/settings.json: "0600"
-      usr/local/sbin/platform-neo4j: "0755"
     reactions:
       - paths: [^/etc/systemd/system/]
         command: [systemctl, daemon-reload]

@@ -8,13 +8,6 @@ __backup_packages: "{{ ([] if backup_programs_image else ['restic', 'restic-rest
   + (['rsync'] if 'volumes' in __backup_tiers else [])
   + (['python3-psycopg2'] if 'postgresql' in __backup_tiers else []) }}"
 
-# The packages in files/, as the module files takes them.
-__backup_sources: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/platform_backup/*.py', role_path ~ '/files/platform_neo4j/*.py',
-  role_path ~ '/files/platform_volumes/*.py', role_path ~ '/files/platform_copy/*.py') | sort }}"
-__backup_program: >-
-  {{ dict(__backup_sources | map('regex_replace', '^.*/files/', 'usr/local/lib/platform/') | zip(__backup_sources))
-     | dict2items(key_name='path', value_name='src') }}
-
 # The first host fetches the backups, the others keep copies.
 __backup_fetches: "{{ inventory_hostname == groups['backup'][0] }}"
 # It also runs the copies of applications.

@@ -24,7 +24,7 @@
       root/.docker/config.json: "0600"
       usr/local/lib/platform/docker-apply: "0755"
       usr/local/lib/platform/docker-bridges: "0755"
-      usr/local/lib/platform/docker-halt: "0755"
+    program: halt
     directories:
       - path: /root/.docker
         mode: "0700"

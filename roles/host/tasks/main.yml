@@ -85,10 +85,8 @@
 
 - name: Write the host's configuration
   novacorrente.platform.files:
-    extra_files: "{{ __host_program }}"
+    program: ops
     modes:
-      usr/local/lib/platform/platform-view: "0755"
-      usr/local/lib/platform/platform-run: "0755"
       etc/sudoers.d/60-platform-operators: "0440"
       etc/ansible/facts.d/platform.fact: "0755"
     # A file that renders to nothing is left out, so what has lost its last line is taken away by name.

@@ -5,8 +5,7 @@
   novacorrente.platform.files:
     name: watch
     tree: watch
-    extra_files: "{{ __prometheus_program }}"
-    modes: {usr/local/bin/platform-watch: "0755"}
+    program: watch
     reactions:
       - paths: [^/usr/local/]
         command: [systemctl, try-restart, platform-watch-*.service]

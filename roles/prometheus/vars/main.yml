@@ -64,11 +64,6 @@ __prometheus_missing_exporters: >-
   {{ (['node'] + __prometheus_exporters) | map('regex_replace', '^(.+)$', 'prometheus-\1-exporter')
      | difference(__prometheus_local.packages | default([])) | sort }}
 
-# The package in files/, as the module files takes it.
-__prometheus_sources: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/platform_watch/*.py') | sort }}"
-__prometheus_program: >-
-  {{ dict(__prometheus_sources | map('regex_replace', '^.*/files/', 'usr/local/lib/platform/') | zip(__prometheus_sources))
-     | dict2items(key_name='path', value_name='src') }}
 __prometheus_on:
   service_metrics: "{{ platform_service_metrics | bool }}"
   uptime: "{{ platform_uptime | bool }}"

@@ -21,7 +21,7 @@
 - name: Write the timer that renews certificates
   novacorrente.platform.files:
     name: certificates
-    extra_files: "{{ __tls_program }}"
+    program: certificates
     reactions:
       - paths: [^/etc/systemd/]
         command: [/bin/sh, -c, "systemctl daemon-reload && systemctl enable $0 && systemctl restart $0", platform-certificates.timer]

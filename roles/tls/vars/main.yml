@@ -12,20 +12,7 @@ __tls_host: >-
      host=inventory_hostname, address=__platform_ip, domain=platform_domain, directory=platform_pki_dir ~ '/hosts/' ~ inventory_hostname) }}
 __tls_certificates: "{{ __tls_host.certificates }}"
 
-# For the renewal on the hosts. The timer runs the same code as the module certificate_renewal.
-__tls_library: usr/local/lib/platform-certificates/ansible_collections/novacorrente/platform/plugins/module_utils
-__tls_modules:
-  - _base/certificate_series.py
-  - _base/journal.py
-  - _base/manifests.py
-  - _base/tree.py
-  - _host/certificate_renewal.py
-  - _host/certificate_users.py
-  - _host/public_certificates.py
-__tls_program: >-
-  {{ dict([__tls_library] | product(__tls_modules) | map('join', '/') | zip([__tls_sources] | product(__tls_modules) | map('join', '/')))
-     | dict2items(key_name='path', value_name='src') }}
-__tls_sources: "{{ role_path }}/../../plugins/module_utils"
+# For the renewal on the hosts.
 __tls_edge: "{{ __platform_catalog | dict2items | selectattr('value.kind', 'eq', 'edge') | selectattr('value.hosts', 'contains', inventory_hostname) | list }}"
 __tls_edge_hosts: "{{ __tls_edge | map(attribute='value.hosts') | flatten }}"
 __tls_orders: "{{ __tls_edge | length > 0 and __platform_public_names | length > 0 }}"

@@ -2,11 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Install the backup agent for volumes
   novacorrente.platform.files:
-    extra_files: "{{ dict(__volume_backup_paths | zip(__volume_backup_sources)) | dict2items(key_name='path', value_name='src') }}"
+    program: volumes
     modes:
       etc/platform-volumes/settings.json: "0600"
       etc/platform-volumes/tls.pem: "0600"
-      usr/local/sbin/platform-volumes: "0755"
     directories:
       - {path: "{{ __volume_backup_state }}", mode: "0700"}
     reactions:

@@ -16,7 +16,7 @@ from harness import bare, demo, lab_hosts, support
 from harness.snapshots import Snapshot
 
 # What a converged platform is made of.
-SOURCES = ("apps", "examples/pipeline", "images", "inventories/lab", "playbooks", "plugins", "roles")
+SOURCES = ("apps", "examples/pipeline", "images", "inventories/lab", "playbooks", "plugins", "programs", "roles")
 SOURCES += ("tests/e2e/apps/images/notes", *(f"tests/e2e/harness/{name}*" for name in ("bare", "demo", "from_init")))
 EXAMPLE_PAGE = "/api/v1/tables"
 

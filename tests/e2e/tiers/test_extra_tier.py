@@ -56,7 +56,9 @@ def reaches(host: str) -> bool:
 
 
 def test_the_collection_does_not_know_the_tier():
-    found = subprocess.run(["grep", "-rIl", TIER, "playbooks", "plugins", "roles", "inventories/lab/hosts.yml"], cwd=support.REPO, capture_output=True)
+    found = subprocess.run(
+        ["grep", "-rIl", TIER, "playbooks", "plugins", "programs", "roles", "inventories/lab/hosts.yml"], cwd=support.REPO, capture_output=True
+    )
     assert (found.returncode, found.stdout) == (1, b"")
 
 

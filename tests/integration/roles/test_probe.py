@@ -15,12 +15,13 @@ import time
 import typing as t
 
 import aiohttp
-import assets
 import pytest
 from aiohttp import web
 from aiohttp.test_utils import TestServer
 from authority import Authority
 from probe_program import FILES, load, measures, samples
+
+from ansible_collections.novacorrente.platform.programs.probe import assets
 
 
 class Server:
@@ -125,7 +126,7 @@ def platform(tmp_path: pathlib.Path) -> tuple[Server, dict[str, t.Any]]:
 
 
 def client(*args: str, config: dict[str, t.Any] | None = None) -> str:
-    command = [sys.executable, *([FILES / "stop.py", *args[1:]] if args[0] == "stop" else [FILES / "client.py", *args])]
+    command = [sys.executable, FILES / "run.py", *(args if args[0] == "stop" else ["client", *args])]
     return subprocess.run(command, input=json.dumps(config), text=True, capture_output=True, check=True, timeout=60).stdout
 
 
@@ -160,7 +161,7 @@ def test_the_report_shows_what_the_server_did(platform: tuple[Server, dict[str, 
         # A line from before the rollout, and one of which only the end was fetched.
         "journals": {"app1": '7200.5}\n{"event": "staged", "time": 7200.5}\n' + json.dumps({"event": "activated", "time": begin + 1}) + "\r\n"},
     }
-    answer = subprocess.run([sys.executable, str(FILES / "report.py")], input=json.dumps(question), text=True, capture_output=True, check=True)
+    answer = subprocess.run([sys.executable, FILES / "run.py", "report"], input=json.dumps(question), text=True, capture_output=True, check=True)
     report = json.loads(answer.stdout)
     journals = json.loads((pathlib.Path(config["directory"]) / "journals.json").read_text())
     assert [event["event"] for event in journals["app1"]] == ["activated"]
@@ -201,7 +202,7 @@ def report_of(config, **more):
     budget = {kind: {"failed": 0} for kind in config["rates"]}
     question = {"directory": config["directory"], "rates": config["rates"], "budget": budget, "run": "r1", "platform": "test", "since": 0}
     text = json.dumps({**question, "events": [], "members": {}, "journals": {}, **more})
-    return json.loads(subprocess.run([sys.executable, str(FILES / "report.py")], input=text, text=True, capture_output=True, check=True).stdout)
+    return json.loads(subprocess.run([sys.executable, FILES / "run.py", "report"], input=text, text=True, capture_output=True, check=True).stdout)
 
 
 @pytest.mark.servers

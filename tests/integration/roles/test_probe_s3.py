@@ -5,10 +5,11 @@ from __future__ import annotations
 
 import asyncio
 
-import client
 import pytest
 from aiohttp import web
 from aiohttp.test_utils import TestServer
+
+from ansible_collections.novacorrente.platform.programs.probe import client
 
 POOLED = 4
 

@@ -48,7 +48,7 @@ def role(name, descriptor=None, staged=None, **hooks):
 def collection_with_stand_ins(folder):
     """A copy of the collection. Returns the path to search for collections."""
     copy = folder / "ansible_collections/novacorrente/platform"
-    for name in ("meta", "playbooks", "plugins", "roles"):
+    for name in ("meta", "playbooks", "plugins", "programs", "roles"):
         shutil.copytree(REPOSITORY / name, copy / name)
     for name in ("release", "rollout_lock"):
         write_files(copy, {f"plugins/modules/{name}.py": MODULE, f"plugins/action/{name}.py": PLAIN_ACTION})

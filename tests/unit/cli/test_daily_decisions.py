@@ -3,11 +3,11 @@
 
 import pytest
 
+from ansible_collections.novacorrente.platform.programs.ops import logs
 from corrente import images, log_lines, playbooks, pod_logs, text
 from corrente.commands import doctor, init, rollback, status
 from corrente.edits import Template
 from corrente.layout import Tier
-from platform_ops import logs
 
 DIGEST = "@sha256:" + "a" * 64
 STAMP = "1970-01-01T00:00:02.000000005Z"

@@ -2,21 +2,26 @@
 """What `corrente db`, `backups` and `restore` decide without a server."""
 
 import io
+import json
 import os
 import types
 
 import bson
 import click
 import pytest
-from platform_backup import repository, settings
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import databases
+from ansible_collections.novacorrente.platform.programs.backup import repository
+from ansible_collections.novacorrente.platform.programs.backup_base import settings
+from ansible_collections.novacorrente.platform.programs.commands import backup
+from ansible_collections.novacorrente.platform.programs.mongodb import db_archive
+from ansible_collections.novacorrente.platform.programs.ops.db import watched
+from ansible_collections.novacorrente.platform.programs.ops_base import db_files
+from ansible_collections.novacorrente.platform.programs.ops_base.session import Refusal
+from ansible_collections.novacorrente.platform.programs.postgresql import db_sql
 from corrente import confirmation, database, recovery
 from corrente.commands import db
 from corrente.errors import Failure
-from platform_ops import backups, db_archive, db_files, db_sql
-from platform_ops.db import watched
-from platform_ops.session import Refusal
 
 FIRST = b"CREATE TABLE t ();\n"
 
@@ -148,7 +153,7 @@ def test_only_the_name_confirms(monkeypatch):
         confirmation.confirm("", "staging")
 
 
-def test_recovery_points_show_gaps_and_a_repository_that_is_silent(monkeypatch, tmp_path):
+def test_recovery_points_show_gaps_and_a_repository_that_is_silent(monkeypatch, tmp_path, capsys):
     def snapshots(self):
         if self.is_away:
             raise settings.Failure("GONE", "No\x1banswer.")
@@ -159,7 +164,8 @@ def test_recovery_points_show_gaps_and_a_repository_that_is_silent(monkeypatch, 
     monkeypatch.setattr(settings.Settings, "load", lambda _file: platform)
     monkeypatch.setattr(repository.Repository, "__init__", lambda self, *more: vars(self).update(is_away=more[-1]))
     monkeypatch.setattr(repository.Repository, "snapshots", snapshots)
-    lines = recovery.lines_of(recovery.summary_of(backups.recovery_points()), everything=False)
+    assert backup.main(["points"]) == 0
+    lines = recovery.lines_of(recovery.summary_of(json.loads(capsys.readouterr().out)), everything=False)
     assert [line.replace("1970-01-01T00:00:", "").strip() for line in lines] == [
         *("redis (last verified by a drill: never)", "50Z", "21Z", "10Z", "Problem: GONE: No answer."),
         "postgresql (last verified by a drill: never)",

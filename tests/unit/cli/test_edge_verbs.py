@@ -9,10 +9,10 @@ from applications import catalog_with
 from click.testing import CliRunner
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.refusals import Policy, refusals
+from ansible_collections.novacorrente.platform.programs.ops.blocked import KEPT_REQUESTS, selected
 from corrente.commands import blocked, maintenance
 from corrente.errors import Failure
 from corrente.layout import Host, Layout, Tier
-from platform_ops.blocked import KEPT_REQUESTS, selected
 
 REQUEST = {"time": "1970-01-01T01:00:00+00:00", "request_id": "abcdefgh", "client": "192.0.2.1", "path": "/a/7"}
 MATCH = '{"waf":"match","request_id":"abcdefgh","rule":100,"target":"ARGS:q"}'

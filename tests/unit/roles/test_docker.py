@@ -17,12 +17,11 @@ import typing as t
 import pytest
 from templates import render
 
-SCRIPT = pathlib.Path(__file__).resolve().parents[3] / "roles/docker/templates/files/usr/local/lib/platform/docker-halt"
+SCRIPT = pathlib.Path(__file__).resolve().parents[3] / "programs/commands/docker_halt.py"
 
 
 @pytest.fixture(scope="module")
 def script() -> t.Any:
-    # Not imported: bytecode beside the script would be shipped with it.
     return types.SimpleNamespace(**runpy.run_path(str(SCRIPT)))
 
 

@@ -9,10 +9,11 @@ import json
 import pathlib
 import typing as t
 
-import assets
 import pytest
 from probe_program import FILES, load, measures, samples
 from templates import evaluate, inventory
+
+from ansible_collections.novacorrente.platform.programs.probe import assets
 
 
 @pytest.mark.parametrize(
@@ -302,12 +303,10 @@ def test_members_that_go_together_have_a_step_each() -> None:
 
 @pytest.mark.parametrize("given", [[], "", "/nowhere/progress.jsonl"])
 def test_a_rollout_that_wrote_no_steps_has_a_report(given: t.Any, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.syspath_prepend(str(FILES))
     assert load(FILES / "report.py").load_events(given, "r1") == []
 
 
 def test_the_steps_of_another_platform_are_left_out(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.syspath_prepend(str(FILES))
     steps = [{"time": 1.0, "event": "begin", "run": run, "tier": "api", "member": "app1"} for run in ("r1", "r2")]
     (tmp_path / "progress").write_text("\n".join(map(json.dumps, steps)), encoding="utf-8")
     assert load(FILES / "report.py").load_events(str(tmp_path / "progress"), "r1") == steps[:1]

@@ -105,7 +105,7 @@ def test_writes_during_a_restore_stay_in_a_bucket_without_versions(host):
     for name in ("damaged", "rewritten", "stray", "reused"):
         host.server.write(name, "damage", "plain")
     during = dict.fromkeys(["rewritten", "reused", "new"], "during")
-    with host.paused("platform_backup.restore:bring_back:", "restore", "--into-place"):
+    with host.paused("programs.backup.restore:bring_back:", "restore", "--into-place"):
         for name, value in during.items():
             host.server.write(name, value, "plain")
     assert host.server.read("plain") == {"damaged": "old", **during}

@@ -11,9 +11,10 @@ import time
 import bson
 import pytest
 from backup_host import backed_up
-from platform_backup.mongodb_copy import RAW
-from platform_backup.order import iso
 from store_servers import MongoDB
+
+from ansible_collections.novacorrente.platform.programs.backup_base.order import iso
+from ansible_collections.novacorrente.platform.programs.mongodb.copying import RAW
 
 pytestmark = pytest.mark.servers
 

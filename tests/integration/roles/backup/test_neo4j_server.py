@@ -10,9 +10,12 @@ import threading
 import pytest
 from backup_host import backed_up
 from backup_program import code
-from platform_backup import containers, neo4j_community, neo4j_member
-from platform_neo4j.transfer import Problem
 from store_servers import PASSWORD, Neo4j
+
+from ansible_collections.novacorrente.platform.programs.backup_base import containers
+from ansible_collections.novacorrente.platform.programs.neo4j import client as neo4j_member
+from ansible_collections.novacorrente.platform.programs.neo4j import community as neo4j_community
+from ansible_collections.novacorrente.platform.programs.neo4j.agent.transfer import Problem
 
 pytestmark = pytest.mark.servers
 

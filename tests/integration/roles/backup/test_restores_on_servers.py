@@ -8,18 +8,19 @@ import time
 
 import pytest
 from backup_host import RELEASE, backed_up
-from platform_backup.containers import wait
-from platform_neo4j import replace
 from store_servers import MinIO, MongoDB, Neo4j, Redis, succeeds
+
+from ansible_collections.novacorrente.platform.programs.backup_base.containers import wait
+from ansible_collections.novacorrente.platform.programs.neo4j.agent import replace
 
 pytestmark = pytest.mark.servers
 
 GOOD = {"one": "good", "two": "good"}
 # Breakpoints (backup_runner.py): each is reached after its step.
 COMMON = {
-    "fetched": "platform_backup.restore:fetch:",
-    "checked": "platform_backup.restore:bring_back:",
-    "replaced": "platform_backup.{driver}:bring:",
+    "fetched": "programs.backup.restore:fetch:",
+    "checked": "programs.backup.restore:bring_back:",
+    "replaced": "programs.{driver}:bring:",
 }
 OWN = {
     MongoDB: {
@@ -27,9 +28,9 @@ OWN = {
         "loaded": "subprocess:run:--dir=/set/final",
         "half-renamed": "pymongo.database:Database.command:shop.*dropTarget",
     },
-    Redis: {"half-copied": "platform_backup.redis_copy:copy_batch:first-database"},
+    Redis: {"half-copied": "programs.redis.copying:copy_batch:first-database"},
     MinIO: {"half-copied": "http.client:HTTPSConnection.request:'PUT', '/shop/one"},
-    Neo4j: {"half-sent": "shutil:copyfileobj:neostore", "sent": "platform_backup.neo4j_member:send:"},
+    Neo4j: {"half-sent": "shutil:copyfileobj:neostore", "sent": "programs.neo4j.client:send:"},
 }
 STEPS = [(kind, step) for kind, own in OWN.items() for step in (*COMMON, *own)]
 
@@ -50,7 +51,7 @@ def settle(server):
 @pytest.mark.parametrize(("kind", "step"), STEPS)
 def test_after_a_killed_restore_a_backup_a_drill_a_restore_and_a_recovery_pass(tmp_path, kind, step):
     server = kind(tmp_path)
-    where = {**COMMON, **OWN[kind]}[step].format(driver="neo4j_community" if kind is Neo4j else kind.tier)
+    where = {**COMMON, **OWN[kind]}[step].format(driver="neo4j.community" if kind is Neo4j else f"{kind.tier}.backup")
     with backed_up(server) as host:
         write_all(server, "good")
         if kind is Redis:
@@ -103,7 +104,7 @@ def test_a_key_that_is_written_while_the_backup_is_loaded_is_in_a_backup(tmp_pat
     with backed_up(Redis(tmp_path)) as host:
         host.server.write("one", "good")
         host.back_up()
-        with host.paused("platform_backup.restore:bring_back:", "restore", "--into-place"):
+        with host.paused("programs.backup.restore:bring_back:", "restore", "--into-place"):
             host.server.write("one", "during")
         assert host.server.read() == {"one": "good"}
         host.recover()

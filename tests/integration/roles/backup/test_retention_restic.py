@@ -25,7 +25,7 @@ ALL = sorted([*RECENT, *MONTHLY, *YEARLY, "2021-12-31", "2023-03-01", "2025-06-0
 
 
 def local(settings):
-    return part("repository").Repository(settings, "redis", f"{settings.directory}/repositories/backup")
+    return part("backup.repository").Repository(settings, "redis", f"{settings.directory}/repositories/backup")
 
 
 def days(repository):
@@ -63,7 +63,7 @@ def settings(history, tmp_path):
     ],
 )
 def test_what_is_kept(settings, keep, kept):
-    part("retention").prune(dataclasses.replace(settings, keep=keep), "redis", sure=True)
+    part("backup.retention").prune(dataclasses.replace(settings, keep=keep), "redis", sure=True)
     assert days(local(settings)) == kept
 
 
@@ -77,17 +77,17 @@ def test_pruning_needs_no_person_after_the_host_was_off_for_a_month(settings, tm
     for snapshot in repository.snapshots():
         os.utime(f"{repository.where}/snapshots/{snapshot.id}", (snapshot.time, snapshot.time))
     for _night in range(2):
-        assert code(lambda: part("retention").prune(settings, "redis")) == ""
+        assert code(lambda: part("backup.retention").prune(settings, "redis")) == ""
     assert days(repository).count("2025-11-20") == 1
 
 
 def test_the_copy_in_s3_is_pruned_only_on_request(settings, history, tmp_path):
     def prune(**keep):
-        return code(lambda: part("retention").prune(dataclasses.replace(settings, keep=keep), "redis"))
+        return code(lambda: part("backup.retention").prune(dataclasses.replace(settings, keep=keep), "redis"))
 
     with s3_server.on_loopback(tmp_path, history[1].leaf("127.0.0.1")) as url:
         settings = dataclasses.replace(settings, repositories=(f"s3:{url}/copies/shop",))
-        copy = part("repository").Repository(settings, "redis", settings.repositories[0])
+        copy = part("backup.repository").Repository(settings, "redis", settings.repositories[0])
         copy.environment["RESTIC_FROM_PASSWORD"] = settings.secret("redis")
         copy.restic("init")
         copy.restic("copy", f"--from-repo={local(settings).where}")
@@ -95,7 +95,7 @@ def test_the_copy_in_s3_is_pruned_only_on_request(settings, history, tmp_path):
 
         assert (prune(monthly_days=365), days(copy)) == ("", ALL)
         assert (prune(in_s3=True), days(copy)) == ("", YEARLY + MONTHLY + RECENT)
-        assert part("jobs").state_of(settings, "redis")["prune_problem"] == ""
+        assert part("backup.jobs").state_of(settings, "redis")["prune_problem"] == ""
         assert len(copy.restic("list", "blobs").splitlines()) < blobs
         copy.restore(min(copy.snapshots(), key=lambda snapshot: snapshot.time), tmp_path / "restored")
         assert (tmp_path / "restored/day").read_text() == YEARLY[0]
@@ -109,10 +109,10 @@ def test_a_refused_key_is_not_taken_for_a_missing_repository(settings, history, 
     with s3_server.on_loopback(tmp_path, history[1].leaf("127.0.0.1")) as url:
         own = f"{settings.directory}/repositories/backup"
         settings = dataclasses.replace(settings, repositories=(own, f"s3:{url}/copies/shop"))
-        assert code(lambda: part("restore").find(settings, "redis", None, all_answer=True)) == ""
+        assert code(lambda: part("backup.restore").find(settings, "redis", None, all_answer=True)) == ""
         settings = dataclasses.replace(settings, s3={**settings.s3, wrong: "mistyped"})
         with pytest.raises(Failure, match=f"^UNSURE: REFUSED: s3:{url}.* does not accept backup_s3_access_key"):
-            part("restore").find(settings, "redis", None, all_answer=True)
+            part("backup.restore").find(settings, "redis", None, all_answer=True)
 
 
 def with_free_disk(monkeypatch, free):
@@ -126,9 +126,9 @@ def test_a_repository_that_would_fill_its_disk_takes_no_backup_and_the_others_do
     settings.set_of("redis").mkdir(parents=True)
     (settings.set_of("redis") / "data").write_text("new")
     with_free_disk(monkeypatch, lambda: 150_000)
-    problems = part("jobs").store(settings, "redis", {"from": 1, "to": 1}, state)
+    problems = part("backup.jobs").store(settings, "redis", {"from": 1, "to": 1}, state)
     assert ([problem[:4] for problem in problems], state["kept"], days(local(settings))) == (["FULL"], 1, ALL)
-    ((copy, _snapshot),) = part("restore").find(settings, "redis", None).copies
+    ((copy, _snapshot),) = part("backup.restore").find(settings, "redis", None).copies
     assert copy.where == f"{places[1]}/redis"
 
 
@@ -146,9 +146,9 @@ def test_another_backup_host_takes_no_backup_while_its_disk_is_full(settings, tm
             for free, kept, refusals in ((150_000, 1, ["FULL"]), (900_000, 2, [])):
                 with monkeypatch.context() as patch:
                     with_free_disk(patch, lambda free=free: free)
-                    part("space").mark_if_full(other)
+                    part("backup_base.space").mark_if_full(other)
                 state = {"kept": 0}
-                problems = part("jobs").store(settings, "redis", {"from": 1, "to": 1}, state)
+                problems = part("backup.jobs").store(settings, "redis", {"from": 1, "to": 1}, state)
                 assert ([problem[:4] for problem in problems], state["kept"]) == (refusals, kept), problems
         finally:
             server.terminate()
@@ -162,11 +162,11 @@ def test_a_crowded_disk_loses_the_snapshots_between_the_hours(settings, tmp_path
         repository.restic("backup", ".", f"--time=2025-11-20 {clock}:00", directory=data)
     for snapshot in repository.snapshots():
         os.utime(f"{repository.where}/snapshots/{snapshot.id}", (snapshot.time, snapshot.time))
-    part("retention").prune(settings, "redis", sure=True)
+    part("backup.retention").prune(settings, "redis", sure=True)
     with_free_disk(monkeypatch, lambda: 10**6)
-    assert part("retention").make_room(settings, ["redis"]) == ({}, [])
-    with_free_disk(monkeypatch, lambda: 650_000 - part("settings").size(settings.directory / "repositories"))
+    assert part("backup.retention").make_room(settings, ["redis"]) == ({}, [])
+    with_free_disk(monkeypatch, lambda: 650_000 - part("backup_base.settings").size(settings.directory / "repositories"))
     before = set(days(repository))
-    assert part("retention").make_room(settings, ["redis"]) == ({"redis": 2}, [])
-    assert set(days(repository)) == before and not part("retention").needs_room(settings)
-    assert "THINNED" in part("jobs").state_of(settings, "redis")["prune_problem"]
+    assert part("backup.retention").make_room(settings, ["redis"]) == ({"redis": 2}, [])
+    assert set(days(repository)) == before and not part("backup.retention").needs_room(settings)
+    assert "THINNED" in part("backup.jobs").state_of(settings, "redis")["prune_problem"]

@@ -18,10 +18,11 @@ import time
 import pytest
 from authority import Authority
 from backup_program import code
-from platform_backup import volumes
-from platform_backup.settings import read
-from platform_backup.volumes_client import REMOTE, Agent
 from volume_hosts import CLIENT, PASSWORD, VolumeHost
+
+from ansible_collections.novacorrente.platform.programs.backup_base.settings import read
+from ansible_collections.novacorrente.platform.programs.volumes import backup as volumes
+from ansible_collections.novacorrente.platform.programs.volumes.client import REMOTE, Agent
 
 pytestmark = [pytest.mark.servers, pytest.mark.skipif(os.geteuid() != 0, reason="the agent needs root for chroot")]
 
@@ -46,7 +47,7 @@ time.sleep(300)
 # Dies before its n-th command or rename.
 KILLED = """
 import itertools, os, sys
-from platform_volumes import exchange, host
+from ansible_collections.novacorrente.platform.programs.volumes.agent import exchange, host
 steps, here = itertools.count(), host.Host.load(sys.argv[1])
 def hook(event, _arguments):
     if event in ("os.rename", "os.remove", "subprocess.Popen") and next(steps) == int(sys.argv[2]):

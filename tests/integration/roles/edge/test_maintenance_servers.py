@@ -4,7 +4,6 @@
 import asyncio
 
 import aiohttp
-import client
 import pytest
 from applications import catalog_with
 from edge_servers import DOMAIN, TOKENS, docker, release_files
@@ -12,6 +11,7 @@ from templates import evaluate
 
 from ansible_collections.novacorrente.platform.plugins.action.release import mode_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import maintenance
+from ansible_collections.novacorrente.platform.programs.probe import client
 
 SECRET = "the secret of the applications"
 TOKEN = maintenance.token(SECRET, "my-shop")

@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.refusals import Policy, refusals
-from platform_ops import blocked
+from ansible_collections.novacorrente.platform.programs.ops import blocked
 
 pytestmark = pytest.mark.servers
 

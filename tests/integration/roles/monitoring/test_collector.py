@@ -10,10 +10,12 @@ import pytest
 from authority import Authority
 from mongodb_servers import KEY, Cluster
 from monitoring_hosts import RELEASED_OF_REDIS, Site, answering, needs, until
-from platform_watch import drivers, files
-from platform_watch.collector import Source
-from platform_watch.engine import Engine
 from ports import free_ports
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import files
+from ansible_collections.novacorrente.platform.programs.watch import drivers
+from ansible_collections.novacorrente.platform.programs.watch.collector import Source
+from ansible_collections.novacorrente.platform.programs.watch.engine import Engine
 
 
 def source(home, driver, port, written, **more):

@@ -17,10 +17,12 @@ import pytest
 from entry_page import acknowledge, find_request, row
 from log_stores import IMAGES
 from monitoring_hosts import PASSWORD, Site, answering, needs, until
-from platform_watch import log_rows, rollouts, web
-from platform_watch.log_server import Server
 from playwright.sync_api import expect
 from ports import free_ports
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import web
+from ansible_collections.novacorrente.platform.programs.watch import log_rows, rollouts
+from ansible_collections.novacorrente.platform.programs.watch.log_server import Server
 
 pytestmark = [
     pytest.mark.servers,

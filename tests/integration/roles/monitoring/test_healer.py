@@ -10,9 +10,11 @@ import sys
 
 import pytest
 from monitoring_hosts import Site
-from platform_watch import files, metrics, peers, web
-from platform_watch.healer import Healer
 from ports import free_ports
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import files, web
+from ansible_collections.novacorrente.platform.programs.watch import metrics, peers
+from ansible_collections.novacorrente.platform.programs.watch.healer import Healer
 
 pytestmark = pytest.mark.servers
 

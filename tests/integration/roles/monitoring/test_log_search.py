@@ -14,7 +14,9 @@ import time
 import pytest
 from log_stores import Stores
 from monitoring_hosts import needs, until
-from platform_watch import container_logs, files, log_index, log_retention, log_rows
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import files
+from ansible_collections.novacorrente.platform.programs.watch import container_logs, log_index, log_retention, log_rows
 
 pytestmark = [pytest.mark.servers, needs("rsyslogd", "victoria-logs-prod")]
 

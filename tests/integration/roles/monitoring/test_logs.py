@@ -8,7 +8,8 @@ import socket
 import pytest
 from log_stores import Stores
 from monitoring_hosts import needs, until
-from platform_watch import container_logs
+
+from ansible_collections.novacorrente.platform.programs.watch import container_logs
 
 CONTAINER = {"Names": ["/shop-a-app-1"], "Labels": {"novacorrente.tier": "shop"}}
 

@@ -9,8 +9,10 @@ import time
 import entry_page
 import pytest
 from monitoring_hosts import PASSWORD, Site, answering, needs, until
-from platform_watch import files, rollouts, uptime
 from playwright.sync_api import expect
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import files
+from ansible_collections.novacorrente.platform.programs.watch import rollouts, uptime
 
 pytestmark = [pytest.mark.servers, needs("prometheus", "prometheus-alertmanager", "chromium")]
 

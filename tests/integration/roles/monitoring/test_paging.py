@@ -10,9 +10,10 @@ import time
 import pytest
 from monitoring_hosts import Site, answering, needs, until
 from people import Mail, served
-from platform_watch import web
 from plays import run_playbook
 from ports import free_ports
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import web
 
 pytestmark = [pytest.mark.servers, needs("prometheus", "prometheus-alertmanager")]
 

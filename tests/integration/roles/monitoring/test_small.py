@@ -5,8 +5,9 @@ from __future__ import annotations
 
 import pytest
 from monitoring_hosts import Site, answering, needs, until
-from platform_watch import metrics
 from ports import free_ports
+
+from ansible_collections.novacorrente.platform.programs.watch import metrics
 
 APPS = {"shop": {"image": "shop:1", "hosts": "edge", "port": 80, "routes": ["/"]}}
 SMALL = {"platform_small_monitoring": True, "platform_apps": APPS}

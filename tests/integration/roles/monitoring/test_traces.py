@@ -13,8 +13,10 @@ import time
 import pytest
 from log_stores import Stores
 from monitoring_hosts import needs, until
-from platform_watch import files, log_rows, web
 from templates import REPOSITORY
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import files, web
+from ansible_collections.novacorrente.platform.programs.watch import log_rows
 
 ENDPOINT, CERTIFICATE = "OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE"
 REQUEST = """

@@ -8,7 +8,9 @@ import time
 
 import pytest
 from monitoring_hosts import Site, answering, needs, until
-from platform_watch import files, metrics, uptime
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import files
+from ansible_collections.novacorrente.platform.programs.watch import metrics, uptime
 
 
 @pytest.mark.servers

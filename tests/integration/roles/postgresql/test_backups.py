@@ -103,7 +103,7 @@ def test_a_drill_notes_a_blocked_port_and_the_restore_does_without_it(platform, 
 def test_writes_during_the_restore_of_a_database_are_kept_and_backed_up(platform, backups, url):
     with backups.collector():
         first = backups.back_up()
-        restore = backups.start(*restoring(None, "--only=shop"), stop_at="containers.docker:1:pg_restore")
+        restore = backups.start(*restoring(None, "--only=shop"), stop_at="backup_base.containers.docker:1:pg_restore")
         fill_segments(platform, 20)
         ask(url, "INSERT INTO notes VALUES (2)")
         moment = time.time()
@@ -151,7 +151,7 @@ def test_a_recovery_has_the_writes_up_to_the_loss_and_a_database_that_is_new(pla
 def test_the_log_is_collected_during_a_base_backup_and_between_backups(platform, backups, url):
     with backups.collector():
         backups.run("ledger")
-        backup = backups.start("run", stop_at="postgresql.size:1")
+        backup = backups.start("run", stop_at="postgresql.backup.size:1")
         fill_segments(platform, 20)
         backup.send_signal(signal.SIGCONT)
         result_of(backup)
@@ -263,10 +263,10 @@ def test_backups_of_the_last_release_are_restored_and_continued(platform, backup
 def test_a_drill_fails_on_a_missing_or_damaged_segment(platform, backups, url):
     backups.back_up()
     fill_segments(platform, 3)
-    manifest, settings = backups.back_up(), part("settings").Settings.load(backups.home / "platform_backup.json")
+    manifest, settings = backups.back_up(), part("backup_base.settings").Settings.load(backups.home / "commands.backup.json")
 
     def drill(later):
-        part("jobs").store(settings, "postgresql", {**manifest, "to": manifest["to"] + later}, {"kept": 0})
+        part("backup.jobs").store(settings, "postgresql", {**manifest, "to": manifest["to"] + later}, {"kept": 0})
         return backups.refusal("drill")
 
     name = manifest["slices"][-3]["file"]
@@ -279,9 +279,9 @@ def test_a_drill_fails_on_a_missing_or_damaged_segment(platform, backups, url):
 
 def test_a_server_that_stays_outlives_the_restored_files(platform, backups, url, monkeypatch):
     backups.back_up()
-    monkeypatch.setattr(part("containers"), "LABEL", servers.PREFIX)
-    program, settings = part("restore"), part("settings").Settings.load(backups.home / "platform_backup.json")
-    with part("containers").Scratch(backups.home / "key", servers.PREFIX) as scratch:
+    monkeypatch.setattr(part("backup_base.containers"), "LABEL", servers.PREFIX)
+    program, settings = part("backup.restore"), part("backup_base.settings").Settings.load(backups.home / "commands.backup.json")
+    with part("backup_base.containers").Scratch(backups.home / "key", servers.PREFIX) as scratch:
         with program.room(settings):
             revived = program.bring_back(settings, "postgresql", program.find(settings, "postgresql", None), None, scratch).revived
         assert ask(f"postgresql://postgres:{revived.password}@{revived.address}/shop", "CHECKPOINT", "SELECT number FROM notes") == [(1,)]
@@ -290,7 +290,7 @@ def test_a_server_that_stays_outlives_the_restored_files(platform, backups, url,
 def test_a_backup_that_is_killed_after_it_has_collected_leaves_no_gap(platform, backups):
     first = backups.back_up()
     fill_segments(platform, 2)
-    with backups.start("run", stop_at="jobs.write:1:manifest.json") as killed:
+    with backups.start("run", stop_at="backup.jobs.write:1:manifest.json") as killed:
         killed.kill()
     assert backups.back_up()["from"] == first["from"]
 

@@ -102,13 +102,13 @@ def test_the_collector_never_counts_as_the_synchronous_replica(platform, backups
 
 # Before which call the restore is killed, its options, and whether the data are replaced nevertheless.
 STEPS = {
-    "fetched": ("postgresql_restore.start:1", [], False),
-    "checking": ("postgresql_restore.check_and_repair:2", [], False),
-    "sending": ("postgresql_physical.Receiver.send:30", [], False),
-    "prepared": ("postgresql_physical.commit:1", [], False),
-    "committed": ("postgresql_physical.Receiver.close:1", [], True),
-    "copied": ("postgresql_logical.exchange:1", ["--only=shop"], False),
-    "exchanged": ("attempts.Attempt.complete:1", ["--only=shop"], True),
+    "fetched": ("postgresql.restore.start:1", [], False),
+    "checking": ("postgresql.restore.check_and_repair:2", [], False),
+    "sending": ("postgresql.physical.Receiver.send:30", [], False),
+    "prepared": ("postgresql.physical.commit:1", [], False),
+    "committed": ("postgresql.physical.Receiver.close:1", [], True),
+    "copied": ("postgresql.logical.exchange:1", ["--only=shop"], False),
+    "exchanged": ("backup.attempts.Attempt.complete:1", ["--only=shop"], True),
 }
 
 

@@ -62,10 +62,10 @@ def test_no_write_is_lost(platform, backups):
         writer.start()
         try:
             backups.run("ledger")
-            under_load(platform, backups, ["run"], "postgresql.size:1")
-            under_load(platform, backups, ["drill"], "postgresql_logical.transfer:1")
+            under_load(platform, backups, ["run"], "postgresql.backup.size:1")
+            under_load(platform, backups, ["drill"], "postgresql.logical.transfer:1")
             assert "gap" not in backups.back_up()
-            under_load(platform, backups, restoring(), "postgresql_physical.Receiver.send:1000")
+            under_load(platform, backups, restoring(), "postgresql.physical.Receiver.send:1000")
             writer.goes_on()
         finally:
             writer.stopped.set()

@@ -93,8 +93,8 @@ def test_a_commit_from_a_clock_that_was_ahead_ends_no_restore(platform, backups,
     manifest = backups.back_up()
     if "version 3" in asked and manifest.pop("mark", None):
         (backups.set / "manifest.json").write_text(json.dumps(manifest))
-        settings = part("settings").Settings.load(backups.home / "platform_backup.json")
-        assert part("jobs").store(settings, "postgresql", manifest, {"kept": 0}) == []
+        settings = part("backup_base.settings").Settings.load(backups.home / "commands.backup.json")
+        assert part("backup.jobs").store(settings, "postgresql", manifest, {"kept": 0}) == []
     platform.sql("DELETE FROM public.notes")
     backups.restore(moment if asked == "a time" else None, "--only=shop")
     assert notes(platform) == list(range(1, 11 if asked == "a time" else 12))

@@ -5,8 +5,9 @@ import dataclasses
 import types
 
 import pytest
-from platform_backup.settings import Failure
-from platform_copy import gateway, locks, mongodb, place, postgresql, previews, results, verdict
+
+from ansible_collections.novacorrente.platform.programs.backup_base.settings import Failure
+from ansible_collections.novacorrente.platform.programs.copies import gateway, locks, mongodb, place, postgresql, previews, results, verdict
 
 LIMITS = {"max_lock_seconds": 2, "safe_rollback": True}
 LOCK = {"seconds": 2.5, "table": "orders", "kind": "writes", "statement": "CREATE INDEX"}

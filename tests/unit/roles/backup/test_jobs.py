@@ -14,7 +14,7 @@ from backup_program import Failure, part, settings_in
 
 def test_the_graph_is_backed_up_once_the_documents_are_back(tmp_path: pathlib.Path) -> None:
     (tmp_path / "recovery.json").write_text('{"mongodb": null, "redis": 1}')
-    put_off = {tier: bool(part("jobs").deferred(settings_in(tmp_path), tier)) for tier in ("mongodb", "neo4j", "redis", "minio")}
+    put_off = {tier: bool(part("backup.jobs").deferred(settings_in(tmp_path), tier)) for tier in ("mongodb", "neo4j", "redis", "minio")}
     assert put_off == {"mongodb": True, "neo4j": True, "redis": False, "minio": False}
 
 
@@ -23,18 +23,18 @@ def test_a_backup_defers_to_a_rollout(tmp_path: pathlib.Path, monkeypatch: pytes
     """As long as its mark holds, and not where a restore wants a copy of what it replaces."""
     asked: list[str] = []
     system = types.SimpleNamespace(tidy=lambda *_given: asked.append("redis"), clock=lambda *_given: 1 / 0)
-    monkeypatch.setitem(part("jobs").SYSTEMS, "redis", system)
+    monkeypatch.setitem(part("backup.jobs").SYSTEMS, "redis", system)
     (tmp_path / "sets").mkdir()
     if left is not None:
         mark = tmp_path / "sets" / "redis.rollout"
         mark.touch()
         os.utime(mark, (time.time() + left,) * 2)
-    state = part("jobs").back_up(settings_in(tmp_path), "redis", defers)
+    state = part("backup.jobs").back_up(settings_in(tmp_path), "redis", defers)
     assert (bool(asked), "deferred" in state, bool(state["problem"])) == (made, not made, made)
 
 
 def test_the_escrow_goes_to_every_repository_that_answers(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    escrow, taken = part("escrow"), []
+    escrow, taken = part("backup.escrow"), []
 
     class Copy:
         def __init__(self, _settings: object, tier: str, path: str, key: str) -> None:

@@ -10,7 +10,7 @@ from backup_program import NOW, part, settings_in
 
 
 def test_ledger_tells_what_is_missing() -> None:
-    ledger = part("ledger")
+    ledger = part("backup_base.ledger")
     signed = [ledger.sign("secret", number) for number in (7, 8, 10)]
     found = ledger.numbers("secret", [*signed, "9:0123", "nonsense", ledger.sign("other", 11)])
     assert found == [7, 8, 10]
@@ -22,17 +22,17 @@ def test_ledger_tells_what_is_missing() -> None:
 
 @pytest.mark.parametrize(("found", "silent"), [([], True), ([84], True), ([85], False)])
 def test_a_ledger_that_nobody_writes_proves_nothing(found: list[int], silent: bool) -> None:
-    assert bool(part("ledger").findings([], found, 6000.0)) is silent
+    assert bool(part("backup_base.ledger").findings([], found, 6000.0)) is silent
 
 
 @pytest.mark.parametrize(("stores", "minute"), [([[7, 8, 9], [7, 8, 10]], 480), ([[7], []], None), ([], None)])
 def test_the_common_point_is_an_entry_that_all_stores_have(stores: list[list[int]], minute: int | None) -> None:
-    ledger = part("ledger")
+    ledger = part("backup_base.ledger")
     assert ledger.shared("secret", [[ledger.sign("secret", number) for number in store] for store in stores]) == minute
 
 
 def test_an_entry_from_a_clock_that_is_ahead_removes_no_other(tmp_path, monkeypatch):
-    ledger, store = part("ledger"), set()
+    ledger, store = part("backup_base.ledger"), set()
 
     def write(number, _entry, oldest):
         store.intersection_update({each for each in store if each >= oldest})

@@ -40,49 +40,49 @@ def chain(tmp_path: pathlib.Path) -> tuple[pathlib.Path, dict[str, t.Any]]:
 
 
 def test_a_whole_chain_is_accepted(chain: tuple[pathlib.Path, dict[str, t.Any]]) -> None:
-    assert code(lambda: part("mongodb").check(*chain)) == ""
+    assert code(lambda: part("mongodb.backup").check(*chain)) == ""
 
 
 @pytest.mark.parametrize("gone", [0, 1])
 def test_a_missing_slice_is_named(chain: tuple[pathlib.Path, dict[str, t.Any]], gone: int) -> None:
     home, manifest = chain
     (home / manifest["slices"][gone]["file"]).unlink()
-    assert code(lambda: part("mongodb").check(home, manifest)) == "SLICE_MISSING"
+    assert code(lambda: part("mongodb.backup").check(home, manifest)) == "SLICE_MISSING"
 
 
 def test_a_hole_in_the_manifest_is_named(chain: tuple[pathlib.Path, dict[str, t.Any]]) -> None:
     home, manifest = chain
     del manifest["slices"][0]
-    assert code(lambda: part("mongodb").check(home, manifest)) == "SLICE_MISSING"
+    assert code(lambda: part("mongodb.backup").check(home, manifest)) == "SLICE_MISSING"
 
 
 @pytest.mark.parametrize("cut", [1, 30])
 def test_a_truncated_file_is_named(chain: tuple[pathlib.Path, dict[str, t.Any]], cut: int) -> None:
     home, manifest = chain
-    assert part("mongodb_restore").damaged_files(home, manifest["bases"][0]) == {}
+    assert part("mongodb.restore").damaged_files(home, manifest["bases"][0]) == {}
     for name in ("base-1/a/b.bson", "slices/20.bson"):
         (home / name).write_bytes((home / name).read_bytes()[:-cut])
-    assert list(part("mongodb_restore").damaged_files(home, manifest["bases"][0])) == ["a/b"]
-    assert code(lambda: part("mongodb").check(home, manifest)) == "TRUNCATED"
+    assert list(part("mongodb.restore").damaged_files(home, manifest["bases"][0])) == ["a/b"]
+    assert code(lambda: part("mongodb.backup").check(home, manifest)) == "TRUNCATED"
 
 
 def test_a_slice_that_changed_on_the_disk_is_named(tmp_path: pathlib.Path) -> None:
     """restic would take it for what it has to keep, as soon as the set was copied to another disk."""
     oplog = types.SimpleNamespace(find=lambda *_given, **_options: (RawBSONDocument(entry(second)) for second in (10, 11, 12)))
     member = {"local": types.SimpleNamespace(get_collection=lambda *_given, **_options: oplog)}
-    manifest = {"bases": [{"to": [10, 1], "counts": {}}], "slices": part("mongodb").new_slice(member, tmp_path, (10, 1), (12, 1))}
-    assert code(lambda: part("mongodb").check(tmp_path, manifest)) == ""
+    manifest = {"bases": [{"to": [10, 1], "counts": {}}], "slices": part("mongodb.backup").new_slice(member, tmp_path, (10, 1), (12, 1))}
+    assert code(lambda: part("mongodb.backup").check(tmp_path, manifest)) == ""
     path = tmp_path / manifest["slices"][0]["file"]
     path.write_bytes(path.read_bytes().replace(b"a.b", b"a.c", 1))
-    assert code(lambda: part("mongodb").check(tmp_path, manifest)) == "TRUNCATED"
+    assert code(lambda: part("mongodb.backup").check(tmp_path, manifest)) == "TRUNCATED"
 
 
 def test_a_slice_with_another_feature_compatibility_version_asks_for_a_new_base(tmp_path: pathlib.Path) -> None:
     raised = bson.encode({"ts": Timestamp(12, 1), "op": "u", "ns": "admin.system.version", "o": {"$v": 2}, "o2": {"_id": "featureCompatibilityVersion"}})
     oplog = types.SimpleNamespace(find=lambda *_given, **_options: (RawBSONDocument(each) for each in (entry(10), entry(11), raised)))
     member = {"local": types.SimpleNamespace(get_collection=lambda *_given, **_options: oplog)}
-    slices = part("mongodb").new_slice(member, tmp_path, (10, 1), (12, 1))
-    assert part("mongodb").is_due([{"to": [10, 1]}], slices, 24, 13)
+    slices = part("mongodb.backup").new_slice(member, tmp_path, (10, 1), (12, 1))
+    assert part("mongodb.backup").is_due([{"to": [10, 1]}], slices, 24, 13)
 
 
 @pytest.mark.parametrize(("moment", "base", "slices"), [(None, "second", 1), (25, "second", 1), (20, "first", 3), (15, "first", 3)])
@@ -90,7 +90,7 @@ def test_what_is_restored_for_a_moment(moment: float | None, base: str, slices: 
     """The newest base before it, and what came after that base."""
     pieces = [{"after": [after, 1], "to": [after + 5, 1]} for after in (10, 15, 20)]
     manifest = {"bases": [{"name": "first", "to": [10, 1]}, {"name": "second", "to": [20, 1]}], "slices": pieces}
-    found = part("mongodb_restore").parts(manifest, moment)
+    found = part("mongodb.restore").parts(manifest, moment)
     assert (found[0]["name"], len(found[1])) == (base, slices)
 
 
@@ -100,7 +100,7 @@ def test_what_is_restored_for_a_moment(moment: float | None, base: str, slices: 
 )
 def test_when_a_new_base_is_due(age: int, breaking: str, version: str, expected: bool) -> None:
     bases, slices = [{"to": [int(NOW) - age, 1], "version": "8.0.1"}], [{"to": [int(NOW) - 5, 1], "breaking": breaking}]
-    assert part("mongodb").is_due(bases, slices, 24, NOW, version) is expected
+    assert part("mongodb.backup").is_due(bases, slices, 24, NOW, version) is expected
 
 
 def status(*members: tuple[str, str, int]) -> dict[str, t.Any]:
@@ -122,7 +122,7 @@ def status(*members: tuple[str, str, int]) -> dict[str, t.Any]:
 )
 def test_whom_a_backup_is_read_from(members: list[tuple[str, str, int]], hidden: list[str], expected: list[str] | str) -> None:
     try:
-        found = part("mongodb").rank(status(*members), hidden, 60)
+        found = part("mongodb.backup").rank(status(*members), hidden, 60)
     except Failure as exc:
         found = exc.code
     assert found == expected
@@ -171,8 +171,8 @@ class Cluster:
     def back_up(self, seconds: int = 60) -> t.Any:
         """Another backup, so many seconds later: what it says, and the set, in which nothing is missing."""
         self.now += seconds
-        state, manifest = part("jobs").back_up(self.settings, "mongodb", defers=True), json.loads((self.home / "manifest.json").read_text())
-        assert code(lambda: part("mongodb").check(self.home, manifest)) == ""
+        state, manifest = part("backup.jobs").back_up(self.settings, "mongodb", defers=True), json.loads((self.home / "manifest.json").read_text())
+        assert code(lambda: part("mongodb.backup").check(self.home, manifest)) == ""
         assert (manifest["to"], len(list(self.home.glob("base-*")))) == (self.now, len(manifest["bases"]))
         return state["problem"], manifest
 
@@ -180,8 +180,8 @@ class Cluster:
 @pytest.fixture
 def cluster(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
     """One that has a base, and where the next one is due."""
-    found, system = Cluster(tmp_path), part("mongodb")
-    monkeypatch.setattr(part("jobs"), "CLOCK", float("inf"))
+    found, system = Cluster(tmp_path), part("mongodb.backup")
+    monkeypatch.setattr(part("backup.jobs"), "CLOCK", float("inf"))
     monkeypatch.setattr(system, "connect", lambda *_given: found)
     monkeypatch.setattr(system, "source", lambda *_given: "data1")
     monkeypatch.setattr(system, "committed", lambda _member: (found.now, 1))
@@ -201,32 +201,32 @@ def test_slices_go_on_while_a_new_base_is_dumped(cluster: Cluster) -> None:
         cluster.now += 7  # it ends in the middle of a slice
 
     cluster.meanwhile = meanwhile
-    assert part("jobs").renew(cluster.settings)["problem"] == ""
+    assert part("backup.jobs").renew(cluster.settings)["problem"] == ""
     assert [(problem, len(manifest["bases"])) for problem, manifest in seen] == [("", 1)]
     ended = cluster.now
-    assert "deferred" in part("jobs").renew(cluster.settings)  # nobody has taken it yet
+    assert "deferred" in part("backup.jobs").renew(cluster.settings)  # nobody has taken it yet
     manifest = cluster.back_up(5)[1]
     assert f'backup_oplog_seconds{{tier="mongodb"}} {cluster.now - int(NOW)}\n' in (cluster.settings.metrics / "backup.prom").read_text()
     assert (cluster.dumps, manifest["due"], [base["to"][0] for base in manifest["bases"]]) == (2, False, [int(NOW) + 60, ended])
     # A replay starts after the entry at which its dump began.
     for moment, expected in ((None, range(ended - 11, cluster.now + 1)), (ended, range(int(NOW) + 61, cluster.now + 1))):
-        part("mongodb_restore").write_replay(cluster.home, *part("mongodb_restore").parts(manifest, moment))
+        part("mongodb.restore").write_replay(cluster.home, *part("mongodb.restore").parts(manifest, moment))
         assert [one["ts"].time for one in bson.decode_all((cluster.home / "replay.bson").read_bytes())] == list(expected)
-    assert "deferred" in part("jobs").renew(cluster.settings)
+    assert "deferred" in part("backup.jobs").renew(cluster.settings)
     # The older base goes with the slices that only it needs.
     cluster.back_up()
-    part("jobs").renew(cluster.settings)
+    part("backup.jobs").renew(cluster.settings)
     manifest = cluster.back_up()[1]
     assert (manifest["from"], manifest["slices"][0]["after"][0]) == (ended + 1, ended - 7)
 
 
 def test_a_new_base_is_at_the_repositories_before_a_backup_holds_it(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
     """Brought by a snapshot that is no backup: nobody restores it, and it keeps no true one from being kept."""
-    jobs, found, selected, folder = part("jobs"), [], [], part("mongodb").coming(cluster.home)
+    jobs, found, selected, folder = part("backup.jobs"), [], [], part("mongodb.backup").coming(cluster.home)
 
     def restic(repository: t.Any, *arguments: str, directory: pathlib.Path | None = None) -> str:
         if arguments[0] == "backup":
-            assert directory is not None and not part("mongodb").is_ready(folder)
+            assert directory is not None and not part("mongodb.backup").is_ready(folder)
             if "gone" in repository.where:
                 raise Failure("GONE", "")
             found.append({"id": "ahead", "time": "2026-12-17T14:30:00Z", "hostname": arguments[-1], "holds": os.listdir(directory)})
@@ -251,13 +251,13 @@ def test_backups_go_on_with_true_times_while_the_oplog_is_a_year_ahead(cluster, 
 
     def back_up(hours):
         cluster.now += 1
-        monkeypatch.setattr(part("mongodb"), "clock", lambda *_given: true_time + hours * 3600)
-        assert part("jobs").back_up(cluster.settings, "mongodb")["problem"] == ""
+        monkeypatch.setattr(part("mongodb.backup"), "clock", lambda *_given: true_time + hours * 3600)
+        assert part("backup.jobs").back_up(cluster.settings, "mongodb")["problem"] == ""
         return json.loads((cluster.home / "manifest.json").read_text())
 
     manifest = back_up(0)
     assert (manifest["due"], manifest["end_only"], abs(manifest["to"] - true_time) < 60) == (True, True, True)
-    part("jobs").renew(cluster.settings)
+    part("backup.jobs").renew(cluster.settings)
     assert [back_up(hours)["due"] for hours in (1, 23, 25)] == [False, False, True]
 
 
@@ -270,7 +270,7 @@ def test_a_base_of_the_release_before_is_renewed_after_an_upgrade_of_mongodb(clu
 
 
 def test_a_dump_that_fails_is_told_until_there_is_a_new_base(cluster: Cluster) -> None:
-    jobs = part("jobs")
+    jobs = part("backup.jobs")
     cluster.meanwhile = lambda: 1 / 0
     assert "ZeroDivisionError" in jobs.renew(cluster.settings)["problem"]
     for _again in range(2):
@@ -292,8 +292,8 @@ def test_a_dump_that_a_rollout_ends_is_no_failure(cluster: Cluster) -> None:
         raise Failure("GONE", "")
 
     cluster.meanwhile = rolled
-    assert "starts again" in part("jobs").renew(cluster.settings)["deferred"]
-    assert "deferred" in part("jobs").renew(cluster.settings) and cluster.dumps == 2
+    assert "starts again" in part("backup.jobs").renew(cluster.settings)["deferred"]
+    assert "deferred" in part("backup.jobs").renew(cluster.settings) and cluster.dumps == 2
     mark.unlink()
     assert cluster.back_up(5)[0] == ""
 
@@ -301,19 +301,19 @@ def test_a_dump_that_a_rollout_ends_is_no_failure(cluster: Cluster) -> None:
 @pytest.mark.parametrize("taken", [False, True])
 def test_a_new_base_that_is_lost_to_a_kill_is_dumped_again(cluster: Cluster, taken: bool) -> None:
     """In the dump, and in the backup that takes it into the set, before the manifest names it."""
-    folder = part("mongodb").coming(cluster.home)
+    folder = part("mongodb.backup").coming(cluster.home)
     if taken:
-        name = part("jobs").renew(cluster.settings)["base"]
+        name = part("backup.jobs").renew(cluster.settings)["base"]
         (folder / name).rename(cluster.home / name)
     else:
         cluster.meanwhile = lambda: (_ for _ in ()).throw(KeyboardInterrupt)
         with pytest.raises(KeyboardInterrupt):
-            part("jobs").renew(cluster.settings)
+            part("backup.jobs").renew(cluster.settings)
         cluster.meanwhile = bool
     assert len(cluster.back_up(5)[1]["bases"]) == 1
-    part("jobs").renew(cluster.settings)
+    part("backup.jobs").renew(cluster.settings)
     assert len(cluster.back_up(5)[1]["bases"]) == 2
-    part("jobs").renew(cluster.settings)
+    part("backup.jobs").renew(cluster.settings)
     assert not folder.exists()
 
 
@@ -332,14 +332,14 @@ def test_a_span_of_time_that_no_backup_reaches_is_told(cluster: Cluster) -> None
     told = f'backup_gap_timestamp_seconds{{tier="mongodb"}} {cluster.now}\n'
     assert (problem, manifest["from"], told in metrics.read_text()) == ("", cluster.now + 1, True)
     said = " ".join(manifest["notes"])
-    assert all(words in said for words in ("synchronised", "rolled back", "too small", part("order").iso(reached)))
+    assert all(words in said for words in ("synchronised", "rolled back", "too small", part("backup_base.order").iso(reached)))
     assert (cluster.back_up(5)[1]["notes"], told in metrics.read_text()) == ([], True)
 
 
 @pytest.mark.parametrize(("whole", "expected"), [(["fresh", "old"], "fresh"), (["old"], "old"), (["primary"], "primary"), ([], "fresh")])
 def test_the_oplog_is_read_from_a_member_that_has_all_of_it(monkeypatch: pytest.MonkeyPatch, whole: list[str], expected: str) -> None:
     """The one that is least behind may just have been synchronised anew."""
-    system = part("mongodb")
+    system = part("mongodb.backup")
     answers = {
         "replSetGetStatus": status(("primary", "PRIMARY", 0), ("old", "SECONDARY", 2), ("fresh", "SECONDARY", 1)),
         "replSetGetConfig": {"config": {"members": []}},
@@ -362,14 +362,14 @@ def test_a_rename_during_a_dump_makes_it_unusable(cluster: Cluster) -> None:
         cluster.now = cluster.renamed = cluster.now + 1
 
     cluster.meanwhile = rename
-    assert "renameCollection during the dump" in part("jobs").renew(cluster.settings)["problem"]
+    assert "renameCollection during the dump" in part("backup.jobs").renew(cluster.settings)["problem"]
 
 
 def test_what_a_restore_has_added_to_the_set_is_offered_for_a_snapshot(cluster: Cluster) -> None:
     def rest() -> t.Any:
-        return part("mongodb").collect_rest({}, "", cluster.home, json.loads((cluster.home / "manifest.json").read_text()))
+        return part("mongodb.backup").collect_rest({}, "", cluster.home, json.loads((cluster.home / "manifest.json").read_text()))
 
     assert rest() is None
     cluster.now += 9
-    part("mongodb").extend({}, "", cluster.home)
-    assert rest()["to"] == cluster.now and code(lambda: part("mongodb").check(cluster.home, rest())) == ""
+    part("mongodb.backup").extend({}, "", cluster.home)
+    assert rest()["to"] == cluster.now and code(lambda: part("mongodb.backup").check(cluster.home, rest())) == ""

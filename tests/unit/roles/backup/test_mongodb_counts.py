@@ -7,7 +7,8 @@ import bson
 import pytest
 from bson.raw_bson import RawBSONDocument
 from bson.timestamp import Timestamp
-from platform_backup import mongodb_counts
+
+from ansible_collections.novacorrente.platform.programs.mongodb import counts as mongodb_counts
 
 INSERT, DELETE = {"op": "i", "ns": "a.b"}, {"op": "d", "ns": "a.b"}
 

@@ -34,24 +34,24 @@ def changes(*words: str) -> list[dict[str, t.Any]]:
     ],
 )
 def test_graph_that_follows_from_the_outbox(words: list[str], insights: int, links: list[str]) -> None:
-    assert part("neo4j").content(changes(*words)) == (insights, [(*link, "cites") for link in links])
+    assert part("neo4j.backup").content(changes(*words)) == (insights, [(*link, "cites") for link in links])
 
 
 @pytest.mark.parametrize("missing", [0, 1])
 def test_a_missing_record_of_the_outbox_is_named(missing: int) -> None:
     records = changes("+a", "+b", "+ab")
     del records[missing]
-    assert code(lambda: part("neo4j").content(records)) == "GAP"
+    assert code(lambda: part("neo4j.backup").content(records)) == "GAP"
 
 
 def test_an_enterprise_graph_is_named_as_not_proven(tmp_path: pathlib.Path) -> None:
-    restore = part("restore")
+    restore = part("backup.restore")
     found = {"moment": NOW, "phases": {"load": 2.5}, "seconds": 2.5, "bytes": 1, "wrong": [], "lost": []}
     tiers = {"neo4j": {"edition": "enterprise", "image": ""}, "api": {"image": ""}}
     settings = settings_in(tmp_path, tiers=tiers)
-    assert part("drill").build_graph(settings, {"mongodb": restore.Restored(tmp_path, None, found)}, None) == part("neo4j").Graph()
+    assert part("backup.drill").build_graph(settings, {"mongodb": restore.Restored(tmp_path, None, found)}, None) == part("neo4j.backup").Graph()
     assert found["wrong"] == []
-    assert "the graph is not verified" in part("report").markdown({"time": NOW, "seconds": 3.0, "systems": {"mongodb": found}, "wrong": []})
+    assert "the graph is not verified" in part("backup.report").markdown({"time": NOW, "seconds": 3.0, "systems": {"mongodb": found}, "wrong": []})
 
 
 class Vendor:
@@ -82,14 +82,14 @@ class Vendor:
 @pytest.fixture
 def vendor(monkeypatch: pytest.MonkeyPatch) -> Vendor:
     found = Vendor()
-    monkeypatch.setattr(part("neo4j_enterprise"), "admin", found)
-    monkeypatch.setattr(part("neo4j_enterprise"), "listens", lambda address: address != "gone:6362")
+    monkeypatch.setattr(part("neo4j.enterprise"), "admin", found)
+    monkeypatch.setattr(part("neo4j.enterprise"), "listens", lambda address: address != "gone:6362")
     return found
 
 
 def collected(home: pathlib.Path, previous: dict[str, t.Any] | None, now: float) -> dict[str, t.Any]:
     """A run as jobs.back_up() makes it."""
-    system, config = part("neo4j_enterprise"), {"members": ["gone:6362", "data1:6362"], "base_hours": 24}
+    system, config = part("neo4j.enterprise"), {"members": ["gone:6362", "data1:6362"], "base_hours": 24}
     system.tidy(home, previous)
     found = dict(system.collect(config, "", home, previous, now))
     system.tidy(home, found)
@@ -113,7 +113,7 @@ def test_a_set_of_neo4j_enterprise_is_one_chain_a_database(tmp_path: pathlib.Pat
 
 
 def test_a_damaged_set_of_neo4j_enterprise_begins_anew(tmp_path: pathlib.Path, vendor: Vendor) -> None:
-    system, found = part("neo4j_enterprise"), collected(tmp_path, None, NOW)
+    system, found = part("neo4j.enterprise"), collected(tmp_path, None, NOW)
     (tmp_path / found["databases"]["system"]["last"]).write_text("")
     assert code(lambda: system.check(tmp_path, found)) == "TRUNCATED"
     collected(tmp_path, found, NOW + 900)
@@ -121,7 +121,7 @@ def test_a_damaged_set_of_neo4j_enterprise_begins_anew(tmp_path: pathlib.Path, v
 
 
 def test_databases_that_were_not_backed_up_are_named(tmp_path: pathlib.Path, vendor: Vendor) -> None:
-    system = part("neo4j_enterprise")
+    system = part("neo4j.enterprise")
     collected(tmp_path, None, NOW)
     rows = system.artifacts(vendor({}, tmp_path, "backup", "inspect"))
     names = {path.name for path in tmp_path.iterdir()}
@@ -134,27 +134,32 @@ def test_databases_that_were_not_backed_up_are_named(tmp_path: pathlib.Path, ven
 def test_only_enterprise_has_a_backup_and_the_graph_no_ledger(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, edition: str, expected: list[str]
 ) -> None:
-    jobs, entered = part("jobs"), []
+    jobs, entered = part("backup.jobs"), []
     settings = settings_in(tmp_path, tiers={"neo4j": {"edition": edition}, "mongodb": {}, "api": {}})
     monkeypatch.setattr(jobs.mongodb, "enter", lambda *_arguments: entered.append("mongodb"))
     assert (jobs.backed_up(settings), jobs.enter(settings), entered) == (expected, {}, ["mongodb"])
-    assert code(lambda: part("replacement").into_place(settings, ["mongodb", "neo4j"], None, {}, "", True)) == "FOLLOWS"
+    assert code(lambda: part("backup.replacement").into_place(settings, ["mongodb", "neo4j"], None, {}, "", True)) == "FOLLOWS"
 
 
 def test_report_says_how_far_the_graph_reaches(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    restore, graph = part("restore"), part("neo4j").Graph(newest=7)
+    restore, graph = part("backup.restore"), part("neo4j.backup").Graph(newest=7)
     found = {"moment": NOW, "phases": {}, "seconds": 2.5, "bytes": 1, "wrong": [], "lost": []}
-    settings = part("settings").Settings("p", tmp_path, tmp_path, "", (), "", "", "", {}, {}, {"neo4j": {"edition": "community"}, "api": {"image": ""}})
-    monkeypatch.setattr(part("neo4j"), "revive", lambda *_arguments: graph)
-    assert part("drill").build_graph(settings, {"mongodb": restore.Restored(tmp_path, part("containers").Revived("", [], []), found)}, None) is graph
-    report = part("report").markdown({"time": NOW, "seconds": 3.0, "systems": {"mongodb": found}, "wrong": []})
+    settings = part("backup_base.settings").Settings(
+        "p", tmp_path, tmp_path, "", (), "", "", "", {}, {}, {"neo4j": {"edition": "community"}, "api": {"image": ""}}
+    )
+    monkeypatch.setattr(part("neo4j.backup"), "revive", lambda *_arguments: graph)
+    assert (
+        part("backup.drill").build_graph(settings, {"mongodb": restore.Restored(tmp_path, part("backup_base.containers").Revived("", [], []), found)}, None)
+        is graph
+    )
+    report = part("backup.report").markdown({"time": NOW, "seconds": 3.0, "systems": {"mongodb": found}, "wrong": []})
     assert "| as written down; the graph reaches as far, with all 7 changes |" in report
 
 
 @pytest.mark.parametrize(("runs", "expected"), [(1, "01"), (2, "01"), (3, "full"), (4, "full")])
 def test_the_checker_gets_one_full_artifact_of_each_database(tmp_path, vendor, monkeypatch, runs, expected) -> None:
     """It refuses differential ones. Every second one holds no transaction."""
-    system, manifest, checked, started = part("neo4j_enterprise"), None, {}, []
+    system, manifest, checked, started = part("neo4j.enterprise"), None, {}, []
     for run in range(runs):
         manifest = collected(tmp_path, manifest, NOW + run)
 
@@ -179,19 +184,19 @@ def test_the_checker_gets_one_full_artifact_of_each_database(tmp_path, vendor, m
 
 @pytest.mark.parametrize("edition", ["community", "enterprise"])
 def test_a_direct_graph_is_backed_up_and_recovered_by_itself(tmp_path, edition) -> None:
-    jobs, restore = part("jobs"), part("restore")
+    jobs, restore = part("backup.jobs"), part("backup.restore")
     settings = settings_in(tmp_path, tiers={"neo4j": {"edition": edition, "direct": True}, "mongodb": {}})
-    assert (jobs.backed_up(settings), jobs.system_of(settings, "neo4j")) == (["mongodb", "neo4j"], part(f"neo4j_{edition}"))
+    assert (jobs.backed_up(settings), jobs.system_of(settings, "neo4j")) == (["mongodb", "neo4j"], part(f"neo4j.{edition}"))
     for recovery, waits in (('{"mongodb": null, "neo4j": 1}', False), ('{"mongodb": 1, "neo4j": null}', True)):
         (tmp_path / "recovery.json").write_text(recovery)
         assert bool(jobs.deferred(settings, "neo4j")) == waits
     documents = restore.Restored(tmp_path, None, {})
-    assert (part("drill").build_graph(settings, {"mongodb": documents}, None), documents.report) == (part("neo4j").Graph(), {})
-    assert code(lambda: part("replacement").into_place(settings, ["neo4j"], None, {}, "Person", True)) == "WHOLE"
+    assert (part("backup.drill").build_graph(settings, {"mongodb": documents}, None), documents.report) == (part("neo4j.backup").Graph(), {})
+    assert code(lambda: part("backup.replacement").into_place(settings, ["neo4j"], None, {}, "Person", True)) == "WHOLE"
 
 
 def test_a_copy_of_a_graph_that_lacks_a_part_is_named(tmp_path) -> None:
     (tmp_path / "data").mkdir()
     (tmp_path / "data/store").write_text("abc")
     manifests = [{"files": {"store": 3}}, {"files": {"store": 4}}, {"files": {"store": 3, "log": 1}}, {"sizes": {}}]
-    assert [code(lambda one=one: part("neo4j_community").check(tmp_path, one)) for one in manifests] == ["", "TRUNCATED", "TRUNCATED", "OTHER_EDITION"]
+    assert [code(lambda one=one: part("neo4j.community").check(tmp_path, one)) for one in manifests] == ["", "TRUNCATED", "TRUNCATED", "OTHER_EDITION"]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""platform_neo4j: the copy of a running server's files, their transfer, and the replacement of a graph. A process that writes files stands in for Neo4j."""
+"""platform-neo4j: the copy of a running server's files, their transfer, and the replacement of a graph. A process that writes files stands in for Neo4j."""
 
 from __future__ import annotations
 
@@ -8,7 +8,6 @@ import contextlib
 import io
 import json
 import os
-import pathlib
 import signal
 import socket
 import subprocess
@@ -18,10 +17,12 @@ import time
 import types
 
 import pytest
-from platform_neo4j import cypher, replace, session, snapshot, transfer
-from platform_neo4j.member import Member
-from platform_neo4j.transfer import PARTS, Problem
+from program_names import COLLECTIONS
 from templates import LOADER, REPOSITORY, inventory, render
+
+from ansible_collections.novacorrente.platform.programs.neo4j.agent import cypher, replace, session, snapshot, transfer
+from ansible_collections.novacorrente.platform.programs.neo4j.agent.member import Member
+from ansible_collections.novacorrente.platform.programs.neo4j.agent.transfer import PARTS, Problem
 
 STORE, LOG = (f"{part}/file" for part in PARTS)
 # At any instant the log has the store's number or the next one.
@@ -120,9 +121,9 @@ def test_a_pause_ends_at_its_limit_and_fails_the_backup(member):
 
 @pytest.mark.parametrize("killed", ["the copy", "its guard too"])
 def test_a_killed_backup_leaves_no_server_paused(member, killed):
-    program = "import sys, time\nfrom platform_neo4j.snapshot import paused\nwith paused(int(sys.argv[1]), 600):\n    time.sleep(600)"
+    program = f"import sys, time\nfrom {snapshot.__name__} import paused\nwith paused(int(sys.argv[1]), 600):\n    time.sleep(600)"
     with server(member, "writes") as pid:
-        with subprocess.Popen([sys.executable, "-c", program, str(pid)], cwd=pathlib.Path(snapshot.__file__).parents[1], start_new_session=True) as backup:
+        with subprocess.Popen([sys.executable, "-c", program, str(pid)], cwd=COLLECTIONS, start_new_session=True) as backup:
             was_paused = until(lambda: snapshot.is_paused(pid))
             (os.kill if killed == "the copy" else os.killpg)(backup.pid, signal.SIGKILL)
         if killed == "its guard too":

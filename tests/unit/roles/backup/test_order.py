@@ -7,7 +7,11 @@ import dataclasses
 
 import pytest
 from backup_program import NOW, code, part, settings_in
-from platform_backup import order, postgresql_restore, postgresql_target, retention_rules
+
+from ansible_collections.novacorrente.platform.programs.backup import retention_rules
+from ansible_collections.novacorrente.platform.programs.backup_base import order
+from ansible_collections.novacorrente.platform.programs.postgresql import restore as postgresql_restore
+from ansible_collections.novacorrente.platform.programs.postgresql import target as postgresql_target
 
 MINUTE, HOUR, DAY, YEAR = 60, 3600, 86400, 365 * 86400
 RULES = retention_rules.rules_of({})
@@ -59,9 +63,9 @@ def test_a_log_that_ends_in_the_future_does_not_reach_the_present():
 
 def test_a_new_backup_host_outranks_a_future_snapshot_of_the_release_before(tmp_path, monkeypatch):
     old, asked = order.Snapshot("old", 4e9, 4e9, 4e9), []
-    monkeypatch.setattr(part("jobs").Repository, "snapshots", lambda _repository: asked.append(1) or [old])
+    monkeypatch.setattr(part("backup.jobs").Repository, "snapshots", lambda _repository: asked.append(1) or [old])
     settings = settings_in(tmp_path, repositories=("s3:elsewhere",))
-    assert [part("jobs").take_number(settings, "redis") for _again in range(2)] == [4e9 + 1, 4e9 + 2]
+    assert [part("backup.jobs").take_number(settings, "redis") for _again in range(2)] == [4e9 + 1, 4e9 + 2]
     assert len(asked) == 1
 
 
@@ -141,4 +145,4 @@ def test_the_commit_at_which_the_log_passes_a_moment(times, expected):
 def test_a_base_that_is_dated_in_the_future_hides_no_later_one(moment):
     bases = [{"ended": YEAR}, {"ended": 40}]
     assert postgresql_restore.base_for({"bases": bases, "to": 100}, moment) is bases[1]
-    assert part("postgresql").is_due({"began": YEAR, "position": 0, "bytes": 0}, 0, 100, 24)
+    assert part("postgresql.backup").is_due({"began": YEAR, "position": 0, "bytes": 0}, 0, 100, 24)

@@ -4,7 +4,8 @@
 from __future__ import annotations
 
 import pytest
-from platform_backup import outcome
+
+from ansible_collections.novacorrente.platform.programs.backup import outcome
 
 REPORT = {"snapshot": "5f2e", "repository": "s3:b/redis", "moment": 0, "replaced": 600, "undo_to": 540, "merged": False}
 

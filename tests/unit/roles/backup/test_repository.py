@@ -23,7 +23,7 @@ from backup_program import NOW, Failure, code, part, settings_in, snapshots
 )
 def test_snapshot_for_a_moment(spans: list[tuple[float, float]], moment: float | None, expected: str) -> None:
     try:
-        found = part("order").choose(snapshots(*spans), moment, True, NOW).id
+        found = part("backup_base.order").choose(snapshots(*spans), moment, True, NOW).id
     except Failure as exc:
         found = exc.code
     assert found == expected
@@ -49,7 +49,7 @@ def test_snapshot_for_a_moment(spans: list[tuple[float, float]], moment: float |
     ],
 )
 def test_name_of_a_failure(exit_code: int, said: str, expected: str) -> None:
-    assert part("repository").name_of(exit_code, said, "the repository").code == expected
+    assert part("backup.repository").name_of(exit_code, said, "the repository").code == expected
 
 
 @pytest.mark.parametrize(("own", "lives"), [(False, False), (False, True), (True, False)])
@@ -62,7 +62,7 @@ def test_the_lock_of_a_killed_process_keeps_nobody_out(tmp_path: pathlib.Path, m
     monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
     if own:
         (tmp_path / "redis").mkdir()
-    repository = part("repository").Repository(settings_in(tmp_path), "redis", str(tmp_path) if own else "rest:https://192.0.2.7:8440/backup")
+    repository = part("backup.repository").Repository(settings_in(tmp_path), "redis", str(tmp_path) if own else "rest:https://192.0.2.7:8440/backup")
     assert code(lambda: repository.restic("snapshots")) == ("LOCKED" if own or lives else "")
     waits = "--retry-lock=10m snapshots"
     assert log.read_text().splitlines() == ([f"{waits} --no-cache"] if own else ["snapshots", "unlock", waits])
@@ -70,7 +70,7 @@ def test_the_lock_of_a_killed_process_keeps_nobody_out(tmp_path: pathlib.Path, m
 
 def test_snapshot_for_a_moment_where_nothing_is_replayed() -> None:
     """The last one before."""
-    choose = part("order").choose
+    choose = part("backup_base.order").choose
     assert choose(snapshots((10, 10), (20, 20), (30, 30)), 25, False, NOW).id == "20-20"
     assert code(lambda: choose(snapshots((10, 10)), 5, False, NOW)) == "OUT_OF_REACH"
 
@@ -79,14 +79,14 @@ def test_of_equal_snapshots_the_first_is_taken() -> None:
     """It is this host's own."""
     first, second = snapshots((10, 20), (10, 20))
     for moment, replays in ((None, True), (15, True), (25, False)):
-        assert part("order").choose([first, second], moment, replays, NOW) is first
+        assert part("backup_base.order").choose([first, second], moment, replays, NOW) is first
 
 
 def test_each_place_learns_its_own_secrets_only(tmp_path: pathlib.Path) -> None:
     settings = settings_in(tmp_path)
     places = {"rest:https://192.0.2.7:8440/backup": ("password", "s3-secret"), "s3:https://s3.example.org/bucket": ("s3-secret", "password")}
     for path, (known, unknown) in places.items():
-        repository = part("repository").Repository(settings, "redis", path)
+        repository = part("backup.repository").Repository(settings, "redis", path)
         assert repository.where == f"{path}/redis"
         assert known in repository.environment.values() and unknown not in repository.environment.values()
     # Otherwise restic would believe the private CA alone.
@@ -103,7 +103,7 @@ RECOVERED = f"{LOAD} operation successful after 1 retries"
     [([CUT], {LOAD}), ([CUT, RECOVERED], set()), ([REFUSED, CUT, RECOVERED], {SAVE}), ([CUT, RECOVERED, CUT], {LOAD}), ([CUT, f"{LOAD} failed: EOF"], set())],
 )
 def test_requests_that_restic_still_retries(lines, expected) -> None:
-    assert part("repository").retried("\n".join(lines)) == expected
+    assert part("backup.repository").retried("\n".join(lines)) == expected
 
 
 @pytest.mark.parametrize(("lines", "seconds", "expected"), [([CUT, RECOVERED], 2.2, ""), ([REFUSED, CUT, RECOVERED], 60, "GONE")])
@@ -113,6 +113,6 @@ def test_restic_is_ended_only_while_a_request_keeps_failing(tmp_path, monkeypatc
     program.write_text("#!/bin/sh\n" + "".join(f"echo '{line}' >&2\n" for line in lines) + f"exec sleep {seconds}\n")
     program.chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
-    monkeypatch.setattr(part("repository"), "PATIENCE", 0)
-    repository = part("repository").Repository(settings_in(tmp_path), "redis", "rest:https://192.0.2.7:8440/backup")
+    monkeypatch.setattr(part("backup.repository"), "PATIENCE", 0)
+    repository = part("backup.repository").Repository(settings_in(tmp_path), "redis", "rest:https://192.0.2.7:8440/backup")
     assert code(lambda: repository.run("restore")) == expected

@@ -25,7 +25,7 @@ def test_a_damaged_copy_is_told_of_and_the_next_one_taken(tmp_path: pathlib.Path
             if self.word != "whole":
                 raise Failure(self.word, "")
 
-    restore, (one,) = part("restore"), snapshots((10, 20))
+    restore, (one,) = part("backup.restore"), snapshots((10, 20))
     found, problems = restore.fetch([(Copy("DAMAGED"), one), (Copy("whole"), one), (Copy("GONE"), one)], tmp_path / "set")
     assert (found, [path.name for path in (tmp_path / "set").iterdir()]) == (one, ["whole"])
     assert len(problems) == 1 and "DAMAGED" in problems[0]
@@ -36,19 +36,19 @@ def test_a_damaged_copy_is_told_of_and_the_next_one_taken(tmp_path: pathlib.Path
 def test_a_moment_out_of_reach_is_known_before_a_recovery(tmp_path, monkeypatch, tier, reached):
     stored, last_writes = snapshots((10, 20), (30, 40))
     copies = [(None, stored)]
-    monkeypatch.setattr(part("replacement"), "store_rest", lambda *_arguments: copies.append((None, last_writes)))
-    monkeypatch.setattr(part("restore"), "everywhere", lambda _settings, _tier: (copies, []))
+    monkeypatch.setattr(part("backup.replacement"), "store_rest", lambda *_arguments: copies.append((None, last_writes)))
+    monkeypatch.setattr(part("backup.restore"), "everywhere", lambda _settings, _tier: (copies, []))
     settings = settings_in(tmp_path, tiers={tier: {}})
     for moment in (5, 15, 25, 35, 50):
-        problems = part("replacement").out_of_reach(settings, [tier], moment)
+        problems = part("backup.replacement").out_of_reach(settings, [tier], moment)
         assert ("OUT_OF_REACH" in "".join(problems)) == (moment not in reached)
 
 
 def test_each_repository_has_its_month() -> None:
-    first = {part("drill").in_turn(["own", "second", "s3"], datetime.date(2026, month, 1))[0] for month in (11, 12)}
+    first = {part("backup.drill").in_turn(["own", "second", "s3"], datetime.date(2026, month, 1))[0] for month in (11, 12)}
     assert len(first) == 2
-    assert part("drill").in_turn(["own", "second"], datetime.date(2026, 12, 1)) == ["own", "second"]
-    assert part("drill").in_turn(["own"], datetime.date(2027, 1, 1)) == ["own"]
+    assert part("backup.drill").in_turn(["own", "second"], datetime.date(2026, 12, 1)) == ["own", "second"]
+    assert part("backup.drill").in_turn(["own"], datetime.date(2027, 1, 1)) == ["own"]
 
 
 def test_a_snapshot_that_leads_elsewhere_is_refused(tmp_path: pathlib.Path) -> None:
@@ -59,11 +59,11 @@ def test_a_snapshot_that_leads_elsewhere_is_refused(tmp_path: pathlib.Path) -> N
             (target / "dump").mkdir()
             (target / "dump/replay.bson").symlink_to(tmp_path / "authorized_keys")
 
-    assert code(lambda: part("restore").fetch([(Forged(), snapshots((10, 20))[0])], tmp_path / "set")) == "FORGED"
+    assert code(lambda: part("backup.restore").fetch([(Forged(), snapshots((10, 20))[0])], tmp_path / "set")) == "FORGED"
 
 
 def test_the_newest_backup_is_known_only_where_all_repositories_answer(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    restore = part("restore")
+    restore = part("backup.restore")
 
     class Repository:
         def __init__(self, _settings: object, _tier: str, path: str) -> None:
@@ -81,7 +81,7 @@ def test_the_newest_backup_is_known_only_where_all_repositories_answer(tmp_path:
 
 
 def test_each_repository_that_cannot_be_listed_is_named(tmp_path, monkeypatch):
-    restore = part("restore")
+    restore = part("backup.restore")
 
     def listed(repository):
         place = repository.where.partition("/")[0]
@@ -101,14 +101,14 @@ def test_of_backups_that_end_at_the_same_second_the_last_is_taken(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, other: tuple[int, ...], expected: list[str]
 ) -> None:
     """So they do after MongoDB's clock was ahead. This host's own repository may lack the last one."""
-    restore, made = part("restore"), {"own": (1, 3), "other": other}
+    restore, made = part("backup.restore"), {"own": (1, 3), "other": other}
 
     class Repository:
         def __init__(self, _settings: object, _tier: str, path: str) -> None:
             self.path = path
 
         def snapshots(self) -> list[t.Any]:
-            return [part("order").Snapshot(f"{self.path}{when}", NOW + when, 10, 20) for when in made[self.path]]
+            return [part("backup_base.order").Snapshot(f"{self.path}{when}", NOW + when, 10, 20) for when in made[self.path]]
 
     monkeypatch.setattr(restore, "Repository", Repository)
     for moment in (None, 15):
@@ -118,7 +118,7 @@ def test_of_backups_that_end_at_the_same_second_the_last_is_taken(
 
 def test_a_restore_that_was_interrupted_is_repeated_from_the_same_backup(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The newest one may by then be a copy of what was half replaced."""
-    restore, asked, brought = part("restore"), [], []
+    restore, asked, brought = part("backup.restore"), [], []
 
     def find(_settings: object, _tier: str, moment: float | None, all_answer: bool) -> t.Any:
         asked.append((moment, all_answer))
@@ -130,13 +130,13 @@ def test_a_restore_that_was_interrupted_is_repeated_from_the_same_backup(engine:
             raise KeyboardInterrupt
 
     monkeypatch.setattr(restore, "find", find)
-    monkeypatch.setitem(part("jobs").SYSTEMS, "minio", types.SimpleNamespace(bring=bring))
+    monkeypatch.setitem(part("backup.jobs").SYSTEMS, "minio", types.SimpleNamespace(bring=bring))
     bring_back = restore.bring_back
     monkeypatch.setattr(restore, "bring_back", lambda *given: bring_back(*given)._replace(report={"moment": NOW, "wrong": [], "phases": {}}))
     settings = settings_in(tmp_path, tiers={"minio": {}})
 
     def again() -> None:
-        part("replacement").into_place(settings, ["minio"], None, {"minio": {}}, "", False)
+        part("backup.replacement").into_place(settings, ["minio"], None, {"minio": {}}, "", False)
 
     with pytest.raises(KeyboardInterrupt):
         again()
@@ -148,7 +148,7 @@ def test_a_restore_that_was_interrupted_is_repeated_from_the_same_backup(engine:
 @pytest.fixture
 def placed(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> t.Callable[..., list[str]]:
     """What a restore into place does with MinIO and Redis, in order; whose snapshots all end at 20."""
-    restore, done = part("restore"), []
+    restore, done = part("backup.restore"), []
 
     def find(_settings: object, tier: str, moment: float | None, all_answer: bool) -> t.Any:
         done.append(f"find {tier} {moment or 'newest'}")
@@ -159,16 +159,18 @@ def placed(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPat
         return {"kept": 1}
 
     monkeypatch.setattr(restore, "find", find)
-    monkeypatch.setattr(part("replacement"), "back_up", back_up)
+    monkeypatch.setattr(part("backup.replacement"), "back_up", back_up)
     monkeypatch.setattr(
-        restore, "bring_back", lambda *_given: restore.Restored(tmp_path, part("containers").Revived("", [], []), {"moment": NOW, "wrong": [], "phases": {}})
+        restore,
+        "bring_back",
+        lambda *_given: restore.Restored(tmp_path, part("backup_base.containers").Revived("", [], []), {"moment": NOW, "wrong": [], "phases": {}}),
     )
     for tier in ("minio", "redis"):
-        monkeypatch.setitem(part("jobs").SYSTEMS, tier, types.SimpleNamespace(bring=lambda *_given, tier=tier: done.append(f"bring {tier}")))
+        monkeypatch.setitem(part("backup.jobs").SYSTEMS, tier, types.SimpleNamespace(bring=lambda *_given, tier=tier: done.append(f"bring {tier}")))
 
     def place(tiers: list[str], moment: float | None = None, only: str = "", safety: bool = False, recovers: bool = False) -> list[str]:
         done.clear()
-        part("replacement").into_place(
+        part("backup.replacement").into_place(
             settings_in(tmp_path, tiers={"minio": {}, "redis": {}}), tiers, moment, {"minio": {}, "redis": {}}, only, safety, recovers
         )
         return list(done)
@@ -182,8 +184,8 @@ def test_a_recovery_that_is_repeated_leaves_alone_what_is_back(tmp_path: pathlib
     (tmp_path / "sets").mkdir()
     file.write_text('{"minio": null, "redis": null}')
     assert placed(["minio"], recovers=True) == ["find minio newest", "bring minio"]
-    assert "disaster_recovery.yml" in part("jobs").back_up(settings, "redis", defers=True)["deferred"]
-    assert part("jobs").deferred(settings, "minio") == ""
+    assert "disaster_recovery.yml" in part("backup.jobs").back_up(settings, "redis", defers=True)["deferred"]
+    assert part("backup.jobs").deferred(settings, "minio") == ""
     assert placed(["minio", "redis"], recovers=True) == ["find redis newest", "bring redis"]
     assert placed(["minio", "redis"], 15, recovers=True) == []
     assert None not in json.loads(file.read_text()).values()
@@ -200,7 +202,7 @@ def test_what_a_recovery_has_brought_back_is_restored_from_its_newest_backup(
         raise Failure("FAILED", "It does not answer.")
 
     with monkeypatch.context() as patched:
-        patched.setitem(part("jobs").SYSTEMS, "redis", types.SimpleNamespace(bring=fail))
+        patched.setitem(part("backup.jobs").SYSTEMS, "redis", types.SimpleNamespace(bring=fail))
         assert code(lambda: placed(["minio", "redis"], recovers=True)) == "FAILED"
     assert placed(["minio"]) == ["find minio newest", "bring minio"]
     assert placed(["redis"]) == ["find redis 20", "bring redis"]
@@ -211,7 +213,7 @@ def test_a_recovery_whose_end_failed_is_forgotten_once_backups_go_on(tmp_path: p
     file, old = tmp_path / "recovery.json", time.time() - 90000
     for back, stays in (({"minio": old, "redis": None}, True), ({"minio": old, "redis": time.time()}, True), ({"minio": old, "redis": old}, False)):
         file.write_text(json.dumps(back))
-        part("beside").tidy(settings_in(tmp_path))
+        part("backup.beside").tidy(settings_in(tmp_path))
         assert file.exists() == stays
 
 
@@ -223,20 +225,20 @@ def test_a_refused_restore_names_the_backup_that_its_safety_copy_has_displaced(p
     def refuse(*_given):
         raise Failure("NOT_THERE", "No such bucket.")
 
-    monkeypatch.setitem(part("jobs").SYSTEMS, "minio", types.SimpleNamespace(bring=refuse))
+    monkeypatch.setitem(part("backup.jobs").SYSTEMS, "minio", types.SimpleNamespace(bring=refuse))
     with pytest.raises(Failure, match="^NOT_THERE: No such bucket.*restore_to=1970-01-01T00:00:20Z for minio"):
         placed(["minio"], only="typo", safety=True)
 
 
 def test_a_store_without_a_log_is_backed_up_again_right_before_it_is_replaced(placed):
-    part("jobs").SYSTEMS["redis"].REPLAYS = False
+    part("backup.jobs").SYSTEMS["redis"].REPLAYS = False
     assert placed(["redis"], 15, safety=True) == ["back up redis", "find redis 15", "back up redis", "bring redis"]
 
 
 @pytest.mark.parametrize(("without", "skipped"), [({"volumes"}, ["volumes"]), ({"volumes", "redis"}, []), (set(), [])])
 def test_a_recovery_skips_volumes_only_if_the_backups_are_from_before_they_had_any(tmp_path, monkeypatch, without, skipped):
-    monkeypatch.setattr(part("replacement"), "never_backed_up", lambda _settings, tier: tier in without)
-    assert list(part("replacement").begin_recovery(settings_in(tmp_path, tiers={"redis": {}, "volumes": {}}), ["redis", "volumes"])) == skipped
+    monkeypatch.setattr(part("backup.replacement"), "never_backed_up", lambda _settings, tier: tier in without)
+    assert list(part("backup.replacement").begin_recovery(settings_in(tmp_path, tiers={"redis": {}, "volumes": {}}), ["redis", "volumes"])) == skipped
 
 
 def interrupt(*_given):
@@ -253,11 +255,11 @@ def interrupt(*_given):
     ],
 )
 def test_only_a_half_replaced_store_is_recovered_from_the_interrupted_restores_backup(placed, monkeypatch, steps, atomic, expected):
-    driver = part("jobs").SYSTEMS["redis"]
+    driver = part("backup.jobs").SYSTEMS["redis"]
     driver.BACKS_UP_DURING_RESTORE = atomic
     for step in steps:
         with monkeypatch.context() as patched, pytest.raises(KeyboardInterrupt):
-            patched.setattr(*{"load": (part("restore"), "bring_back"), "bring": (driver, "bring")}[step], interrupt)
+            patched.setattr(*{"load": (part("backup.restore"), "bring_back"), "bring": (driver, "bring")}[step], interrupt)
             placed(["redis"])
     assert placed(["redis"], recovers=True) == [f"find redis {expected}", "bring redis"]
 
@@ -277,25 +279,25 @@ def test_an_abandoned_restore_of_something_else_leads_no_other_one(tmp_path: pat
 
 
 def test_a_drill_waits_for_a_rollout(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(part("drill"), "rolled_until", lambda _settings, tier: NOW if tier == "redis" else 0)
-    monkeypatch.setattr(part("drill"), "time", types.SimpleNamespace(sleep=lambda _seconds: 1 / 0))
+    monkeypatch.setattr(part("backup.drill"), "rolled_until", lambda _settings, tier: NOW if tier == "redis" else 0)
+    monkeypatch.setattr(part("backup.drill"), "time", types.SimpleNamespace(sleep=lambda _seconds: 1 / 0))
     with pytest.raises(ZeroDivisionError):
-        part("drill").drill(settings_in(tmp_path), ["mongodb", "redis"], None)
+        part("backup.drill").drill(settings_in(tmp_path), ["mongodb", "redis"], None)
 
 
 def test_a_drill_restores_a_graph_that_is_no_newer_than_its_outbox(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    restore, asked = part("restore"), {}
+    restore, asked = part("backup.restore"), {}
     monkeypatch.setattr(restore, "find", lambda _settings, tier, moment: asked.update({tier: moment}) or restore.Found([()]))
-    monkeypatch.setattr(part("drill"), "build_graph", lambda *_arguments: 1 / 0)
+    monkeypatch.setattr(part("backup.drill"), "build_graph", lambda *_arguments: 1 / 0)
     with pytest.raises(ZeroDivisionError):
-        part("drill").drill(platform(tmp_path), ["mongodb", "minio", "neo4j"], None)
+        part("backup.drill").drill(platform(tmp_path), ["mongodb", "minio", "neo4j"], None)
     assert asked == {"mongodb": None, "minio": None, "neo4j": NOW}
     assert engine.containers == {}
 
 
 def test_a_drill_without_a_copy_to_damage_or_an_api_has_failed(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """And says so: the result of the month before would stand."""
-    restore = part("restore")
+    restore = part("backup.restore")
 
     class Silent:
         def __init__(self, *_given: object, **_options: object) -> None: ...
@@ -309,14 +311,14 @@ def test_a_drill_without_a_copy_to_damage_or_an_api_has_failed(engine: Engine, t
         return engine(*arguments)
 
     found = {"moment": NOW, "newest": NOW, "phases": {}, "seconds": 1, "wrong": [], "lost": []}
-    monkeypatch.setattr(part("containers"), "docker", run)
-    monkeypatch.setattr(part("drill"), "Repository", Silent)
+    monkeypatch.setattr(part("backup_base.containers"), "docker", run)
+    monkeypatch.setattr(part("backup.drill"), "Repository", Silent)
     monkeypatch.setattr(restore, "find", lambda *_given: restore.Found([()]))
-    monkeypatch.setattr(restore, "bring_back", lambda *_given: restore.Restored(tmp_path, part("containers").Revived("", [], []), dict(found)))
+    monkeypatch.setattr(restore, "bring_back", lambda *_given: restore.Restored(tmp_path, part("backup_base.containers").Revived("", [], []), dict(found)))
     (tmp_path / "sets").mkdir()
     (tmp_path / "sets/minio.drill.json").write_text('{"drill_result": 1}')
     settings = settings_in(tmp_path, repositories=("own",), tiers={"minio": {}, "api": {"image": "no-such-image"}})
-    wrong = " ".join(part("drill").drill(settings, ["minio"], None)["wrong"])
+    wrong = " ".join(part("backup.drill").drill(settings, ["minio"], None)["wrong"])
     assert "GONE" in wrong and "There is no such image" in wrong
     assert 'restore_drill_last_result{tier="minio"} 0' in (tmp_path / "backup.prom").read_text()
 
@@ -325,7 +327,7 @@ def test_report_of_a_drill(tmp_path: pathlib.Path) -> None:
     good = {"moment": NOW, "phases": {"fetch": 1.0, "load": 2.5}, "seconds": 3.5, "bytes": 5 << 20, "wrong": [], "lost": []}
     for number, wrong in enumerate([[], ["a.b has 1 documents,\n2 were <dumped>"]]):
         report = {"time": NOW + number, "seconds": 4.0 + number, "systems": {"mongodb": {**good, "wrong": wrong}}, "wrong": wrong}
-        part("report").publish(tmp_path, report)
+        part("backup.report").publish(tmp_path, report)
     assert "| a.b has 1 documents, 2 were <dumped> |" in (tmp_path / "latest.md").read_text()
     page = (tmp_path / "index.html").read_text()
     assert "2 were &lt;dumped&gt;" in page and "in 2 drills" in page and "http" not in page
@@ -363,36 +365,36 @@ class Engine:
 @pytest.fixture
 def engine(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> Engine:
     """An engine, and a restore of one server a system; that of Redis cannot be read."""
-    found, restore = Engine(), part("restore")
+    found, restore = Engine(), part("backup.restore")
 
     def bring_back(_settings: object, tier: str, _copies: object, _moment: object, scratch: t.Any) -> t.Any:
         address = scratch.start(tier, "image")
         if tier == "redis":
             raise Failure("TRUNCATED", "")
-        return restore.Restored(tmp_path, part("containers").Revived(address, [], []), {"moment": NOW, "wrong": []})
+        return restore.Restored(tmp_path, part("backup_base.containers").Revived(address, [], []), {"moment": NOW, "wrong": []})
 
-    monkeypatch.setattr(part("containers"), "docker", found)
+    monkeypatch.setattr(part("backup_base.containers"), "docker", found)
     monkeypatch.setattr(restore, "bring_back", bring_back)
     monkeypatch.setattr(restore, "find", lambda *_arguments: restore.Found([]))
-    monkeypatch.setattr(part("beside"), "KEY", tmp_path / "key")
-    monkeypatch.setattr(part("beside").subprocess, "run", lambda command, **_options: subprocess.CompletedProcess(command, 0, "", ""))
+    monkeypatch.setattr(part("backup.beside"), "KEY", tmp_path / "key")
+    monkeypatch.setattr(part("backup.beside").subprocess, "run", lambda command, **_options: subprocess.CompletedProcess(command, 0, "", ""))
     return found
 
 
 def platform(directory: pathlib.Path) -> t.Any:
-    return part("settings").Settings("p", directory, directory, "", (), "", "", "", {}, {}, {})
+    return part("backup_base.settings").Settings("p", directory, directory, "", (), "", "", "", {}, {}, {})
 
 
 def test_servers_restored_beside_stay_until_they_are_ended_whatever_a_drill_does(engine: Engine, tmp_path: pathlib.Path) -> None:
-    answer = part("beside").beside(platform(tmp_path), ["mongodb", "minio"], None, 8)
+    answer = part("backup.beside").beside(platform(tmp_path), ["mongodb", "minio"], None, 8)
     stay = dict(engine.containers)
     assert len(stay) == 2 and "192.0.2.9" in answer["minio"]["reached"]
     assert (tmp_path / "key").read_text() not in json.dumps(answer)
-    with part("containers").Scratch(tmp_path / "another") as drill:
+    with part("backup_base.containers").Scratch(tmp_path / "another") as drill:
         drill.start("mongodb", "image")
         assert len(engine.containers) == 3
     assert engine.containers == stay
-    part("beside").end(platform(tmp_path))
+    part("backup.beside").end(platform(tmp_path))
     assert (engine.containers, engine.networks, (tmp_path / "key").exists()) == ({}, set(), False)
 
 
@@ -401,7 +403,7 @@ def test_servers_restored_beside_stay_until_they_are_ended_whatever_a_drill_does
 )
 def test_a_restored_server_asks_for_a_password_from_its_start(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, tier: str, asks: str) -> None:
     """Any account of the backup host reaches it, and can read commands."""
-    containers, commands = part("containers"), []
+    containers, commands = part("backup_base.containers"), []
 
     def run(*arguments: str, **_options: object) -> str:
         commands.append(" ".join(arguments))
@@ -410,10 +412,10 @@ def test_a_restored_server_asks_for_a_password_from_its_start(tmp_path: pathlib.
         return ""
 
     monkeypatch.setattr(containers, "docker", run)
-    monkeypatch.setattr(part("redis"), "examine", lambda *_given: 0)
+    monkeypatch.setattr(part("redis.backup"), "examine", lambda *_given: 0)
     key = tmp_path / "key"
     with containers.Scratch(key) as scratch:
-        assert code(lambda: part(tier).revive(scratch, {"image": "image"}, tmp_path, {}, None)) == "FAILED"
+        assert code(lambda: part(f"{tier}.backup").revive(scratch, {"image": "image"}, tmp_path, {}, None)) == "FAILED"
         assert asks in commands[-1] and f"--volume={key}:/key:ro" in commands[-1]
         assert scratch.password not in " ".join(commands)
         assert (key.read_text(), key.stat().st_mode & 0o077) == (scratch.password, 0)
@@ -423,11 +425,11 @@ def test_a_restored_server_asks_for_a_password_from_its_start(tmp_path: pathlib.
 
 
 def test_nothing_stays_of_a_restore_beside_that_failed(engine: Engine, tmp_path: pathlib.Path) -> None:
-    assert code(lambda: part("beside").beside(platform(tmp_path), ["minio", "redis"], None, 8)) == "TRUNCATED"
+    assert code(lambda: part("backup.beside").beside(platform(tmp_path), ["minio", "redis"], None, 8)) == "TRUNCATED"
     assert (engine.containers, engine.networks) == ({}, set())
 
 
 def test_nothing_is_restored_beside_that_no_timer_would_end(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(part("beside").subprocess, "run", lambda command, **_options: subprocess.CompletedProcess(command, 1, "", "no bus"))
-    assert code(lambda: part("beside").beside(platform(tmp_path), ["minio"], None, 8)) == "FAILED"
+    monkeypatch.setattr(part("backup.beside").subprocess, "run", lambda command, **_options: subprocess.CompletedProcess(command, 1, "", "no bus"))
+    assert code(lambda: part("backup.beside").beside(platform(tmp_path), ["minio"], None, 8)) == "FAILED"
     assert engine.containers == {}

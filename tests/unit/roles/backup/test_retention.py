@@ -25,10 +25,10 @@ def test_a_snapshot_with_another_time_than_its_file_keeps_everything(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, late: float, expected: str
 ) -> None:
     """Whoever holds the backup host can add some, and retention would remove the true ones of these days."""
-    retention, asked, now = part("retention"), [], time.time()
+    retention, asked, now = part("backup.retention"), [], time.time()
     folder = tmp_path / "repositories/backup/redis/snapshots"
     folder.mkdir(parents=True)
-    found = [part("order").Snapshot(name, now - 86400 * age, 0, 0) for name, age in AGES.items()]
+    found = [part("backup_base.order").Snapshot(name, now - 86400 * age, 0, 0) for name, age in AGES.items()]
     for one in found:
         (folder / one.id).touch()
         os.utime(folder / one.id, (one.time + (late if one.id == "doubtful" else 0),) * 2)
@@ -45,14 +45,14 @@ def test_a_snapshot_with_another_time_than_its_file_keeps_everything(
     except Failure as exc:
         said = str(exc)
     assert said.partition(":")[0] == expected
-    assert expected in part("jobs").state_of(settings_in(tmp_path), "redis")["prune_problem"]
+    assert expected in part("backup.jobs").state_of(settings_in(tmp_path), "redis")["prune_problem"]
     # By its name: rules would be applied again to whatever somebody has added by then.
     assert ("doubtful" in said, ("forget", "--prune", "oldest") in asked) == (bool(expected), not expected)
 
 
 def test_damage_is_told_of_until_all_was_read_and_is_whole(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Each night reads another part, which is mostly whole."""
-    retention, damaged, read = part("retention"), [True, True, False, False], []
+    retention, damaged, read = part("backup.retention"), [True, True, False, False], []
     (tmp_path / "repositories/backup/redis/snapshots").mkdir(parents=True)
 
     def restic(_repository: object, verb: str, *options: str) -> str:
@@ -72,7 +72,7 @@ def test_damage_is_told_of_until_all_was_read_and_is_whole(tmp_path: pathlib.Pat
 
 
 def test_a_lost_pack_that_ends_the_removal_is_damage(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    retention = part("retention")
+    retention = part("backup.retention")
     (tmp_path / "repositories/backup/redis/snapshots").mkdir(parents=True)
 
     def restic(_repository: object, verb: str, *_options: str) -> str:
@@ -90,7 +90,7 @@ def test_a_lost_pack_that_ends_the_removal_is_damage(tmp_path: pathlib.Path, mon
 
 
 def test_no_restore_waits_while_the_removal_of_old_snapshots_waits_for_a_backup(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    retention, held, seen = part("retention"), [], []
+    retention, held, seen = part("backup.retention"), [], []
     (tmp_path / "repositories/backup/redis").mkdir(parents=True)
 
     @contextlib.contextmanager
@@ -114,9 +114,9 @@ def test_no_restore_waits_while_the_removal_of_old_snapshots_waits_for_a_backup(
 @pytest.mark.parametrize("forged", [False, True])
 def test_snapshots_without_what_was_lost_are_no_forged_ones(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, forged: bool) -> None:
     """restic writes them anew with their old times. One that had a false time before does not become a true one by that."""
-    retention, now, folder = part("retention"), time.time(), tmp_path / "repositories/backup/redis/snapshots"
+    retention, now, folder = part("backup.retention"), time.time(), tmp_path / "repositories/backup/redis/snapshots"
     folder.mkdir(parents=True)
-    found = {name: part("order").Snapshot(name, now - 86400 * age, 0, 0) for age, name in enumerate(["newest", "broken", "oldest"], 1)}
+    found = {name: part("backup_base.order").Snapshot(name, now - 86400 * age, 0, 0) for age, name in enumerate(["newest", "broken", "oldest"], 1)}
     for one in found.values():
         (folder / one.id).touch()
         os.utime(folder / one.id, (now if forged and one.id == "broken" else one.time,) * 2)
@@ -140,7 +140,7 @@ def test_snapshots_without_what_was_lost_are_no_forged_ones(tmp_path: pathlib.Pa
 
 
 def test_a_key_that_cannot_delete_is_reported_for_each_bucket(tmp_path, monkeypatch):
-    retention, old = part("retention"), part("order").Snapshot("old", 0, 0, 0)
+    retention, old = part("backup.retention"), part("backup_base.order").Snapshot("old", 0, 0, 0)
     monkeypatch.setattr(retention.Repository, "restic", lambda *_given: "")
     monkeypatch.setattr(retention.Repository, "snapshots", lambda _repository: [old])
     monkeypatch.setattr(retention, "to_remove", lambda *_given: ["old"])

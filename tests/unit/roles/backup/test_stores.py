@@ -16,7 +16,7 @@ from templates import render
 
 
 def test_a_bucket_that_is_younger_than_the_backup_is_left_as_it_is(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    system, synced = part("minio"), []
+    system, synced = part("minio.backup"), []
     (tmp_path / "manifest.json").write_text('{"buckets": {"old": {}, "ledger": {}}}')
     monkeypatch.setattr(system, "reach", lambda config, _ca_file: (config, NOW))
     monkeypatch.setattr(system, "copy_buckets", lambda *given: synced.extend(given[-1]) or ({}, []))
@@ -50,7 +50,7 @@ def test_whom_the_queue_is_read_from(monkeypatch: pytest.MonkeyPatch, replicas: 
                 return {"master_repl_offset": 110}
             return {"master_link_status": replicas[self.name][0], "slave_repl_offset": replicas[self.name][1]}
 
-    redis = part("redis")
+    redis = part("redis.backup")
     monkeypatch.setattr(redis, "PATIENCE", 0)
     monkeypatch.setattr(redis, "members", lambda *_arguments: (("a", 1), [(name, 1) for name in replicas]))
     monkeypatch.setattr(redis, "connect", lambda _config, _ca_file, address: Member(address[0]))
@@ -74,7 +74,7 @@ def test_buckets_are_read_where_all_drives_can_be_read(monkeypatch: pytest.Monke
             raise urllib.error.HTTPError(url, 503, "Service Unavailable", email.message.Message(), None)
         return Answer()
 
-    minio, found = part("minio"), []
+    minio, found = part("minio.backup"), []
     monkeypatch.setattr(minio.urllib.request, "urlopen", ask)
     monkeypatch.setattr(minio.ssl, "create_default_context", lambda **_options: None)
     assert code(lambda: found.append(minio.reach({"members": ["a", "b"]}, "")[0]["endpoint"])) == expected
@@ -83,8 +83,8 @@ def test_buckets_are_read_where_all_drives_can_be_read(monkeypatch: pytest.Monke
 
 def test_a_restored_redis_loads_the_modules_of_the_servers():
     modules = ["/modules/rejson.so"]
-    assert "loadmodule" not in render("redis", "config/data.conf") + part("redis").scratch_settings({}, "x")
-    for text in (render("redis", "config/data.conf", redis_modules=modules), part("redis").scratch_settings({"modules": modules}, "x")):
+    assert "loadmodule" not in render("redis", "config/data.conf") + part("redis.backup").scratch_settings({}, "x")
+    for text in (render("redis", "config/data.conf", redis_modules=modules), part("redis.backup").scratch_settings({"modules": modules}, "x")):
         assert "loadmodule /modules/rejson.so" in text.splitlines()
 
 
@@ -93,15 +93,15 @@ def test_a_key_that_expires_during_the_copy_does_not_become_permanent(left, sent
     reader, writer = mock.Mock(), mock.Mock()
     reader.pipeline().execute.return_value = [b"value", left]
     writer.pipeline().execute.return_value = [b"OK"] * len(sent)
-    part("redis_copy").copy_batch(reader, writer, [b"lock"])
+    part("redis.copying").copy_batch(reader, writer, [b"lock"])
     assert [call.args[1] for call in writer.pipeline().restore.call_args_list] == sent
 
 
 @pytest.mark.parametrize(("value", "used"), [(b"\xc2\x00\x00\x10\x00", 2**20), (b"\x0a5000000000", 5 * 10**9), (b"", 0)])
 def test_the_memory_that_a_dump_of_redis_needs(tmp_path, value, used):
     (tmp_path / "dump").write_bytes(b"REDIS0012\xfa\x08used-mem" + value + b"\xfa\x08aof-base")
-    assert part("redis").used_memory(tmp_path / "dump") == used
+    assert part("redis.backup").used_memory(tmp_path / "dump") == used
 
 
 def test_no_server_is_started_that_the_memory_cannot_hold():
-    assert [code(lambda size=size: part("resources").demand_memory(size, "It")) for size in (1, 2**60)] == ["", "NO_MEMORY"]
+    assert [code(lambda size=size: part("backup_base.resources").demand_memory(size, "It")) for size in (1, 2**60)] == ["", "NO_MEMORY"]

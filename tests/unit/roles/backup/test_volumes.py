@@ -9,8 +9,6 @@ import json
 import pytest
 from applications import BASE, DOMAIN, GROUPS
 from backup_program import code, part, settings_in
-from platform_backup.volumes_set import Place, destinations, selected
-from platform_volumes.host import Host
 from templates import evaluate, inventory, render
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import sharing, spec
@@ -18,6 +16,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import stores
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import teardown
+from ansible_collections.novacorrente.platform.programs.volumes.agent.host import Host
+from ansible_collections.novacorrente.platform.programs.volumes.sets import Place, destinations, selected
 
 
 def platform(name="shop", backup=("b1",)):
@@ -55,7 +55,7 @@ def test_a_recovery_misses_the_volumes_if_any_host_is_empty(survivors, before, a
 
 def test_no_backup_is_made_until_a_recovery_has_restored_the_volumes(tmp_path):
     (tmp_path / "recovery.json").write_text('{"volumes": null, "postgresql": 5}')
-    answer = part("jobs").back_up(settings_in(tmp_path, tiers={"volumes": {}}), "volumes", defers=True)
+    answer = part("backup.jobs").back_up(settings_in(tmp_path, tiers={"volumes": {}}), "volumes", defers=True)
     assert "disaster_recovery.yml" in answer["deferred"] and not (tmp_path / "sets/volumes").exists()
 
 

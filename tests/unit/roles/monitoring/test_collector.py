@@ -7,8 +7,9 @@ import datetime
 import math
 
 import pytest
-from platform_watch import metrics, readings, rollouts
-from platform_watch.metrics import Sample
+
+from ansible_collections.novacorrente.platform.programs.watch import metrics, readings, rollouts
+from ansible_collections.novacorrente.platform.programs.watch.metrics import Sample
 
 
 def test_any_label_survives_the_text_format():

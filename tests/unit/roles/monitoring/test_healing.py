@@ -6,8 +6,9 @@ from __future__ import annotations
 import dataclasses
 
 import pytest
-from platform_watch import healing, health
-from platform_watch.healing import Policy, Record, Seen, Tier
+
+from ansible_collections.novacorrente.platform.programs.watch import healing, health
+from ansible_collections.novacorrente.platform.programs.watch.healing import Policy, Record, Seen, Tier
 
 POLICY = Policy()
 DATA = ["d1", "d2", "d3"]

@@ -11,8 +11,10 @@ import struct
 import time
 
 import pytest
-from platform_watch import container_logs, files, log_retention, log_rows, log_writer
-from platform_watch.__main__ import main
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import files
+from ansible_collections.novacorrente.platform.programs.commands.watch import main
+from ansible_collections.novacorrente.platform.programs.watch import container_logs, log_retention, log_rows, log_writer
 
 CONTAINER = {"Names": ["/shop-a-app-1"], "Labels": {"novacorrente.tier": "shop"}}
 NOW = time.time()

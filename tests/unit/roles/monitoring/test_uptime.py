@@ -7,7 +7,9 @@ import calendar
 import os
 
 import pytest
-from platform_watch import files, ledger, uptime
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import files
+from ansible_collections.novacorrente.platform.programs.watch import ledger, uptime
 
 NEW_YEAR = calendar.timegm((2027, 1, 1, 0, 0, 0))
 

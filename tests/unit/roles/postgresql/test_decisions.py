@@ -145,7 +145,7 @@ def test_a_wrong_user_is_refused(wrong):
     ],
 )
 def test_the_segments_of_a_recovery(begin, end, timeline, history, names):
-    wal = part("postgresql_wal")
+    wal = part("postgresql.wal")
     assert wal.needed(wal.position(begin), wal.position(end), timeline, wal.history_of(history)) == [
         "".join(each.zfill(8) for each in name.split(":")) for name in names
     ]
@@ -169,7 +169,7 @@ PROMOTED = "1\t0/100000\tno recovery target specified\n\n2\t{}\tno recovery targ
 )
 def test_when_the_log_cannot_be_continued(server, cause):
     """40 MiB are collected, and 36 are in a backup."""
-    wal = part("postgresql_wal")
+    wal = part("postgresql.wal")
     found = wal.break_in(wal.Log("7", 2, 40 * MIB), 36 * MIB, wal.Log(*server))
     assert cause in found and bool(found) == bool(cause)
 
@@ -178,11 +178,11 @@ def test_when_the_log_cannot_be_continued(server, cause):
     ("collected", "same"), [(b"a" * 5000, True), (b"a" * 96 + bytes(4000) + b"a", True), (b"a" * 4999 + b"b", False), (b"a" * 5001, False)], ids=range(4)
 )
 def test_zeros_from_a_power_cut_are_no_other_history(collected, same):
-    assert part("postgresql_wal").agree(collected, b"a" * 5000) == same
+    assert part("postgresql.wal").agree(collected, b"a" * 5000) == same
 
 
 def test_log_that_a_failover_has_discarded_is_collected_again_without_touching_the_set(tmp_path):
-    spool, names = part("postgresql_spool"), [part("postgresql_wal").name_of(1, number) for number in (1, 2, 3)]
+    spool, names = part("postgresql.spool"), [part("postgresql.wal").name_of(1, number) for number in (1, 2, 3)]
     chain = spool.Spool(tmp_path / "set").begin("7", "")
     for name in [*names[:2], f"{names[2]}.partial"]:
         (chain.folder / name).write_bytes(b"log\0\0")
@@ -206,24 +206,24 @@ def test_log_that_a_failover_has_discarded_is_collected_again_without_touching_t
     ],
 )
 def test_when_a_restore_is_physical(situation, reason):
-    replace = part("postgresql_replace")
+    replace = part("postgresql.replace")
     found = replace.why_logical(replace.Situation(**situation))
     assert reason in found and bool(found) == bool(reason)
 
 
 @pytest.mark.parametrize(("total", "free", "fits"), [(10_000, 2000, True), (10_000, 1999, False), (10**6, 3048, True), (10**6, 3047, False)])
 def test_a_restore_leaves_a_reserve_on_each_member(total, free, fits):
-    replace = part("postgresql_replace")
+    replace = part("postgresql.replace")
     assert (replace.lack_of_space({"member": replace.Space(total * MIB, free * MIB, 0)}, 1000 * MIB) == "") == fits
 
 
 def test_a_second_restore_keeps_what_the_first_has_replaced():
-    kept_name = part("postgresql_logical").kept_name
+    kept_name = part("postgresql.logical").kept_name
     assert [kept_name("shop", {"shop": 17, **more}) for more in ({}, {"shop-replaced": 16})] == ["shop-replaced", "shop-17-replaced"]
 
 
 def test_a_set_is_checked_and_tidied(tmp_path):
-    driver, names = part("postgresql"), [f"wal-a/{1:08X}{number:016X}" for number in range(4)]
+    driver, names = part("postgresql.backup"), [f"wal-a/{1:08X}{number:016X}" for number in range(4)]
     for name in [*names, "base-1/backup_manifest", "base-0/backup_manifest"]:
         (tmp_path / name).parent.mkdir(exist_ok=True)
         with (tmp_path / name).open("wb") as stream:

@@ -4,14 +4,12 @@
 from __future__ import annotations
 
 import datetime
-import runpy
 
 import pytest
-from plays import REPOSITORY
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import cron
+from ansible_collections.novacorrente.platform.programs.commands.job import next_run
 
-next_run = runpy.run_path(str(REPOSITORY / "roles/app/files/platform_job.py"))["next_run"]
 # A Saturday.
 NOW = datetime.datetime.fromisoformat("2026-12-26T10:00:00+00:00").timestamp()
 

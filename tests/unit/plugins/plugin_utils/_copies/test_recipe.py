@@ -4,7 +4,6 @@
 import json
 
 import pytest
-from platform_copy import recipe as on_host
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, services, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
@@ -13,6 +12,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.cat
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import previews, recipe
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import release_tests
+from ansible_collections.novacorrente.platform.programs.copies import recipe as on_host
 
 PROVIDERS = services.providers_of(unplaced(own_sources()))
 SITE = recipe.Site("/srv", "haproxy", "", {"vault_token": "SECRET.token+", "vault_short": "shop"}, {})

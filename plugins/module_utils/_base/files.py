@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Files that are whole or unchanged, whatever happens while they are written."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import pathlib
+import typing as t
+
+Json = t.Dict[str, t.Any]
+
+
+@contextlib.contextmanager
+def replaced(path: pathlib.Path, durable: bool = True) -> t.Iterator[t.BinaryIO]:
+    """A stream whose content replaces the file. Without `durable`, a power cut may lose it."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    temporary = path.with_name(f".{path.name}.new")
+    try:
+        with temporary.open("wb") as stream:
+            yield stream
+            stream.flush()
+            if durable:
+                os.fsync(stream.fileno())
+        temporary.replace(path)
+    finally:
+        temporary.unlink(missing_ok=True)
+    if durable:
+        folder = os.open(path.parent, os.O_RDONLY)
+        try:
+            os.fsync(folder)
+        finally:
+            os.close(folder)
+
+
+def write(path: pathlib.Path, text: str, durable: bool = True) -> None:
+    with replaced(path, durable) as stream:
+        stream.write(text.encode("utf-8", "replace"))
+
+
+def write_json(path: pathlib.Path, value: Json) -> None:
+    write(path, json.dumps(value, sort_keys=True))
+
+
+def read_json(path: str | pathlib.Path, missing: Json | None = None) -> Json:
+    try:
+        return dict(json.loads(pathlib.Path(path).read_bytes()))
+    except FileNotFoundError:
+        if missing is None:
+            raise
+        return missing
+    except (ValueError, TypeError) as error:
+        raise ValueError(f"{path} is no JSON object: {error}") from None

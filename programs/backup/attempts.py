@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The record of restores that have begun and not ended, in restoring.json."""
+
+from __future__ import annotations
+
+import json
+import time
+import typing as t
+
+from ..backup_base.order import iso
+from ..backup_base.settings import Failure, Json, Settings, read, write
+from .restore import Found
+
+REPEATED = 86400.0  # seconds for which a restore that was interrupted is taken up where somebody asks for the newest backup
+
+
+class Attempt:
+    """Which backups a restore has chosen. A newer one may be its safety copy, or of what it has half replaced, so a repeated restore takes the same."""
+
+    def __init__(self, settings: Settings, only: str, named: bool) -> None:
+        self.file, self.asked = settings.directory / "restoring.json", {"only": only, "named": named}
+        self.before = {tier: one for tier, one in (read(self.file) or {}).items() if abs(time.time() - one["time"]) < REPEATED}
+        self.chosen: Json = {}
+
+    def save(self) -> None:
+        write(self.file, json.dumps({**self.before, **self.chosen}))
+
+    def choose(self, found: t.Mapping[str, Found]) -> None:
+        self.chosen = {}
+        for tier, (copies, _unread) in found.items():
+            self.chosen[tier] = {"moment": copies[0][1].end, "time": time.time(), **self.asked}
+            self.chosen[tier]["partial"] = self.is_partial(tier)
+        self.save()
+
+    def is_partial(self, tier: str) -> bool:
+        """Whether an earlier attempt may have left the store half replaced. Format version 2 did not record that."""
+        return tier in self.before and bool(self.before[tier].get("partial", True))
+
+    def begin_replacing(self, tier: str) -> None:
+        self.chosen[tier]["partial"] = True
+        self.save()
+
+    def withdraw(self, tiers: t.Iterable[str]) -> None:
+        """These are as they were before this attempt."""
+        for tier in tiers:
+            self.chosen.pop(tier, None)
+        self.save()
+
+    def complete(self, tiers: t.Sequence[str]) -> None:
+        for tier in tiers:
+            self.before.pop(tier, None)
+        self.withdraw(tiers)
+
+
+def repeated(tier: str, before: Json, only: str) -> float | None:
+    """The moment from which an interrupted restore is taken up; None where there is none, and the newest backup is good. Raises Failure."""
+    one = before.get(tier)
+    if one and (one.get("only"), one.get("named")) != (only, False):
+        raise Failure(
+            "UNSURE",
+            f"Nothing was changed. A restore of {one.get('only') or tier} to {iso(one['moment'])} did not come to its end at {iso(one['time'])}, and newer "
+            f"backups of {tier} may be of what it had half replaced. Name the time to which you want {only or tier} restored.",
+        )
+    return one["moment"] if one else None

@@ -1,0 +1,149 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps that every restore and drill shares: find a snapshot, fetch it, load it into a server, and check it."""
+
+from __future__ import annotations
+
+import contextlib
+import pathlib
+import shutil
+import time
+import typing as t
+
+from ..backup_base import ledger
+from ..backup_base.containers import Revived, Scratch
+from ..backup_base.drivers import is_selected
+from ..backup_base.order import Snapshot, choose, iso
+from ..backup_base.settings import Failure, Json, Settings, demand_space, read, size
+from .jobs import has_ledger, system_of
+from .repository import Repository
+
+
+class Restored(t.NamedTuple):
+    """A system that was brought back beside the platform, and what is to be said of it."""
+
+    home: pathlib.Path
+    revived: Revived
+    report: Json
+
+
+@contextlib.contextmanager
+def timed(phases: dict[str, float], name: str) -> t.Iterator[None]:
+    began = time.monotonic()
+    yield
+    phases[name] = round(time.monotonic() - began, 1)
+
+
+@contextlib.contextmanager
+def room(settings: Settings) -> t.Iterator[None]:
+    """Where restored sets lie while somebody works on them: as many bytes as all data have, which nothing may leave there."""
+    shutil.rmtree(settings.directory / "restored", ignore_errors=True)  # of a run that was killed
+    try:
+        yield
+    finally:
+        shutil.rmtree(settings.directory / "restored", ignore_errors=True)
+
+
+def scratch_in(settings: Settings) -> Scratch:
+    """The throw-away servers of a drill or a restore. Their key lies beside the data: a drill's service may write nowhere else."""
+    return Scratch(settings.directory / "restored" / "key")
+
+
+Copies = list[tuple[Repository, Snapshot]]
+
+
+class Found(t.NamedTuple):
+    """The `copies` of one backup. `unread` has a sentence for each repository that has not listed its snapshots."""
+
+    copies: Copies
+    unread: t.Sequence[str] = ()
+
+
+def everywhere(settings: Settings, tier: str) -> tuple[Copies, list[Failure]]:
+    """All snapshots of the system, and what is wrong with repositories that do not tell theirs. Raises Failure where none tells any."""
+    copies: Copies = []
+    problems = []
+    for path in settings.repositories:
+        repository = Repository(settings, tier, path)
+        try:
+            copies += [(repository, snapshot) for snapshot in repository.snapshots()]
+        except Failure as exc:
+            problems.append(exc)
+    if problems and not copies:
+        code = next((problem.code for problem in problems if problem.code != "NO_REPOSITORY"), "NO_REPOSITORY")
+        raise Failure(code, " ".join([f"No repository has shown a backup of {tier}.", *map(str, problems)]))
+    return copies, problems
+
+
+def find(settings: Settings, tier: str, moment: float | None, all_answer: bool = False) -> Found:
+    """The system's newest snapshot, or the one by which it comes to the given moment, in each repository that has it. This host's own is the first.
+
+    Where it is the newest of all that is wanted, all repositories have to answer: one that is silent may have a newer one. Raises Failure.
+    """
+    copies, problems = everywhere(settings, tier)
+    silent = [problem for problem in problems if problem.code != "NO_REPOSITORY"]
+    if silent and all_answer:
+        newest = iso(max((snapshot for _repository, snapshot in copies), key=lambda one: one.position).end)
+        advice = f"Correct that, or restore {tier} by itself to that time."
+        causes = " ".join(map(str, silent))
+        raise Failure("UNSURE", f"{causes} There may be a newer backup of {tier} than {newest}. {advice}")
+    replays = system_of(settings, tier).REPLAYS
+    chosen = choose([snapshot for _repository, snapshot in copies], moment, replays, time.time())
+    same = (chosen.begin, chosen.end, chosen.number)
+    alike = [(repository, one) for repository, one in copies if (one.begin, one.end, one.number) == same]
+    # After MongoDB's clock was ahead, all backups end at the same second until it is that late. Copies of the last one are younger than the one before it.
+    source = next(repository for repository, snapshot in alike if snapshot is chosen)
+    before = max((snapshot.time for repository, snapshot in alike if repository is source and snapshot.time < chosen.time), default=0.0)
+    unread = [f"a repository could not be listed, and may have a better backup: {problem}" for problem in problems]
+    return Found([(repository, snapshot) for repository, snapshot in alike if snapshot.time > before], unread)
+
+
+def fetch(copies: Copies, home: pathlib.Path) -> tuple[Snapshot, list[str]]:
+    """Restore the first copy that is whole into a new directory; also says what is wrong with those before it. Raises Failure where none is whole."""
+    (repository, snapshot), *others = copies
+    shutil.rmtree(home, ignore_errors=True)
+    home.mkdir(parents=True, mode=0o700)
+    demand_space(home, snapshot.size, "The restore")
+    try:
+        repository.restore(snapshot, home)
+        # Whoever may add a snapshot could lead what reads and writes here to any other file of this host.
+        strange = next((path for path in home.rglob("*") if path.is_symlink() or not (path.is_file() or path.is_dir())), None)
+        if strange:
+            raise Failure("FORGED", f"Snapshot {snapshot.id[:8]} has {strange.relative_to(home)}, which is neither a file nor a directory.")
+    except Failure as exc:
+        if not others:
+            raise
+        found, problems = fetch(others, home)
+        return found, [f"a copy cannot be used: {exc}", *problems]
+    return snapshot, []
+
+
+def bring_back(settings: Settings, tier: str, found: Found, moment: float | None, scratch: Scratch) -> Restored:
+    """Restore one system into a throw-away server and compare it with its manifest and the ledger."""
+    system, home = system_of(settings, tier), settings.directory / "restored" / tier
+    phases: dict[str, float] = {}
+    with timed(phases, "fetch"):
+        snapshot, damaged = fetch(found.copies, home)
+        manifest = read(home / "manifest.json")
+        if manifest is None:
+            raise Failure("TRUNCATED", f"Snapshot {snapshot.id[:8]} of {tier} has no manifest.")
+    with timed(phases, "check"):
+        system.check(home, manifest)
+    # Where nothing is replayed, the snapshot's own moment is the one.
+    until = min(moment, manifest["to"]) if moment is not None else manifest["to"]
+    with timed(phases, "load"):
+        revived = system.revive(scratch, settings.tiers[tier], home, manifest, moment if moment is not None and moment <= manifest["to"] else None)
+    numbers = ledger.until(ledger.numbers(settings.secret("ledger"), revived.ledger), until)
+    report = {
+        "repository": found.copies[len(damaged)][0].where,
+        "snapshot": snapshot.id[:8], "moment": until, "phases": phases, "seconds": round(sum(phases.values()), 1), "wrong": revived.wrong,
+        # What a drill complains of, and no restore has to stop for.
+        "lost": [*found.unread, *damaged, *revived.repaired]
+        + (ledger.findings(manifest["ledger"], numbers, until) if has_ledger(tier) else []),
+        "newest": numbers[-1] * 60 if numbers else None if has_ledger(tier) else until, "bytes": size(home), "notes": list(revived.notes),
+    }  # fmt: skip
+    return Restored(home, revived, report)
+
+
+def damage_of(one: Restored, only: str) -> list[str]:
+    """What is wrong with the restored data, as far as it concerns the parts that `only` names."""
+    return [*one.report["wrong"], *(finding for part, finding in one.revived.damaged.items() if is_selected(part, only))]

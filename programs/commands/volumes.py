@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""platform-volumes: the backup agent for the volumes of this host.
+
+accept APPLICATION/VOLUME    let a new volume take the place of the former one in the backups
+serve                        answer the connection on standard input (for systemd)
+finish                       complete a restore that was interrupted (for systemd)
+"""
+
+from __future__ import annotations
+
+import argparse
+import socket
+import sys
+
+from ..volumes.agent import exchange, session
+from ..volumes.agent.host import FILE, Host
+from ..volumes.agent.wire import Problem
+
+
+def accept(host: Host, name: str) -> None:
+    names = [str(volume) for volume in host.volumes()]
+    if name not in names:
+        raise Problem("NOT_THERE", f"This host has no volume {name!r}. It has {', '.join(names) or 'none'}.")
+    host.volume(name).mark_known()
+    print(f"The next backup takes {name} as it is now.")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser("platform-volumes", None, __doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("command", choices=["accept", "serve", "finish"])
+    parser.add_argument("volume", nargs="?", default="", metavar="APPLICATION/VOLUME")
+    parser.add_argument("--settings", default=FILE, metavar="FILE")
+    given = parser.parse_args()
+    try:
+        host = Host.load(given.settings)
+        if given.command == "accept":
+            accept(host, given.volume)
+        elif given.command == "finish":
+            exchange.finish(host)
+        else:
+            session.serve(host, socket.socket(fileno=0))
+    except (Problem, OSError) as failure:
+        sys.exit(str(failure))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Starts the users' applications on what a drill has restored."""
+
+from __future__ import annotations
+
+import json
+import typing as t
+
+from ..backup.jobs import said
+from ..backup.restore import Restored
+from ..backup_base.settings import Json, Settings, read, write
+from . import gateway, place, recipe, stores, verdict
+from .release import Release
+from .release_test import check
+from .source import Source
+
+FILE = "drill-applications.json"
+
+
+def remember(settings: Settings, wanted: Json) -> None:
+    """An application whose recipe could not be made, as while its registry is down, keeps the one it has."""
+    before = read(settings.directory / FILE) or {}
+    entries = {name: entry or before[name] for name, entry in wanted.items() if entry or name in before}
+    write(settings.directory / FILE, json.dumps(entries))
+
+
+def fault_of(settings: Settings, own: recipe.Recipe, restored: t.Mapping[str, Restored]) -> str:
+    running = recipe.running_release(settings, own.app)
+    own = recipe.as_running(own, running) if running else own
+    with place.made(settings, f"drill-{own.app}", [own]) as copy:
+        stores.provide(Source(copy, restored), own, released=0, containers=1)
+        gateway.open_outgoing(copy, own, gateway.outgoing_ways(own))
+        release = Release(copy, own, gateway.NEW)
+        release.prepare()
+        checked = check(release)
+        return verdict.fault_of(checked) if checked else ""
+
+
+def start_applications(settings: Settings, restored: t.Mapping[str, Restored]) -> Json:
+    """By name, its `problem`, and whether that `fails` the drill."""
+    found = {}
+    for name, entry in (read(settings.directory / FILE) or {}).items():
+        try:
+            own = recipe.read(entry["recipe"])
+            if not set(stores.backups_of(settings, own)) <= set(restored):
+                continue
+            problem = fault_of(settings, own, restored)
+        except Exception as error:  # the drill has to go on and report it
+            problem = said(error)
+        # Everyone on this host can read the report, so the application's output is left out.
+        found[name] = {"problem": verdict.first_line(problem), "fails": bool(problem and entry["required"])}
+    return found

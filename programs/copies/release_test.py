@@ -1,0 +1,86 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of a release test."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+import typing as t
+
+from ..backup_base.settings import Settings, locked
+from . import gateway, locks, pages, place, stores
+from .recipe import Recipe
+from .release import Release
+from .source import Source
+from .verdict import Checked, Measured
+
+REQUEST_PAUSE = 0.1
+
+
+def check(release: Release) -> Checked | None:
+    """Start it, and request its pages. A scheduled job is never started."""
+    if release.recipe.kind == "job":
+        return None
+    problem = release.start()
+    return Checked(problem=problem, answers={} if problem else release.answers())
+
+
+def under_load(old: Release | None, found: Measured) -> t.ContextManager[None]:
+    if not old or not found.before or found.before["problem"]:
+        return contextlib.nullcontext()
+    before = found.before["answers"]
+
+    def request_all() -> None:
+        for request in old.recipe.requests:
+            answer = pages.ask(old.socket, request)
+            found.requests += 1
+            found.failed_requests += pages.is_worse(before[request["path"]], answer)
+            found.slowest_request = max(found.slowest_request, answer["seconds"])
+
+    return locks.repeated(request_all, REQUEST_PAUSE)
+
+
+def deploy(old: Release | None, new: Release, found: Measured) -> None:
+    """As a rollout does it. Many applications migrate when they start, so the start is watched too."""
+    with contextlib.ExitStack() as load:
+        load.enter_context(under_load(old, found))
+        if new.recipe.before_deploy:
+            began = time.monotonic()
+            found.migration_problem = new.run(new.recipe.before_deploy)
+            found.migration_seconds = time.monotonic() - began
+        if found.migration_problem:
+            return
+        if old and new.recipe.stops_first:
+            load.close()
+            old.stop()
+        found.new = check(new)
+
+
+def measure(settings: Settings, running: Recipe | None, recipe: Recipe, released: float) -> Measured:
+    began, outgoing = time.monotonic(), gateway.outgoing_ways(recipe)
+    found = Measured(recipe.app, running.image if running else "", recipe.image)
+    with place.made(settings, f"test-{recipe.app}", [recipe, running or recipe]) as copy:
+        source = Source(copy)
+        with locked(settings.directory / "restore.lock"):
+            watchers = stores.provide(source, recipe, released, containers=2)
+        found.backup, found.restore_seconds = source.moment(), time.monotonic() - began
+        found.notes = [*recipe.notes, *source.notes]
+        gateway.open_outgoing(copy, recipe, outgoing)
+
+        old, new = Release(copy, running, gateway.OLD) if running else None, Release(copy, recipe, gateway.NEW)
+        if old:
+            old.prepare()
+            found.before = check(old)
+        new.prepare()
+        with locks.watched(watchers) as watch:
+            deploy(old, new, found)
+        if watch.longest:
+            found.lock = {**watch.longest, "statement": new.redacted(watch.longest["statement"])}
+
+        # A rollback starts the old release again, and it may refuse a newer schema.
+        if old and found.before and not found.before["problem"] and not found.migration_problem:
+            new.stop()
+            old.stop()
+            found.after = check(old)
+    found.seconds = time.monotonic() - began
+    return found

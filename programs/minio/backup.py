@@ -1,0 +1,219 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""MinIO: the buckets as they were at one moment (index.py has the layout). Only what changed is fetched; the snapshots keep the older states.
+
+A table of several Parquet files, or of Delta, is consistent: all buckets are listed as of the same moment, whatever is written meanwhile.
+A bucket without versions is taken as it is when its turn comes.
+
+A backup whose manifest lacks `indexed` was made with rclone, and is restored with it.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import email.utils
+import io
+import math
+import os
+import pathlib
+import random
+import sqlite3
+import ssl
+import subprocess
+import urllib.request
+
+from ..backup_base.containers import Revived, Scratch, answers, wait
+from ..backup_base.resources import demand_engine_space
+from ..backup_base.settings import Failure, Json, read
+from . import fetch, s3
+from . import index as minio_index
+from .copying import Copy
+from .index import Index
+
+# Seconds for writes that began before the moment and end after it.
+SETTLED = 2.0
+REPLAYS = False
+USER = "restored"  # at the throw-away server
+REACHED = f"http://{{address}}:9000, access key {USER}"
+
+
+def rclone(config: Json, ca_file: str, *arguments: str) -> str:
+    """The remote `p:` is the platform's S3. Secrets go by the environment."""
+    values = {
+        "TYPE": "s3", "PROVIDER": "Minio", "ENDPOINT": config["endpoint"], "REGION": config["region"],
+        "NO_CHECK_BUCKET": str(not config.get("may_create", False)).lower(),
+        "ACCESS_KEY_ID": config["access_key"], "SECRET_ACCESS_KEY": config["secret_key"],
+    }  # fmt: skip
+    environment = {**os.environ, **{f"RCLONE_CONFIG_P_{name}": value for name, value in values.items()}, "RCLONE_CONFIG": ""}
+    # Content types and users' metadata lie beside a file as its extended attributes, which restic keeps.
+    options = ["--metadata", "--use-server-modtime", "--retries=2", "--low-level-retries=5", "--contimeout=10s", "--buffer-size=0", "--stats=0"]
+    options += ["--no-unicode-normalization"]  # an accent has two forms, which are two objects
+    options += [f"--ca-cert={ca_file}"] if config["endpoint"].startswith("https") else []
+    done = subprocess.run(["rclone", *arguments, *options], env=environment, capture_output=True, text=True, check=False)
+    if done.returncode:
+        raise Failure("FAILED", f"rclone {arguments[0]}: {' '.join(done.stderr.strip().splitlines()[-3:])[-600:]}")
+    return done.stdout
+
+
+def sizes(folder: pathlib.Path) -> Json:
+    """How many objects a bucket's directory holds, and their bytes."""
+    count = total = 0
+    for path, _folders, names in os.walk(folder):
+        count += len(names)
+        total += sum(os.lstat(os.path.join(path, name)).st_size for name in names)
+    return {"objects": count, "bytes": total}
+
+
+def reach(config: Json, ca_file: str) -> tuple[Json, float]:
+    """The settings with the `endpoint` of a member that sees enough drives to read all objects, and the time that it has, in seconds since the epoch.
+
+    With fewer, what a listing lacks would be taken for deleted. Drives that heal, or a cluster that can only be read, are no reason to wait: what was written
+    since the last backup is then most in danger.
+
+    Any member serves all buckets. The balancer is left out: with it between, data took half as long again. Raises Failure.
+    """
+    trust, problem = ssl.create_default_context(cafile=ca_file), ""
+    for address in random.sample(config["members"], len(config["members"])):
+        try:
+            with urllib.request.urlopen(f"https://{address}/minio/health/cluster/read", timeout=10, context=trust) as answer:
+                return {**config, "endpoint": f"https://{address}"}, email.utils.parsedate_to_datetime(answer.headers["Date"]).timestamp()
+        except OSError as exc:
+            problem = f"{address}: {exc}"
+    raise Failure("GONE", f"No member of MinIO can read all objects; the next backup tries again. The last one, {problem}")
+
+
+def clock(config: Json, ca_file: str) -> float:
+    """The time that the servers have, in seconds since the epoch."""
+    return reach(config, ca_file)[1]
+
+
+def connect(config: Json, ca_file: str) -> s3.Client:
+    return s3.Client(reach(config, ca_file)[0], ca_file)
+
+
+def enter(config: Json, ca_file: str, number: int, entry: str, _oldest: int) -> None:
+    headers, body = {"content-length": str(len(entry))}, io.BytesIO(entry.encode())
+    connect(config, ca_file).read(s3.Request("PUT", f"{config['ledger']}/{number}", headers=headers, body=body))
+
+
+def buckets_of(config: Json, ca_file: str) -> list[str]:
+    """Those of removed applications count until somebody deletes them."""
+    found = list(config["buckets"])
+    for bucket in sorted(set(config.get("former", ())) - set(found)):
+        try:
+            connect(config, ca_file).read(s3.Request("GET", bucket, {"location": ""}))
+            found.append(bucket)
+        except s3.Refused as exc:
+            if exc.status != 404:
+                raise
+    return found
+
+
+def collect(config: Json, ca_file: str, home: pathlib.Path, _previous: Json | None, now: float) -> Json:
+    """`unreadable` has, by bucket, the keys that the server would not give. They do not stop the backup of the others."""
+    moment = int(now - SETTLED)
+    manifest: Json = {"indexed": True, "buckets": {}, "unreadable": {}, "from": moment, "to": moment}
+    for bucket in [*buckets_of(config, ca_file), config["ledger"]]:
+        # Without versions, an object that was overwritten since would be in no listing of that moment.
+        until = math.inf if bucket in config["unversioned"] else moment
+        try:
+            with contextlib.closing(Index(home, bucket)) as index:
+                unreadable = fetch.fetch(connect(config, ca_file), index, until)
+        except sqlite3.DatabaseError as exc:
+            if isinstance(exc, sqlite3.OperationalError):  # such as a full disk
+                raise
+            minio_index.file_of(home, bucket).unlink()
+            raise Failure("TRUNCATED", f"The index of {bucket}: {exc}. The next backup reads the bucket again.") from exc
+        manifest["buckets"][bucket] = sizes(home / bucket)
+        if unreadable:
+            manifest["unreadable"][bucket] = list(unreadable)
+            first = next(iter(unreadable.values()))
+            manifest["failed"] = f"SKIPPED: {len(unreadable)} objects of {bucket} were left out. The first: {first}"
+    return manifest
+
+
+def tidy(_home: pathlib.Path, _manifest: Json | None) -> None:
+    """A backup removes what is no longer in a bucket. A bucket that is no longer backed up stays until a person removes it."""
+
+
+def check(home: pathlib.Path, manifest: Json) -> None:
+    """Without its index, a bucket would seem to be empty. The objects are checked as they are copied."""
+    for bucket in manifest["buckets"] if manifest.get("indexed") else ():
+        file = minio_index.file_of(home, bucket)
+        if not file.is_file() or not file.stat().st_size:
+            raise Failure("TRUNCATED", f"The index of the bucket {bucket} is not there.")
+
+
+def copy_files(config: Json, ca_file: str, home: pathlib.Path, manifest: Json, bucket: str) -> list[str]:
+    """Restore a bucket that has no index. Returns the damage."""
+    found, wanted = sizes(home / bucket), manifest["buckets"][bucket]
+    verb = "sync" if found == wanted else "copy"  # a lost file must not delete its object
+    rclone(config, ca_file, verb, str(home / bucket), f"p:{bucket}", "--fast-list", "--transfers=4")
+    if found == wanted:
+        return []
+    return [f"TRUNCATED: {found['objects']} objects of {found['bytes']} bytes, not {wanted['objects']} of {wanted['bytes']}"]
+
+
+def copy_buckets(config: Json, ca_file: str, home: pathlib.Path, buckets: list[str]) -> tuple[dict[str, str], list[str]]:
+    """Make the buckets at `endpoint` what they were. Returns a finding for each damaged one, and notes. Raises Failure."""
+    manifest, server = read(home / "manifest.json") or {}, s3.Client(config, ca_file)
+    if not manifest.get("indexed"):
+        return findings({bucket: copy_files(config, ca_file, home, manifest, bucket) for bucket in buckets}), []
+    with contextlib.ExitStack() as stack:
+        copies, needed, notes = {}, 0, []
+        for bucket in buckets:
+            index, versioned = stack.enter_context(contextlib.closing(Index(home, bucket))), bucket not in config["unversioned"]
+            index.read_listing(server)
+            # Without versions, what clients write during the restore would be in no backup.
+            copies[bucket] = Copy(server, index, math.inf if versioned else config.get("began", math.inf))
+            needed += copies[bucket].growth(versioned)
+        if needed > (free := server.free_bytes()):
+            raise Failure("NO_ROOM", f"MinIO was not changed. The restore needs {needed >> 20} MiB, and {free >> 20} MiB are free.")
+        for bucket, copy in copies.items():
+            copy.put_all()
+            if bucket != config["ledger"]:  # its entries expire by themselves
+                copy.delete_others(manifest["unreadable"].get(bucket, ()))
+            if copy.kept:
+                notes.append(f"{len(copy.kept)} objects of {bucket} were written during the restore and stay, such as {copy.kept[0]!r}")
+    return findings({bucket: copy.damaged for bucket, copy in copies.items()}), notes
+
+
+def findings(damage: dict[str, list[str]]) -> dict[str, str]:
+    return {bucket: f"bucket {bucket}: {found[0]} (1 of {len(found)} findings)" for bucket, found in damage.items() if found}
+
+
+def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _moment: float | None) -> Revived:
+    """A server of its own with all buckets. It is filled by the code of `bring`, so a drill needs no further dry run."""
+    options = [f"--env=MINIO_ROOT_USER={USER}", "--env=MINIO_ROOT_PASSWORD_FILE=/key", "--volume=/data", "--memory=1g"]
+    address = scratch.start("minio", config["image"], "server", "/data", options=options, entrypoint="minio")
+    server = {**config, "endpoint": f"http://{address}:9000", "access_key": USER, "secret_key": scratch.password}
+    wait("the throw-away MinIO answers", lambda: answers(f"http://{address}:9000/minio/health/cluster"))
+    demand_engine_space(sum(bucket["bytes"] for bucket in manifest["buckets"].values()), "The throw-away MinIO")
+    damaged = {}
+    for bucket in manifest["buckets"]:
+        s3.Client(server, "").read(s3.Request("PUT", bucket))
+        try:
+            damaged.update(copy_buckets(server, "", home, [bucket])[0])
+            if not manifest.get("indexed"):
+                rclone(server, "", "check", str(home / bucket), f"p:{bucket}", "--one-way")  # sizes and hashes
+        except (Failure, sqlite3.DatabaseError) as exc:
+            damaged[bucket] = f"bucket {bucket}: {exc}"
+    entries = [path.read_text(encoding="utf-8", errors="replace") for path in (home / config["ledger"]).iterdir()]
+    return Revived(address, [], entries, damaged=damaged, repaired=(manifest["failed"],) if "failed" in manifest else ())
+
+
+def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, login: Json, only: str) -> list[str]:
+    """Make the buckets what they were, the ledger's too, or the one that `only` names. With versioning, what is replaced or removed stays as an older version.
+
+    A bucket that is younger than the backup stays as it is.
+    """
+    backed_up = (read(home / "manifest.json") or {})["buckets"]
+    there = [bucket for bucket in buckets_of(config, ca_file) if bucket in backed_up]
+    if only and only not in there:
+        raise Failure("NOT_THERE", f"The backup has no bucket {only!r}; it has {', '.join(there)}.")
+    target = {**reach(config, ca_file)[0], **login}
+    damaged, notes = copy_buckets(target, ca_file, home, [only] if only else [*there, config["ledger"]])
+    if unexpected := [finding for bucket, finding in damaged.items() if bucket not in revived.damaged]:
+        raise Failure("FAILED", f"MinIO is partly restored. {'; '.join(unexpected)}")
+    for bucket in () if only else sorted(backed_up.keys() - {*there, config["ledger"]}):
+        notes.append(f"The bucket {bucket} is left out, because no application has it. restore_beside.yml shows it")
+    return notes

@@ -1,0 +1,152 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verbs of `corrente db`. A login is the first line of standard input. Each database has a db.py."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import importlib
+import json
+import os
+import pathlib
+import shlex
+import signal
+import sys
+import tempfile
+import typing as t
+
+from ..ops_base import db_files
+from ..ops_base.db_client import Login, client_for, member_of
+from ..ops_base.session import Refusal, audit, ignore_signals
+
+SHELL = "/tmp/shell"
+UNCHANGED = "The data is as it was."
+
+
+def read_login(event: str) -> Login:
+    login = Login(**json.loads(sys.stdin.buffer.readline()))
+    audit(event, app=login.app, service=login.service, database=login.database)
+    return login
+
+
+@contextlib.contextmanager
+def opened(login: Login) -> t.Iterator[t.Any]:
+    with client_for(login) as client:
+        driver = importlib.import_module(f"..{login.service}.db", __package__).Database
+        try:
+            yield driver(client)
+        except driver.ERRORS as error:
+            advice = "Run `corrente status`, and `corrente deploy` if the application is new."
+            raise Refusal(f"{login.service}: {str(error).strip()}\n{advice}") from None
+
+
+def hold(answer: str) -> int:
+    """Answers, and waits until the operator's side closes the input."""
+    print(json.dumps(answer), flush=True)
+    sys.stdin.buffer.read()
+    return 0
+
+
+def db_member(tier: str) -> dict[str, bool]:
+    return {"runs": member_of(tier) is not None}
+
+
+def db_open(terminal: bool) -> int:
+    """Holds a container for db_shell, whose terminal would echo a login. The second line has the arguments."""
+    with opened(read_login("db shell")) as database:
+        words, variables = database.shell(json.loads(sys.stdin.buffer.readline()), terminal)
+        database.client.demand(words[0])
+        lines = [f"export {name}={shlex.quote(value)}" for name, value in variables.items()]
+        database.client.write(SHELL, "\n".join([*lines, f"exec {shlex.join(words)}\n"]))
+        return hold(database.client.name)
+
+
+def db_shell(container: str, terminal: bool) -> t.NoReturn:
+    # Docker's own keys begin with Ctrl-P, which shells use for their history.
+    options = ["--tty", "--detach-keys=ctrl-^,ctrl-^"] if terminal else []
+    os.execvp("docker", ["docker", "exec", "--interactive", *options, "--", container, "sh", SHELL])
+
+
+def db_dump(plain: bool) -> int:
+    with opened(read_login("db dump")) as database:
+        database.dump(sys.stdout.buffer, plain)
+    return 0
+
+
+def db_receive(tier: str, path: str) -> int:
+    """Holds a dump for db_import, under a name that ends with this process.
+
+    Without ``path`` it comes in blocks, each after a line with its length. The last one is empty.
+    """
+    member = member_of(tier)
+    if member is None:
+        raise Refusal(f"{tier} does not run on this host. Run `corrente status`.")
+    if path and not os.path.isfile(path):
+        raise Refusal(f"This host has no file {path!r}.")
+    with open(path, "rb") if path else tempfile.TemporaryFile(dir=member.root) as file:
+        while not path and (size := int(sys.stdin.buffer.readline())):
+            db_files.demand_space(member.root)
+            file.write(sys.stdin.buffer.read(size))
+        file.flush()
+        return hold(f"/proc/{os.getpid()}/fd/{file.fileno()}")
+
+
+@contextlib.contextmanager
+def watched(path: str, directory: pathlib.Path) -> t.Iterator[None]:
+    """Raises Refusal in the block when the dump is taken away, or before the disk is full."""
+
+    def check(*_signal: object) -> None:
+        if not os.path.isfile(path):
+            raise Refusal(f"This host has no file {path!r}, or the import was cancelled.")
+        db_files.demand_space(directory)
+        signal.alarm(1)
+
+    signal.signal(signal.SIGALRM, check)
+    try:
+        check()
+        yield
+        check()
+    finally:
+        signal.alarm(0)
+
+
+def replace(database: t.Any, path: str, source: str, directory: pathlib.Path) -> pathlib.Path:
+    """Returns the backup. It is made last, so that it lacks as few writes as possible."""
+    try:
+        database.tidy()
+        with watched(path, database.client.member.root / "data"), db_files.unpacked(path, directory) as dump:
+            database.stage(dump, source)
+            backup = db_files.keep(directory, database.SUFFIX, database.dump)
+    except (Refusal, OSError, database.ERRORS) as error:
+        raise Refusal(f"{error}\n{UNCHANGED}") from None
+    ignore_signals()
+    try:
+        database.exchange()
+    except (Refusal, OSError, KeyError, database.ERRORS) as error:
+        advice = f"Data may have been replaced. Import again, or roll back by importing {backup} on this host."
+        raise Refusal(f"The exchange failed: {error}\n{advice}") from None
+    return backup
+
+
+def db_import(path: str, source: str) -> dict[str, str]:
+    login = read_login("db import")
+    with opened(login) as database:
+        directory = database.client.member.root / "before-import" / login.database
+        directory.mkdir(0o700, parents=True, exist_ok=True)
+        try:
+            # An import can outlive the playbook that holds the platform's lock.
+            fcntl.flock(os.open(directory, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise Refusal(f"Another import into {login.database} is running. Wait for its end.") from None
+        try:
+            backup = replace(database, path, source, directory)
+        finally:
+            ignore_signals()
+            # A client that still loads would create its collections again.
+            database.client.end()
+            # The next import removes what is left.
+            with contextlib.suppress(database.ERRORS):
+                database.tidy()
+    audit("db imported", app=login.app, service=login.service, database=login.database, backup=str(backup))
+    db_files.prune(backup)
+    return {"backup": str(backup)}

@@ -1,0 +1,139 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Prints the log of a tier, each line as JSON: [nanoseconds, service, text].
+
+The lines up to now come first, in order, and then `null`. New lines follow, also of containers that start later.
+"""
+
+from __future__ import annotations
+
+import datetime
+import heapq
+import json
+import queue
+import subprocess
+import sys
+import threading
+import time
+import typing as t
+
+from ..ops_base.session import Refusal
+from .members import PROXY, SERVICE, TIER, members
+
+Line = tuple[int, str, str]
+NANO = 10**9
+BUFFERED_LINES = 10000
+
+
+def seconds(nanoseconds: int) -> str:
+    return f"{nanoseconds // NANO}.{nanoseconds % NANO:09}"
+
+
+def container_lines(output: t.Iterable[bytes], service: str) -> t.Iterator[Line]:
+    for raw in output:
+        stamp, _blank, text = raw.decode(errors="replace").removesuffix("\n").partition(" ")
+        whole, _dot, fraction = stamp.removesuffix("Z").partition(".")
+        # The others are messages of the command docker, such as that the container is gone.
+        if len(fraction) == 9 and fraction.isdecimal():
+            moment = int(datetime.datetime.fromisoformat(f"{whole}+00:00").timestamp()) * NANO + int(fraction)
+            # The engine repeats the time for each 16 KiB of a line.
+            yield moment, service, text.replace(f"{stamp} ", "")
+
+
+def journal_lines(output: t.Iterable[bytes]) -> t.Iterator[Line]:
+    for raw in output:
+        if raw.startswith(b"{"):
+            entry = json.loads(raw)
+            text = entry.get("MESSAGE") or ""
+            text = text if isinstance(text, str) else bytes(text).decode(errors="replace")
+            yield int(entry["__REALTIME_TIMESTAMP"]) * 1000, str(entry.get("SYSLOG_IDENTIFIER", "")), text
+
+
+class Reader:
+    def __init__(self, since: int, tail: str, follow: bool) -> None:
+        self.since, self.tail, self.follow, self.now = since, tail, follow, time.time_ns() // 1000 * 1000
+        self.new: queue.Queue[Line | None] = queue.Queue(BUFFERED_LINES)
+        self.children: list[subprocess.Popen[bytes]] = []
+        # Released at each start of a container, since `docker logs` ends when it stops.
+        self.starts: dict[str, threading.Semaphore] = {}
+
+    def output(self, *words: str) -> t.Iterator[bytes]:
+        with subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as child:
+            self.children.append(child)
+            yield from child.stdout or ()
+        self.children.remove(child)
+
+    def meanwhile(self, work: t.Callable[..., None], *arguments: t.Any) -> None:
+        if self.follow:
+            threading.Thread(target=work, args=arguments, daemon=True).start()
+
+    def container(self, container: str, service: str, *options: str) -> t.Iterator[Line]:
+        return container_lines(self.output("docker", "logs", "--timestamps", *options, container), service)
+
+    def follow_container(self, container: str, service: str) -> None:
+        last = self.now
+        while self.starts[container].acquire():
+            for line in self.container(container, service, "--follow", f"--since={seconds(last + 1)}"):
+                last = max(last, line[0])
+                self.new.put(line)
+
+    def started(self, container: str, service: str) -> None:
+        if container not in self.starts:
+            self.starts[container] = threading.Semaphore(0)
+            self.meanwhile(self.follow_container, container, service)
+        self.starts[container].release()
+
+    def follow_starts(self, tier: str, left_out: str) -> None:
+        filters = [f"--filter=label={TIER}={tier}", "--filter=event=start", f"--since={seconds(self.now)}"]
+        for raw in self.output("docker", "events", "--format={{json .Actor}}", *filters):
+            if raw.startswith(b"{"):
+                actor = json.loads(raw)
+                if (service := actor["Attributes"].get(SERVICE, "?")) != left_out:
+                    self.started(actor["ID"], service)
+        self.new.put(None)
+
+    def of_containers(self, tier: str, left_out: str) -> t.Iterable[Line]:
+        period = [f"--since={seconds(self.since)}", f"--until={seconds(self.now)}", f"--tail={self.tail}"]
+        earlier = []
+        for each in members(tier):
+            if each["service"] != left_out:
+                self.started(each["id"], each["service"])
+                earlier.append(self.container(each["id"], each["service"], *period))
+        self.meanwhile(self.follow_starts, tier, left_out)
+        return heapq.merge(*earlier, key=lambda line: line[0])
+
+    def journal(self, units: list[str], since: int, *options: str) -> t.Iterator[Line]:
+        chosen = [f"--since=@{seconds(since)[:-3]}"] if since else []
+        chosen += [f"--unit={unit}" for unit in units]
+        return journal_lines(self.output("journalctl", "--output=json", "--all", "--no-pager", *chosen, *options))
+
+    def follow_units(self, units: list[str]) -> None:
+        for line in self.journal(units, self.now + 1000, "--follow", "--lines=all"):
+            self.new.put(line)
+        self.new.put(None)
+
+    def of_units(self, units: list[str]) -> t.Iterable[Line]:
+        self.meanwhile(self.follow_units, units)
+        return self.journal(units, self.since, f"--until=@{seconds(self.now)[:-3]}", f"--lines={self.tail}")
+
+
+def logs(tier: str, units: list[str], since: float, tail: int | None, follow: bool, grep: str, proxy: bool) -> int:
+    """With ``units`` it reads their journal, as every person may."""
+    reader = Reader(int(float(since) * NANO), "all" if tail is None else str(int(tail)), follow)
+
+    def show(line: Line) -> None:
+        if grep in line[2]:
+            print(json.dumps(line))
+
+    try:
+        for line in reader.of_units(units) if units else reader.of_containers(tier, "" if proxy else PROXY):
+            show(line)
+        print("null", flush=True)
+        if not follow:
+            return 0
+        while new := reader.new.get():
+            show(new)
+            sys.stdout.flush()
+        raise Refusal("The container engine or the journal has stopped.")
+    finally:
+        for child in list(reader.children):
+            child.kill()

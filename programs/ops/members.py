@@ -1,0 +1,57 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The containers of the platform on this host."""
+
+from __future__ import annotations
+
+import json
+import typing as t
+
+from ..ops_base.session import docker
+
+TIER, SERVICE = "novacorrente.tier", "com.docker.compose.service"
+PROXY = "proxy"
+FORMER = "/var/lib/platform-applications/former.json"
+
+
+class Container(t.TypedDict):
+    id: str
+    tier: str
+    service: str
+    release: str
+    image: str
+    # The engine's state, or the health of a running container.
+    state: str
+    started: str
+    restarts: int
+
+
+def members(tier: str = "") -> list[Container]:
+    ids = docker("ps", "--all", "--quiet", f"--filter=label={TIER}{'=' if tier else ''}{tier}").split()
+    found = []
+    # A rollout may remove one meanwhile.
+    for each in json.loads(docker("container", "inspect", *ids, check=False)) if ids else ():
+        labels, state = each["Config"]["Labels"], each["State"]
+        if labels.get("com.docker.compose.oneoff") == "True":
+            continue
+        health = (state.get("Health") or {}).get("Status", "healthy")
+        container = Container(
+            id=each["Id"],
+            tier=labels[TIER],
+            service=labels.get(SERVICE, ""),
+            release=labels.get("novacorrente.release", ""),
+            image=each["Config"]["Image"],
+            state=health if state["Status"] == "running" else state["Status"],
+            started=state["StartedAt"],
+            restarts=each["RestartCount"],
+        )
+        found.append(container)
+    return found
+
+
+def former() -> dict[str, t.Any]:
+    """The data that no application has any more."""
+    try:
+        with open(FORMER, encoding="utf-8") as stream:
+            return dict(json.load(stream))
+    except FileNotFoundError:
+        return {}

@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The driver for applications' volumes. The set has a directory APPLICATION/VOLUME/HOST for each.
+
+A volume that cannot be read keeps its last copy, so the newest snapshot always has all of them.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import pathlib
+import shutil
+import time
+
+from ..backup_base.settings import Failure, Json, demand_space
+from .client import Agent
+from .restore import bring, check, dry_run, revive
+from .sets import Entry, Place, destinations, entries_of, measured
+
+__all__ = ["after_backup", "bring", "check", "clock", "collect", "dry_run", "revive", "tidy"]
+
+REPLAYS = False
+MAY_HAVE_NO_BACKUP = True
+STAYS_AS_FILES = True
+REACHED = "the directory {address}, as APPLICATION/VOLUME/HOST"
+
+
+def clock(_config: Json, _ca_file: str) -> float:
+    return time.time()
+
+
+def temporary_of(home: pathlib.Path) -> pathlib.Path:
+    return home.with_suffix(".partial")
+
+
+class Collector:
+    """One backup. `others` are directories of the set that no restore puts into place."""
+
+    def __init__(self, config: Json, home: pathlib.Path, previous: Json | None) -> None:
+        entries = entries_of(previous)
+        self.home, self.apps = home, config["apps"]
+        self.hosts = destinations(entries, self.apps)
+        # The volume of a removed application keeps its last copy.
+        kept = [place for place in entries if place in self.hosts or place.volume in config.get("former", ())]
+        self.entries = {place: entries[place] for place in kept if (home / str(place)).is_dir()}
+        self.others: list[str] = []
+        self.problems: list[str] = []
+
+    def read_host(self, agent: Agent) -> None:
+        """Raises Failure."""
+        listing = agent.ask("list")
+        former = {place.volume: place for place in self.entries if self.hosts.get(place) == agent.host}
+        for volume, place in former.items():
+            if volume in listing["known"]:
+                continue
+            if place.app in listing["deployed"]:
+                del self.entries[place]
+            else:
+                self.problems.append(f"GONE: {place.app} is not deployed on {agent.host}. Run site.yml.")
+        for volume, known in listing["known"].items():
+            place = Place.of(f"{volume}/{agent.host}")
+            if agent.host not in self.apps.get(place.app, ()):
+                continue
+            try:
+                self.read_volume(agent, place, known, former.get(volume))
+            except Failure as exc:
+                self.problems.append(str(exc))
+
+    def read_volume(self, agent: Agent, place: Place, known: bool, former: Place | None) -> None:
+        if former and not known and self.entries[former].files:
+            self.problems.append(
+                f"NEW_VOLUME: {place.volume} is new on {agent.host}, so the backups keep its former content. Restore "
+                f"that with restore.yml -e restore_tier=volumes -e restore_only={former}, or give it up with "
+                f"`platform-volumes accept {place.volume}` on {agent.host}."
+            )
+            self.copy(agent, place._replace(host=f"{place.host}+new"))
+            return
+        entry = self.copy(agent, place)
+        if not known:
+            agent.ask("mark_known", volume=place.volume)
+        if former:
+            del self.entries[former]
+        self.entries[place] = entry
+        self.others.remove(str(place))
+
+    def copy(self, agent: Agent, place: Place) -> Entry:
+        began, folder = time.time(), self.home / str(place)
+        self.others.append(str(place))
+        folder.mkdir(parents=True, exist_ok=True)
+        before = self.entries.get(place) or measured(Entry(began, {}), folder)
+        survey = agent.ask("prepare", volume=place.volume)
+        # Once for the set and once for the repository. A full disk would end the backups of the databases too.
+        demand_space(self.home, 2 * (survey["bytes"] - before.bytes), f"The backup of {place}")
+        agent.pull(place.volume, folder, survey, temporary_of(self.home))
+        for path, cause in survey["failed"].items():
+            self.problems.append(f"SQLITE: {path!r} in {place} could not be copied: {cause}")
+        return Entry(before.time if survey["failed"] else began, survey["databases"])
+
+
+def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | None, now: float) -> Json:
+    collector = Collector(config, home, previous)
+    temporary_of(home).mkdir(0o700, exist_ok=True)
+    for host in config["agents"]:
+        try:
+            collector.read_host(Agent.of(config, ca_file, host))
+        except Failure as exc:
+            collector.problems.append(str(exc))
+    volumes: Json = {}
+    members: dict[str, float] = {}
+    for place, entry in collector.entries.items():
+        volumes[str(place)] = dataclasses.asdict(measured(entry, home / str(place)))
+        if place.host in config["apps"].get(place.app, ()) or place in collector.hosts:
+            app = config.get("members", {}).get(place.app, place.app)
+            members[app] = min(entry.time, members.get(app, entry.time))
+    # The end, so that a restore to a time never has what was written after it.
+    end = time.time()
+    return {
+        "volumes": volumes,
+        "others": collector.others,
+        "applications": members,
+        "recovery_point": min(members.values(), default=now),
+        "failed": "; ".join(collector.problems),
+        "from": end,
+        "to": end,
+    }
+
+
+def tidy(home: pathlib.Path, manifest: Json | None) -> None:
+    shutil.rmtree(temporary_of(home), ignore_errors=True)
+    if manifest is None:
+        return
+    wanted = {home / name for name in (*manifest["volumes"], *manifest["others"])}
+    wanted |= {parent for folder in wanted for parent in folder.parents}
+    for pattern in ("*", "*/*", "*/*/*"):
+        for folder in list(home.glob(pattern)):
+            if folder.is_dir() and folder not in wanted:
+                shutil.rmtree(folder)
+
+
+def after_backup(config: Json, ca_file: str, manifest: Json) -> None:
+    places = entries_of(manifest)
+    for host in config["agents"]:
+        if volumes := [place.volume for place in places if place.host == host]:
+            Agent.of(config, ca_file, host).ask("clean_up", volumes=volumes)

@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether a container is healthy: by its own check, by the state of its process, and by what its proxy or its port says."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import pathlib
+import socket
+import typing as t
+
+from ...plugins.module_utils._base import web
+from ...plugins.module_utils._base.files import Json
+from .engine import PROJECT, SERVICE, label
+from .healing import Seen
+
+PROXY, PROXY_PORT, READY = "proxy", "8443/tcp", "/.platform/ready"
+
+
+def stopped_processes(proc: str = "/proc") -> dict[int, int]:
+    """The parent of each process that a signal has stopped."""
+    found = {}
+    for path in pathlib.Path(proc).glob("[0-9]*/stat"):
+        with contextlib.suppress(OSError, ValueError):
+            state, parent = path.read_bytes().rpartition(b")")[2].split()[:2]
+            if state == b"T":
+                found[int(path.parent.name)] = int(parent)
+    return found
+
+
+def shakes_hands(address: str, port: int) -> bool:
+    try:
+        with socket.create_connection((address, port), timeout=5) as plain, web.unverified().wrap_socket(plain):
+            return True
+    except OSError:
+        return False
+
+
+def proxy_verdicts(containers: t.Iterable[Json]) -> dict[tuple[str, str], bool]:
+    """Whether an application's containers pass the health check of the proxy beside them, by Compose project and service."""
+    found = {}
+    for container in containers:
+        published = (container["NetworkSettings"]["Ports"] or {}).get(PROXY_PORT)
+        if label(container, SERVICE) == PROXY and published:
+            # A proxy that does not answer has a health check of its own.
+            with contextlib.suppress(*web.FAILURES, KeyError):
+                answer = json.loads(web.fetch(published[0]["HostIp"], int(published[0]["HostPort"]), READY, web.unverified(), accepted=(200, 503)))
+                found.update({(label(container, PROJECT), name): bool(replica["health"]["passed"]) for name, replica in answer["replicas"].items()})
+    return found
+
+
+def seen_of(container: Json, stopped: t.Mapping[int, int], answers: bool = True) -> Seen:
+    """`answers` is the result of a check from outside. A container that somebody has paused or stopped is left alone."""
+    state = container["State"]
+    health = state.get("Health") or {"Status": "healthy", "FailingStreak": 0}
+    running = state["Status"] == "running"
+    frozen = state["Pid"] in stopped or (bool(container["HostConfig"].get("Init")) and state["Pid"] in stopped.values())
+    if health["Status"] == "starting" and not frozen:
+        return Seen(container["Id"], state["StartedAt"], running, None)
+    dead = frozen or not answers or health["Status"] == "unhealthy"
+    return Seen(container["Id"], state["StartedAt"], running, not dead and not health["FailingStreak"], confirmed=dead)

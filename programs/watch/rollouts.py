@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps the newest rollouts for the overview page and for Grafana's annotations. Standard input has `run`, `outcome`, `started`, `text` and `report`."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import pathlib
+import re
+import sys
+import time
+
+from ...plugins.module_utils._base import files
+from ...plugins.module_utils._base.files import Json
+from . import metrics
+from .metrics import Sample
+
+KEPT = 20
+
+
+def record(home: pathlib.Path, rollout: Json, now: float) -> None:
+    run, folder = str(rollout["run"]), home / "rollouts"
+    if not re.fullmatch(r"\w[\w-]*", run):
+        raise ValueError(f"run is {run!r}. Accepted are letters, digits, _ and -.")
+    if rollout["report"]:
+        files.write(folder / f"{run}.html", rollout["report"])
+    labels = {"run": run, "outcome": rollout["outcome"], "text": " ".join(rollout["text"].split())[:200], "report": "yes" if rollout["report"] else ""}
+    files.write_json(folder / f"{run}.json", {"labels": labels, "started": float(rollout["started"]), "ended": now})
+    known = sorted((files.read_json(path) for path in folder.glob("*.json")), key=lambda each: each["ended"])
+    samples = [
+        Sample(f"platform_rollout_{moment}_timestamp_seconds", each[moment], each["labels"]) for each in known[-KEPT:] for moment in ("started", "ended")
+    ]
+    metrics.publish(home, "rollouts", samples, durable=True)
+    for each in known[:-KEPT]:
+        for suffix in ("html", "json"):
+            (folder / f"{each['labels']['run']}.{suffix}").unlink(missing_ok=True)
+
+
+def main(arguments: argparse.Namespace) -> None:
+    record(pathlib.Path(arguments.directory), json.load(sys.stdin), time.time())

@@ -1,0 +1,37 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where the tests find a module of programs/ for another process, in this checkout and in the released commits."""
+
+from __future__ import annotations
+
+import pathlib
+import subprocess
+
+REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
+COLLECTIONS = REPOSITORY / ".ansible/collections"
+PACKAGE = "ansible_collections.novacorrente.platform.programs"
+# Up to 0.3.0 the programs were packages in this directory, with symbolic links into plugins/.
+RELEASED = "roles/backup/files"
+RELEASED_NAMES = {"neo4j.client": "neo4j_member", "redis.copying": "redis_copy"}
+
+
+def python_path(commit: str, folder: pathlib.Path) -> pathlib.Path:
+    """A released commit is unpacked below ``folder``. An empty one stands for this checkout."""
+    if not commit:
+        return COLLECTIONS
+    if not (folder / commit).exists():
+        (folder / commit).mkdir()
+        archive = subprocess.check_output(["git", "archive", commit, RELEASED, "plugins"], cwd=REPOSITORY)
+        subprocess.run(["tar", "x", "-C", folder / commit], input=archive, check=True)
+    return folder / commit / RELEASED
+
+
+def module_in(path: str | pathlib.Path, name: str) -> str:
+    """The full name of a module such as `backup.jobs`, for a ``path`` from python_path."""
+    if pathlib.Path(path) == COLLECTIONS:
+        return f"{PACKAGE}.{name}"
+    package, module = name.split(".")
+    if package == "commands":
+        return f"platform_{module}"
+    if package not in ("backup", "backup_base"):
+        module = RELEASED_NAMES.get(name, f"{package}_{module}".removesuffix("_backup"))
+    return f"platform_backup.{module}"
