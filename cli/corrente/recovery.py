@@ -8,13 +8,10 @@ import math
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from corrente.errors import Failure
 
 SHOWN = 5
-
-
-def iso(seconds: float) -> str:
-    return datetime.datetime.fromtimestamp(seconds, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
 def points_of(spans: t.Iterable[t.Sequence[float]], replays: bool) -> list[dict[str, str]]:

@@ -89,6 +89,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import cleaned, secrets_below
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_RELEASE, LABEL_SERVICE, PROXY
@@ -153,17 +154,17 @@ class Collector:
         found = {"host.txt": self.host()}
         journal = (read_file(os.path.join(root, "journal", "journal.jsonl")) or b"").decode("utf-8", "replace")
         found["journal.jsonl"] = "".join(journal.splitlines(keepends=True)[-LINES:])
-        identities = self.run("docker", "ps", "--all", "--quiet", "--no-trunc", "--filter", f"label=novacorrente.tier={tier}")[0].split()
-        for container in json.loads(self.run("docker", "inspect", "--type", "container", *identities)[0] or "[]") if identities else ():
+        identities = self.run(*docker.command("ps", "--all", "--quiet", "--no-trunc", "--filter", f"label=novacorrente.tier={tier}"))[0].split()
+        for container in json.loads(self.run(*docker.command("inspect", "--type", "container", *identities))[0] or "[]") if identities else ():
             name = os.path.basename(container["Name"])
             found[f"{name}.json"] = json.dumps(without_values(container), indent=1, ensure_ascii=False)
-            out, err = self.run("docker", "logs", "--timestamps", "--tail", str(LINES), name)
+            out, err = self.run(*docker.command("logs", "--timestamps", "--tail", str(LINES), name))
             # Both streams in the order of their times.
             found[f"{name}.log"] = "\n".join(sorted([*out.splitlines(), *err.splitlines()], key=lambda line: line.partition(" ")[0]))
         return found
 
     def host(self) -> str:
-        commands = (("uptime",), ("df", "--human-readable", "--local"), ("df", "--inodes", "--local"), ("free", "--mebi"), ("docker", "ps", "--all"))
+        commands = (("uptime",), ("df", "--human-readable", "--local"), ("df", "--inodes", "--local"), ("free", "--mebi"), docker.command("ps", "--all"))
         parts = [f"$ {' '.join(words)}\n{''.join(self.run(*words))}" for words in commands]
         out, err = self.run("dmesg", "--ctime")
         killed = [line for line in out.splitlines() if re.search(r"out of memory|oom|killed process", line, re.IGNORECASE)]

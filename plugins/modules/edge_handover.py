@@ -123,6 +123,7 @@ import urllib.request
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.undo import repair
 
@@ -189,7 +190,7 @@ def clients(url: str) -> int:
 
 
 def stop(module: AnsibleModule, service: str, seconds: int) -> None:
-    module.run_command(["docker", "stop", "--time", str(seconds), f"edge-{service}-1"], check_rc=True)
+    module.run_command(docker.command("stop", "--time", str(seconds), f"edge-{service}-1"), check_rc=True)
 
 
 def finish(module: AnsibleModule) -> None:

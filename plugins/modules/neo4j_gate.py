@@ -272,7 +272,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import addresses, https
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import addresses, https, web
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j import applier_gate, cluster_gate, fetch
 from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j import gate as neo4j
@@ -304,7 +304,7 @@ def bolts_of(params: t.Mapping[str, t.Any]) -> dict[str, fetch.Bolt]:
 def cluster_fetcher(params: t.Mapping[str, t.Any]) -> fetch.ClusterFetcher:
     """Raises addresses.AddressError."""
     context = https.tls_context(params["ca_file"])
-    logins = [https.basic(params["username"], password) for password in passwords_of(params)]
+    logins = [web.basic(params["username"], password) for password in passwords_of(params)]
     clients, known_as = {}, {}
     for member in params["members"]:
         host, port = addresses.split(member["address"], BOLT_PORT)

@@ -237,7 +237,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import addresses, https
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import addresses, https, web
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import prometheus
 
@@ -285,7 +285,7 @@ def fetcher_of(params: t.Mapping[str, t.Any], limits: prometheus.Limits) -> prom
         path,
         https.tls_context(params["ca_file"]),
         params["timeout"],
-        https.basic(params["username"], params["password"] or ""),
+        web.basic(params["username"], params["password"] or ""),
         {member["name"]: member["label"] or member["name"] for member in params["members"]},
         params["label"],
         params["up"],

@@ -120,7 +120,6 @@ held_by:
   sample: {}
 """
 
-import fcntl
 import json
 import os
 import time
@@ -128,8 +127,10 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import sync_directory
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import lock_path
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, read_file, sync_directory, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.locks import locked
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, read_file, write_file
 
 Record = t.Dict[str, t.Any]
 WHO = ("machine", "pid", "pid_started")
@@ -237,12 +238,8 @@ def main() -> None:
     elif not os.path.isdir(folder):
         module.exit_json(changed=params["state"] == "taken", run=params["run"], taken_over={})
     # Two who ask at once come one after the other. The kernel ends this lock with the process, whatever becomes of it.
-    guard = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
-    try:
-        fcntl.flock(guard, fcntl.LOCK_EX)
+    with locked(folder):
         answer = act(path, params, module.check_mode)
-    finally:
-        os.close(guard)
     module.exit_json(**answer)
 
 

@@ -60,13 +60,13 @@ content:
 """
 
 import base64
-import fcntl
 import hashlib
 import os
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.locks import locked
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
 
 
@@ -77,8 +77,7 @@ def read(path: str) -> str:
 def replace(path: str, content: str, replaces: str) -> bool:
     os.makedirs(os.path.dirname(os.path.dirname(path)), 0o755, exist_ok=True)
     os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
-    with open(f"{path}.lock", "wb") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with locked(f"{path}.lock"):
         before = read(path)
         if before == content or (hashlib.sha256(before.encode()).hexdigest() if before else "") != replaces:
             return False

@@ -114,6 +114,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import former
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import recorded_problems
@@ -166,7 +167,7 @@ def backups(directory: str) -> dict[str, str]:
         state = {} if other else json.loads(read_file(path) or b"{}")
         for name, moment in {tier: state.get("recovery_point"), **state.get("applications", {})}.items():
             if moment:
-                found[name] = datetime.datetime.fromtimestamp(moment, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+                found[name] = iso(moment)
     return found
 
 

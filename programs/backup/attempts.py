@@ -7,7 +7,7 @@ import json
 import time
 import typing as t
 
-from ..backup_base.order import iso
+from ...plugins.module_utils._base.times import iso
 from ..backup_base.settings import Failure, Json, Settings, read, write
 from .restore import Found
 

@@ -10,9 +10,10 @@ import subprocess
 import time
 import typing as t
 
+from ...plugins.module_utils._base.locks import locked
+from ...plugins.module_utils._base.times import iso
 from ..backup_base.containers import Scratch
-from ..backup_base.order import iso
-from ..backup_base.settings import Failure, Json, Settings, locked
+from ..backup_base.settings import Failure, Json, Settings
 from . import restore
 from .attempts import REPEATED
 from .jobs import recovery, system_of

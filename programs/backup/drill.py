@@ -13,10 +13,11 @@ import time
 import typing as t
 import urllib.request
 
+from ...plugins.module_utils._base.locks import locked
 from ..backup_base import ledger
 from ..backup_base.containers import Scratch, answers, wait
 from ..backup_base.drivers import optional
-from ..backup_base.settings import Failure, Json, Settings, locked, read, write
+from ..backup_base.settings import Failure, Json, Settings, read, write
 from ..minio import backup as minio
 from ..mongodb import restore as mongodb_restore
 from ..neo4j import backup as neo4j

@@ -11,8 +11,9 @@ import json
 import os
 import time
 
+from ...plugins.module_utils._base.locks import locked
 from ..backup_base.order import TOLERANCE
-from ..backup_base.settings import Failure, Settings, locked, read, write
+from ..backup_base.settings import Failure, Settings, read, write
 from .repository import Repository
 
 

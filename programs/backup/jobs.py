@@ -12,10 +12,12 @@ import shutil
 import time
 import typing as t
 
+from ...plugins.module_utils._base.locks import locked
+from ...plugins.module_utils._base.times import iso
 from ..backup_base import ledger
 from ..backup_base.drivers import optional
-from ..backup_base.order import iso, next_number
-from ..backup_base.settings import Failure, Json, Settings, locked, read, write
+from ..backup_base.order import next_number
+from ..backup_base.settings import Failure, Json, Settings, read, write
 from ..backup_base.space import demand_server_space
 from ..minio import backup as minio
 from ..mongodb import backup as mongodb

@@ -6,7 +6,7 @@ from __future__ import annotations
 import math
 import typing as t
 
-from ..backup_base.order import iso
+from ...plugins.module_utils._base.times import iso
 from ..backup_base.settings import Json
 
 

@@ -7,8 +7,9 @@ import os
 import pathlib
 import time
 
+from ...plugins.module_utils._base.locks import locked
 from ..backup_base.containers import Scratch, docker
-from ..backup_base.settings import Failure, Json, Settings, locked, write
+from ..backup_base.settings import Failure, Json, Settings, write
 from ..postgresql.client import programs_of
 from ..postgresql.restore import Copy, major_in
 from .restore import bring_back, find, room, scratch_in

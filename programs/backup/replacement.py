@@ -9,9 +9,10 @@ import math
 import time
 import typing as t
 
+from ...plugins.module_utils._base.locks import locked
+from ...plugins.module_utils._base.times import iso
 from ..backup_base import ledger
-from ..backup_base.order import iso
-from ..backup_base.settings import Failure, Json, Settings, locked, read, write
+from ..backup_base.settings import Failure, Json, Settings, read, write
 from . import restore
 from .attempts import Attempt, repeated
 from .jobs import back_up, backed_up, recovery, source_of, store_rest, system_of

@@ -8,7 +8,7 @@ import json
 import pathlib
 import typing as t
 
-from ..backup_base.order import iso
+from ...plugins.module_utils._base.times import iso
 from ..backup_base.settings import Json, write
 
 WIDTH, HEIGHT = 640, 120

@@ -9,10 +9,11 @@ import shutil
 import time
 import typing as t
 
+from ...plugins.module_utils._base.times import iso
 from ..backup_base import ledger
 from ..backup_base.containers import Revived, Scratch
 from ..backup_base.drivers import is_selected
-from ..backup_base.order import Snapshot, choose, iso
+from ..backup_base.order import Snapshot, choose
 from ..backup_base.settings import Failure, Json, Settings, demand_space, read, size
 from .jobs import has_ledger, system_of
 from .repository import Repository

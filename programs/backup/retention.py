@@ -12,8 +12,10 @@ import shutil
 import time
 import typing as t
 
-from ..backup_base.order import Snapshot, iso
-from ..backup_base.settings import Failure, Json, Settings, locked, read, size, write
+from ...plugins.module_utils._base.locks import locked
+from ...plugins.module_utils._base.times import iso
+from ..backup_base.order import Snapshot
+from ..backup_base.settings import Failure, Json, Settings, read, size, write
 from ..backup_base.space import is_crowded
 from ..mongodb import backup as mongodb
 from .jobs import tell

@@ -11,6 +11,7 @@ import time
 import typing as t
 import urllib.request
 
+from ...plugins.module_utils._base import docker as engine
 from .settings import Failure, write
 
 NETWORK = "platform-backup"  # of the throw-away servers
@@ -20,10 +21,10 @@ CONFINED = ["--cap-drop=ALL", "--cap-add=DAC_OVERRIDE"]  # root that may read th
 
 def docker(*arguments: str, with_errors: bool = False) -> str:
     """What docker prints. Raises Failure with the last words of the command."""
-    done = subprocess.run(["docker", *arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-    if done.returncode:
-        raise Failure("FAILED", f"docker {arguments[0]}: {(done.stderr or done.stdout).strip()[-800:]}")
-    return done.stdout + (done.stderr if with_errors else "")
+    code, out, err = engine.run(*arguments)
+    if code:
+        raise Failure("FAILED", f"docker {arguments[0]}: {(err or out).strip()[-800:]}")
+    return out + (err if with_errors else "")
 
 
 def remove_client(name: str) -> None:
@@ -138,5 +139,4 @@ class Scratch:
 
     def said(self, name: str) -> str:
         """The last words of a server, for a person who wants to know why it did not answer."""
-        done = subprocess.run(["docker", "logs", "--tail=5", f"{self.prefix}.{name}"], capture_output=True, text=True, check=False)
-        return (done.stdout + done.stderr).strip()[-800:]
+        return engine.run("logs", "--tail=5", f"{self.prefix}.{name}", merged=True).out.strip()[-800:]

@@ -14,8 +14,10 @@ import json
 import time
 import typing as t
 
-from .order import TOLERANCE, iso
-from .settings import Json, Settings, lock_if_free, locked, write
+from ...plugins.module_utils._base.locks import locked
+from ...plugins.module_utils._base.times import iso
+from .order import TOLERANCE
+from .settings import Json, Settings, write
 
 DATABASE, COLLECTION = "ledger", "entries"
 KEY = "platform:ledger"
@@ -80,7 +82,7 @@ class Journal:
         return found
 
     def add(self, tier: str, number: int) -> None:
-        with lock_if_free(self.path.with_name(f"ledger-{tier}.lock")) as free, self.path.open("a", encoding="utf-8") as stream:
+        with locked(self.path.with_name(f"ledger-{tier}.lock"), wait=False) as free, self.path.open("a", encoding="utf-8") as stream:
             if free:
                 stream.write(json.dumps({"tier": tier, "number": number, "time": round(time.time(), 3)}) + "\n")
 

@@ -9,6 +9,7 @@ import datetime
 import re
 import typing as t
 
+from ...plugins.module_utils._base.times import iso
 from .settings import Failure, Json
 
 # Seconds by which the clocks of two hosts may differ before a date counts as wrong.
@@ -41,10 +42,6 @@ class Snapshot:
     @property
     def position(self) -> tuple[float, float]:
         return self.number or self.end, self.time
-
-
-def iso(moment: float) -> str:
-    return datetime.datetime.fromtimestamp(moment, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
 def next_number(highest: float, now: float) -> int:

@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the role `backup` has written for this host, and what all parts share: names of failures, locks, files that are there whole or not at all."""
+"""What the role `backup` has written for this host, and what all parts share: names of failures, files that are there whole or not at all."""
 
 from __future__ import annotations
 
 import contextlib
 import dataclasses
-import fcntl
 import hashlib
 import hmac
 import json
@@ -13,6 +12,8 @@ import os
 import pathlib
 import shutil
 import typing as t
+
+from ...plugins.module_utils._base.files import replaced
 
 FILE = "/etc/platform-backup/settings.json"
 Json = dict[str, t.Any]
@@ -71,37 +72,10 @@ class Settings:
         return self.directory / "sets" / tier
 
 
-@contextlib.contextmanager
-def locked(path: pathlib.Path) -> t.Iterator[None]:
-    """One at a time, the others wait. The lock of a process that died is gone with it."""
-    path.parent.mkdir(parents=True, exist_ok=True)
-    with open(path, "w", encoding="utf-8") as stream:
-        fcntl.flock(stream, fcntl.LOCK_EX)
-        yield
-
-
-@contextlib.contextmanager
-def lock_if_free(path: pathlib.Path) -> t.Iterator[bool]:
-    """Like `locked`, but it does not wait. Says whether it has the lock."""
-    path.parent.mkdir(parents=True, exist_ok=True)
-    with open(path, "w", encoding="utf-8") as stream:
-        try:
-            fcntl.flock(stream, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            free = True
-        except BlockingIOError:
-            free = False
-        yield free
-
-
 def write(path: pathlib.Path, text: str, mode: int = 0o600) -> None:
     """The file has its new content or the old one, also after a power cut."""
-    path.parent.mkdir(parents=True, exist_ok=True)
-    new = path.with_name(f".{path.name}.{os.getpid()}")
-    with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, mode), "w", encoding="utf-8") as stream:
-        stream.write(text)
-        stream.flush()
-        os.fsync(stream.fileno())
-    os.replace(new, path)
+    with replaced(path, mode=mode, tag=str(os.getpid())) as stream:
+        stream.write(text.encode())
 
 
 def read(path: pathlib.Path) -> Json | None:

@@ -7,7 +7,6 @@ repositories still do. The sets stop last, at the reserve that stays for the ser
 
 from __future__ import annotations
 
-import base64
 import contextlib
 import http.client
 import pathlib
@@ -17,6 +16,7 @@ import threading
 import typing as t
 import urllib.request
 
+from ...plugins.module_utils._base.web import basic
 from .settings import Failure, Settings, demand_space, reserve
 
 POLL_SECONDS = 0.5
@@ -57,9 +57,8 @@ def mark_if_full(settings: Settings) -> None:
 
 def demand_server_space(settings: Settings, path: str) -> None:
     """Raises Failure if another backup host has marked its repository as full. restic reports any other fault."""
-    login = base64.b64encode(f"{settings.username}:{settings.password}".encode()).decode()
     url = f"{path.removeprefix('rest:').rstrip('/')}/{MARK}"
-    request = urllib.request.Request(url, headers={"Authorization": f"Basic {login}"}, method="HEAD")
+    request = urllib.request.Request(url, headers=basic(settings.username, settings.password), method="HEAD")
     try:
         trust = ssl.create_default_context(cafile=settings.ca_file) if url.startswith("https:") else None
         urllib.request.urlopen(request, timeout=5, context=trust).close()

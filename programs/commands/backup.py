@@ -28,6 +28,7 @@ import os
 import sys
 import typing as t
 
+from ...plugins.module_utils._base.times import iso
 from ..backup import escrow, outcome, postgresql_upgrade
 from ..backup.beside import beside, end, tidy
 from ..backup.drill import drill
@@ -35,7 +36,6 @@ from ..backup.jobs import SYSTEMS, back_up, backed_up, enter, renew, state_of, s
 from ..backup.replacement import into_place, out_of_reach
 from ..backup.restore import everywhere
 from ..backup.retention import make_room, prune
-from ..backup_base.order import iso
 from ..backup_base.settings import FILE, Failure, Json, Settings
 from ..backup_base.space import mark_if_full
 from ..copies.drill import start_applications

@@ -10,15 +10,18 @@ import contextlib
 import datetime
 import json
 import os
+import pathlib
 import subprocess
 import sys
 import time
 import typing as t
 import zoneinfo
 
+from ...plugins.module_utils._base import docker, files
+from ...plugins.module_utils._host.applications import HELD
+
 SETTINGS = "/etc/platform-jobs"
 METRICS = "/var/lib/platform-exporter/metrics"
-HELD = "/var/lib/platform-applications/held"
 UNITS = "/etc/systemd/system"
 # The 29th of February falls on a given weekday once in 28 years, or in 40 across a century.
 LONGEST_DAYS = 41 * 366
@@ -54,10 +57,7 @@ class Job:
         with contextlib.suppress(FileNotFoundError), open(self.metrics, encoding="utf-8") as stream:
             lines = {line.partition("{")[0]: line for line in stream}
         lines.update({f"platform_job_{key}": f'platform_job_{key}{{app="{self.name}"}} {value:.0f}\n' for key, value in values.items()})
-        os.makedirs(METRICS, 0o755, exist_ok=True)
-        with open(f"{self.metrics}.new", "w", encoding="utf-8") as stream:
-            stream.writelines(lines.values())
-        os.replace(stream.name, self.metrics)
+        files.write(pathlib.Path(self.metrics), "".join(lines.values()), durable=False)
 
     def record_next(self, **values: float) -> None:
         settings = self.settings()
@@ -66,7 +66,7 @@ class Job:
     def clear(self) -> None:
         """Stops and removes the containers of a run, the job's before its proxy."""
         for words in (["stop", f"{self.project}-app"], ["rm", "--volumes", f"{self.project}-app"], ["compose", "--project-name", self.project, "down"]):
-            subprocess.run(["docker", *words], check=False, capture_output=True)
+            docker.run(*words)
 
     def enable(self) -> int:
         self.record_next()
@@ -82,7 +82,7 @@ class Job:
         self.clear()
         # Not through the link: a rollout may move it while the job runs.
         file = os.path.realpath(os.path.join(self.settings()["root"], self.name, "current", "job.yml"))
-        return subprocess.call(["docker", "compose", "--project-name", self.project, "--file", file, "run", "--name", f"{self.project}-app", "-T", "app"])
+        return docker.start("compose", "--project-name", self.project, "--file", file, "run", "--name", f"{self.project}-app", "-T", "app").wait()
 
     def finish(self) -> int:
         self.clear()

@@ -12,8 +12,9 @@ import shutil
 import time
 import typing as t
 
+from ...plugins.module_utils._base.locks import locked
 from ..backup_base.containers import LABEL, Scratch, docker
-from ..backup_base.settings import Failure, Json, Settings, lock_if_free, locked, read, usable, write
+from ..backup_base.settings import Failure, Json, Settings, read, usable, write
 from .recipe import PASSWORD, Recipe, secret_of
 
 BOOT = pathlib.Path("/proc/sys/kernel/random/boot_id")
@@ -121,7 +122,7 @@ def is_over(record: Json, now: float, boot: str) -> bool:
 def sweep(settings: Settings) -> None:
     """Remove what has expired or was left by a killed run. On a full disk, backups matter more than previews."""
     for place in present(settings):
-        with lock_if_free(place.lock) as is_idle:
+        with locked(place.lock, wait=False) as is_idle:
             is_open = place.entrance.exists() and not is_over(place.record(), time.time(), BOOT.read_text())
             if is_idle and not (is_open and has_room(settings.directory)):
                 place.remove()

@@ -5,8 +5,9 @@ from __future__ import annotations
 
 import time
 
-from ..backup_base.order import iso
-from ..backup_base.settings import Failure, Json, Settings, locked
+from ...plugins.module_utils._base.locks import locked
+from ...plugins.module_utils._base.times import iso
+from ..backup_base.settings import Failure, Json, Settings
 from . import gateway, place, stores
 from .recipe import Recipe, running_release
 from .release import Release

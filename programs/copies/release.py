@@ -10,6 +10,7 @@ import pathlib
 import subprocess
 import time
 
+from ...plugins.module_utils._base import docker as engine
 from ..backup_base.containers import docker
 from ..backup_base.settings import Failure
 from . import gateway, pages
@@ -101,9 +102,8 @@ class Release:
 
     def output(self) -> str:
         """Its last lines, without secrets."""
-        command = ["docker", "logs", f"--tail={LINES}", self.container]
-        text = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False).stdout
-        return self.redacted(text.decode(errors="replace")).strip()[-3000:]
+        text = engine.run("logs", f"--tail={LINES}", self.container, merged=True).out
+        return self.redacted(text).strip()[-3000:]
 
     def redacted(self, text: str) -> str:
         secrets = [self.place.password]
@@ -119,7 +119,7 @@ class Release:
         if not has_room(self.place.home):
             raise Failure("FULL", "The copy was stopped, because the disk of the backup host is almost full.")
         try:
-            return int(subprocess.check_output(["docker", "wait", self.container], timeout=timeout))
+            return int(subprocess.check_output(engine.command("wait", self.container), timeout=timeout))
         except subprocess.TimeoutExpired:
             return None
 

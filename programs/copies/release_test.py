@@ -7,7 +7,8 @@ import contextlib
 import time
 import typing as t
 
-from ..backup_base.settings import Settings, locked
+from ...plugins.module_utils._base.locks import locked
+from ..backup_base.settings import Settings
 from . import gateway, locks, pages, place, stores
 from .recipe import Recipe
 from .release import Release

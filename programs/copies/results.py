@@ -7,7 +7,8 @@ import dataclasses
 import json
 import time
 
-from ..backup_base.settings import Json, Settings, locked, read, write
+from ...plugins.module_utils._base.locks import locked
+from ..backup_base.settings import Json, Settings, read, write
 from . import release_test, verdict
 from .recipe import Recipe, as_running, running_release
 

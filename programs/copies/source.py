@@ -9,8 +9,9 @@ import shutil
 import time
 import typing as t
 
+from ...plugins.module_utils._base.times import iso
 from ..backup import jobs, restore
-from ..backup_base.order import TOLERANCE, iso
+from ..backup_base.order import TOLERANCE
 from ..backup_base.settings import Failure, Json, read
 from .gateway import Way
 from .locks import Watcher

@@ -26,9 +26,10 @@ import typing as t
 import pymongo
 from bson.timestamp import Timestamp
 
+from ...plugins.module_utils._base.times import iso
 from ..backup_base import ledger, order
 from ..backup_base.containers import Revived, Scratch, client, remove_client
-from ..backup_base.order import TOLERANCE, iso
+from ..backup_base.order import TOLERANCE
 from ..backup_base.settings import Failure, Json, read, secret_file, size, write
 from ..backup_base.space import guarded
 from . import copying

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import importlib
 import json
 import os
@@ -15,6 +14,7 @@ import sys
 import tempfile
 import typing as t
 
+from ...plugins.module_utils._base import docker, locks
 from ..ops_base import db_files
 from ..ops_base.db_client import Login, client_for, member_of
 from ..ops_base.session import Refusal, audit, ignore_signals
@@ -64,7 +64,8 @@ def db_open(terminal: bool) -> int:
 def db_shell(container: str, terminal: bool) -> t.NoReturn:
     # Docker's own keys begin with Ctrl-P, which shells use for their history.
     options = ["--tty", "--detach-keys=ctrl-^,ctrl-^"] if terminal else []
-    os.execvp("docker", ["docker", "exec", "--interactive", *options, "--", container, "sh", SHELL])
+    words = docker.command("exec", "--interactive", *options, "--", container, "sh", SHELL)
+    os.execvp(words[0], words)
 
 
 def db_dump(plain: bool) -> int:
@@ -130,14 +131,12 @@ def replace(database: t.Any, path: str, source: str, directory: pathlib.Path) ->
 
 def db_import(path: str, source: str) -> dict[str, str]:
     login = read_login("db import")
-    with opened(login) as database:
+    with contextlib.ExitStack() as held, opened(login) as database:
         directory = database.client.member.root / "before-import" / login.database
         directory.mkdir(0o700, parents=True, exist_ok=True)
-        try:
-            # An import can outlive the playbook that holds the platform's lock.
-            fcntl.flock(os.open(directory, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            raise Refusal(f"Another import into {login.database} is running. Wait for its end.") from None
+        # An import can outlive the playbook that holds the platform's lock.
+        if not held.enter_context(locks.locked(directory, wait=False)):
+            raise Refusal(f"Another import into {login.database} is running. Wait for its end.")
         try:
             backup = replace(database, path, source, directory)
         finally:

@@ -6,7 +6,6 @@ The lines up to now come first, in order, and then `null`. New lines follow, als
 
 from __future__ import annotations
 
-import datetime
 import heapq
 import json
 import queue
@@ -16,6 +15,7 @@ import threading
 import time
 import typing as t
 
+from ...plugins.module_utils._base import docker, times
 from ..ops_base.session import Refusal
 from .members import PROXY, SERVICE, TIER, members
 
@@ -31,12 +31,11 @@ def seconds(nanoseconds: int) -> str:
 def container_lines(output: t.Iterable[bytes], service: str) -> t.Iterator[Line]:
     for raw in output:
         stamp, _blank, text = raw.decode(errors="replace").removesuffix("\n").partition(" ")
-        whole, _dot, fraction = stamp.removesuffix("Z").partition(".")
+        fraction = stamp.removesuffix("Z").partition(".")[2]
         # The others are messages of the command docker, such as that the container is gone.
         if len(fraction) == 9 and fraction.isdecimal():
-            moment = int(datetime.datetime.fromisoformat(f"{whole}+00:00").timestamp()) * NANO + int(fraction)
             # The engine repeats the time for each 16 KiB of a line.
-            yield moment, service, text.replace(f"{stamp} ", "")
+            yield times.nanoseconds(stamp), service, text.replace(f"{stamp} ", "")
 
 
 def journal_lines(output: t.Iterable[bytes]) -> t.Iterator[Line]:
@@ -67,7 +66,7 @@ class Reader:
             threading.Thread(target=work, args=arguments, daemon=True).start()
 
     def container(self, container: str, service: str, *options: str) -> t.Iterator[Line]:
-        return container_lines(self.output("docker", "logs", "--timestamps", *options, container), service)
+        return container_lines(self.output(*docker.command("logs", "--timestamps", *options, container)), service)
 
     def follow_container(self, container: str, service: str) -> None:
         last = self.now
@@ -84,7 +83,7 @@ class Reader:
 
     def follow_starts(self, tier: str, left_out: str) -> None:
         filters = [f"--filter=label={TIER}={tier}", "--filter=event=start", f"--since={seconds(self.now)}"]
-        for raw in self.output("docker", "events", "--format={{json .Actor}}", *filters):
+        for raw in self.output(*docker.command("events", "--format={{json .Actor}}", *filters)):
             if raw.startswith(b"{"):
                 actor = json.loads(raw)
                 if (service := actor["Attributes"].get(SERVICE, "?")) != left_out:

@@ -6,11 +6,11 @@ from __future__ import annotations
 import json
 import typing as t
 
+from ...plugins.module_utils._host import applications
 from ..ops_base.session import docker
 
 TIER, SERVICE = "novacorrente.tier", "com.docker.compose.service"
 PROXY = "proxy"
-FORMER = "/var/lib/platform-applications/former.json"
 
 
 class Container(t.TypedDict):
@@ -50,8 +50,4 @@ def members(tier: str = "") -> list[Container]:
 
 def former() -> dict[str, t.Any]:
     """The data that no application has any more."""
-    try:
-        with open(FORMER, encoding="utf-8") as stream:
-            return dict(json.load(stream))
-    except FileNotFoundError:
-        return {}
+    return applications.former()

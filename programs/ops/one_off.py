@@ -9,10 +9,10 @@ import json
 import os
 import pathlib
 import signal
-import subprocess
 import tempfile
 import time
 
+from ...plugins.module_utils._base import docker as engine
 from ..ops_base.session import Refusal, audit, docker, ignore_signals
 from . import releases
 from .members import PROXY, members
@@ -58,7 +58,7 @@ def attached(words: list[str], mark: str) -> int:
     """Ends all processes that have ``mark`` in their environment afterwards. Compose is a child of `docker`."""
     name, _sign, value = mark.partition("=")
     try:
-        return subprocess.Popen(["docker", *words], env={**os.environ, name: value}).wait()
+        return engine.start(*words, env={**os.environ, name: value}).wait()
     finally:
         ignore_signals()
         deadline = time.monotonic() + STOP_SECONDS

@@ -17,6 +17,7 @@ import subprocess
 import tempfile
 import typing as t
 
+from ...plugins.module_utils._base import docker as engine
 from .session import Refusal, docker, ignore_signals
 
 LABEL = "novacorrente.db-client"
@@ -83,8 +84,8 @@ class Client:
     def running(self, words: list[str], **streams: t.Any) -> t.Iterator[subprocess.Popen[bytes]]:
         """Waits for the program at the end of the block. Raises Refusal if it fails."""
         with tempfile.TemporaryFile() as errors:
-            command = ["docker", "exec", "--interactive", self.name, *words]
-            process = subprocess.Popen(command, stderr=errors, start_new_session=True, **streams)
+            command = ["exec", "--interactive", self.name, *words]
+            process = engine.start(*command, stderr=errors, start_new_session=True, **streams)
             try:
                 yield process
                 status = process.wait()
@@ -126,10 +127,10 @@ def client_for(login: Login) -> t.Iterator[Client]:
     if member is None:
         raise Refusal(f"{login.tier} does not run on this host. Run `corrente status`.")
     name = f"platform-db-{secrets.token_hex(6)}"
-    words = ["docker", "run", *OPTIONS.split(), f"--name={name}", f"--label={LABEL}={login.tier}"]
+    words = ["run", *OPTIONS.split(), f"--name={name}", f"--label={LABEL}={login.tier}"]
     words += [f"--user={member.user}", member.image, "-c", "echo ready; read -r end"]
     pipe = subprocess.PIPE
-    process = subprocess.Popen(words, stdin=pipe, stdout=pipe, stderr=pipe, start_new_session=True)
+    process = engine.start(*words, stdin=pipe, stdout=pipe, stderr=pipe, start_new_session=True)
     try:
         if not t.cast(t.IO[bytes], process.stdout).readline():
             said = t.cast(t.IO[bytes], process.stderr).read()

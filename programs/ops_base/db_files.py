@@ -13,6 +13,7 @@ import time
 import typing as t
 import zlib
 
+from ...plugins.module_utils._base.files import sync_directory
 from .session import Refusal
 
 RESERVE_MIB = 256
@@ -68,9 +69,7 @@ def keep(directory: pathlib.Path, suffix: str, write: t.Callable[[t.IO[bytes]], 
         partial.rename(path)
     finally:
         partial.unlink(missing_ok=True)
-    folder = os.open(directory, os.O_RDONLY)
-    os.fsync(folder)
-    os.close(folder)
+    sync_directory(directory)
     return path
 
 

@@ -7,10 +7,11 @@ import json
 import os
 import select
 import signal
-import subprocess
 import syslog
 import threading
 import typing as t
+
+from ...plugins.module_utils._base import docker as engine
 
 SIGNALS = (signal.SIGHUP, signal.SIGINT, signal.SIGTERM)
 
@@ -51,7 +52,7 @@ def audit(event: str, **details: t.Any) -> None:
 
 def docker(*words: str, check: bool = True) -> str:
     """In a session of its own, which the end of the operator's terminal does not interrupt."""
-    done = subprocess.run(["docker", *words], input="", capture_output=True, text=True, start_new_session=True)
-    if done.returncode and check:
-        raise Refusal(f"docker {words[0]} failed: {done.stderr.strip()}")
-    return done.stdout
+    code, out, err = engine.run(*words, start_new_session=True)
+    if code and check:
+        raise Refusal(f"docker {words[0]} failed: {err.strip()}")
+    return out

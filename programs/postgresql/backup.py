@@ -16,8 +16,8 @@ import threading
 import time
 import typing as t
 
+from ...plugins.module_utils._base.times import iso
 from ..backup_base import ledger, order
-from ..backup_base.order import iso
 from ..backup_base.settings import Failure, Json, demand_space, read, size
 from . import collector, wal
 from .client import DATABASES, TIMEOUT, Endpoint, Server, primary, run, space_of

@@ -18,8 +18,10 @@ import threading
 import time
 import typing as t
 
+from ...plugins.module_utils._base import docker as engine
+from ...plugins.module_utils._base.locks import locked
 from ..backup_base.containers import client_arguments, remove_client
-from ..backup_base.settings import Failure, Json, Settings, demand_space, lock_if_free, read, write
+from ..backup_base.settings import Failure, Json, Settings, demand_space, read, write
 from . import wal
 from .client import TIMEOUT, Endpoint, Server, credentials, leader, primary
 from .spool import Chain, Spool
@@ -102,7 +104,7 @@ class Collector:
         """Until `stopped` is set. It waits while another collector runs."""
         self.spool.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         while not self.stopped.is_set():
-            with lock_if_free(self.spool.lock) as free:
+            with locked(self.spool.lock, wait=False) as free:
                 while free and not self.stopped.is_set():
                     try:
                         self.stream()
@@ -144,7 +146,7 @@ class Collector:
         command = ["pg_receivewal", f"--dbname={source.conninfo()}", f"--directory=/set/{chain.folder.name}", "--no-loop", "--no-password"]
         with credentials(self.spool.folder, [source]) as mounts, tempfile.TemporaryFile("w+") as errors:
             arguments = client_arguments(RECEIVER, self.config["image"], command, mounts, "host", "128m")
-            receiver = subprocess.Popen(["docker", *arguments], stdin=subprocess.DEVNULL, stdout=errors, stderr=errors)
+            receiver = engine.start(*arguments, stdin=subprocess.DEVNULL, stdout=errors, stderr=errors)
             try:
                 self.watch(receiver, source, chain)
                 if receiver.poll() is not None:

@@ -10,9 +10,10 @@ import pathlib
 import time
 import typing as t
 
+from ...plugins.module_utils._base.locks import locked
 from ..backup_base.containers import Revived, Scratch, wait
 from ..backup_base.drivers import names_in
-from ..backup_base.settings import Failure, Json, demand_space, locked, size, usable, write
+from ..backup_base.settings import Failure, Json, demand_space, size, usable, write
 from . import logical, physical
 from .client import DATABASES, Endpoint, Space, primary, programs_of, quoted, space_of
 from .restore import UID, Copy, server_options

@@ -7,8 +7,8 @@ import contextlib
 import pathlib
 import typing as t
 
+from ...plugins.module_utils._base.times import iso
 from ..backup_base.containers import Revived, Scratch
-from ..backup_base.order import iso
 from ..backup_base.settings import Failure, Json, read
 from .agent import sqlite_worker
 from .client import Agent

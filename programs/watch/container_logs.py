@@ -20,6 +20,7 @@ import typing as t
 
 from ...plugins.module_utils._base import files, web
 from ...plugins.module_utils._base.files import Json
+from ...plugins.module_utils._base.times import nanoseconds
 from .engine import SERVICE, TIER, Engine
 
 log = logging.getLogger(__name__)
@@ -36,11 +37,6 @@ def frames(stream: t.Any) -> t.Iterator[tuple[str, str, str]]:
         if kind not in (1, 2):
             raise OSError(f"the engine reports: {moment} {text}")
         yield "stdout" if kind == 1 else "stderr", moment, text.rstrip("\r\n")[:LONGEST]
-
-
-def nanoseconds(moment: str) -> int:
-    whole, _dot, fraction = moment.removesuffix("Z").partition(".")
-    return int(datetime.datetime.fromisoformat(whole).replace(tzinfo=datetime.UTC).timestamp()) * 10**9 + int(fraction.ljust(9, "0"))
 
 
 def no_constant(name: str) -> t.NoReturn:

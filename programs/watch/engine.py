@@ -4,12 +4,11 @@
 from __future__ import annotations
 
 import contextlib
-import http.client
 import json
-import socket
 import typing as t
 import urllib.parse
 
+from ...plugins.module_utils._base import docker
 from ...plugins.module_utils._base.files import Json
 
 TIER = "novacorrente.tier"
@@ -18,32 +17,14 @@ PROJECT = "com.docker.compose.project"
 ONE_OFF = "com.docker.compose.oneoff"
 
 
-class Connection(http.client.HTTPConnection):
-    def __init__(self, path: str, timeout: float | None) -> None:
-        super().__init__("engine", timeout=timeout)
-        self.path = path
-
-    def connect(self) -> None:
-        self.sock = socket.socket(socket.AF_UNIX)
-        self.sock.settimeout(self.timeout)
-        self.sock.connect(self.path)
-
-
 class Engine:
     """`label` selects the containers that count: a label's name, or name=value."""
 
-    def __init__(self, path: str = "/run/docker.sock", label: str = TIER) -> None:
+    def __init__(self, path: str = docker.SOCKET, label: str = TIER) -> None:
         self.path, self.label = path, label
 
-    @contextlib.contextmanager
-    def opened(self, method: str, path: str, timeout: float | None = 10, **query: t.Any) -> t.Iterator[http.client.HTTPResponse]:
-        """Raises FileNotFoundError for a container that is gone."""
-        with contextlib.closing(Connection(self.path, timeout)) as connection:
-            connection.request(method, f"{path}?{urllib.parse.urlencode(query)}")
-            answer = connection.getresponse()
-            if answer.status >= 400:
-                raise (FileNotFoundError if answer.status == 404 else OSError)(f"the engine answers {answer.status}: {answer.read(300)!r}")
-            yield answer
+    def opened(self, method: str, path: str, timeout: float | None = 10, **query: t.Any) -> t.ContextManager[t.Any]:
+        return docker.request(method, f"{path}?{urllib.parse.urlencode(query)}", self.path, timeout)
 
     def get(self, path: str, **query: t.Any) -> t.Any:
         with self.opened("GET", path, **query) as answer:

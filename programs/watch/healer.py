@@ -5,15 +5,13 @@ from __future__ import annotations
 
 import argparse
 import collections
-import contextlib
 import dataclasses
-import fcntl
 import logging
 import pathlib
 import time
 import typing as t
 
-from ...plugins.module_utils._base import files, web
+from ...plugins.module_utils._base import files, locks, web
 from ...plugins.module_utils._base.files import Json
 from . import healing, health, metrics, peers
 from .engine import PROJECT, SERVICE, TIER, Engine, label
@@ -78,17 +76,10 @@ class Healer:
             files.write_json(self.file, state)
             self.saved = state
 
-    @contextlib.contextmanager
-    def claimed(self) -> t.Iterator[bool]:
+    def claimed(self) -> t.ContextManager[bool]:
         """Whether nobody else is changing this host. The modules of a rollout take the same lock, and so wait for a restart."""
         self.journal.mkdir(exist_ok=True)
-        with (self.journal / "claim").open("a") as stream:
-            try:
-                fcntl.lockf(stream, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except (BlockingIOError, PermissionError):
-                yield False
-            else:
-                yield True
+        return locks.claimed_if_free(self.journal / "claim")
 
     def heal(self, key: str, container: Json) -> str:
         name = key.partition("/")[0]

@@ -9,16 +9,12 @@ from __future__ import annotations
 
 import calendar
 import copy
-import time
 import typing as t
 
 from ...plugins.module_utils._base.files import Json
+from ...plugins.module_utils._base.times import day_of
 
 DAY = 86400
-
-
-def day_of(moment: float) -> str:
-    return time.strftime("%Y-%m-%d", time.gmtime(moment))
 
 
 def counted(account: Json, probes: t.Iterable[tuple[float, bool]], interval: float) -> Json:

@@ -20,8 +20,8 @@ from backup_program import settings_in
 from program_names import python_path
 from store_servers import REPOSITORY, MongoDB, Server
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.programs.backup_base.containers import docker, wait
-from ansible_collections.novacorrente.platform.programs.backup_base.order import iso
 
 RELEASE = "4380a3c6"
 PROGRAMS = "novacorrente-lab/backup-programs"

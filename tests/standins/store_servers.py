@@ -249,8 +249,10 @@ class Neo4j(Server):
         (self.root / "neo4j.conf").write_text(NEO4J_SETTINGS.format(port=port))
         first = f"test -e /member/data/dbms || neo4j-admin dbms set-initial-password {PASSWORD}"
         self.launch("env", "NEO4J_CONF=/member", "bash", "-c", f'{first}; eval "exec $(neo4j console --dry-run)"')
-        compose = ["sh", "-c", f'docker "$0" {self.containers[0]}']
-        self.member = Member(str(self.root), os.getuid(), "community", HOST, ["192.0.2.41"], 30, PASSWORD, port, compose)
+        # The agent runs `docker compose --project-name=neo4j VERB`.
+        (self.folder / "docker").write_text(f'#!/bin/sh\nexec {shutil.which("docker")} "$3" {self.containers[0]}\n')
+        (self.folder / "docker").chmod(0o755)
+        self.member = Member(str(self.root), os.getuid(), "community", HOST, ["192.0.2.41"], 30, PASSWORD, port)
         (self.folder / "member.json").write_text(json.dumps(dataclasses.asdict(self.member)))
         self.ended = threading.Event()
         threading.Thread(target=self.socket_unit, args=(self.ended, second_port), daemon=True).start()
@@ -260,6 +262,7 @@ class Neo4j(Server):
 
     def agent(self, command: str, stdin: socket.socket | None = None) -> None:
         words = [sys.executable, "-m", module_in(self.program, "commands.neo4j"), command, f"--settings={self.folder}/member.json"]
+        words = ["env", f"PATH={self.folder}:{os.environ['PATH']}", *words]
         subprocess.run(words, cwd=self.program, stdin=stdin.fileno() if stdin else None, check=False)
 
     def socket_unit(self, ended: threading.Event, port: int) -> None:

@@ -1,11 +1,13 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The client of this host's Docker engine."""
+"""The only Python code on a host that starts `docker` or calls the engine's API."""
 
 from __future__ import annotations
 
+import contextlib
 import functools
+import http.client
 import json
 import os
 import re
@@ -16,6 +18,7 @@ import typing as t
 
 from . import docker_reads
 
+SOCKET = "/var/run/docker.sock"
 CONTAINERD_CONFIG = "/etc/containerd/config.toml"
 
 
@@ -43,19 +46,31 @@ def is_local_client() -> bool:
     return not {"DOCKER_HOST", "DOCKER_CONTEXT"} & set(os.environ) and is_packaged(os.environ.get("PATH", ""))
 
 
-def run(*words: str, timeout: float | None = None, environment: t.Mapping[str, str] | None = None, merged: bool = False) -> Answer:
+def command(*words: str) -> list[str]:
+    """For a program that starts `docker` itself, such as `timeout`."""
+    return ["docker", *words]
+
+
+def run(
+    *words: str,
+    timeout: float | None = None,
+    environment: t.Mapping[str, str] | None = None,
+    merged: bool = False,
+    **options: t.Any,
+) -> Answer:
     """Runs `docker` and never raises. With ``merged``, its errors are part of its output, in their order."""
     if is_local_client() and (printed := docker_reads.output_of(words, engine_answer)) is not None:
         return Answer(0, printed, "")
     try:
         done = subprocess.run(
-            ["docker", *words],
+            command(*words),
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT if merged else subprocess.PIPE,
             env={**os.environ, **(environment or {})},
             timeout=timeout,
             check=False,
+            **options,
         )
     except subprocess.TimeoutExpired:
         return Answer(TIMED_OUT, "", f"the Docker engine gave no answer within {timeout:g} s.")
@@ -64,6 +79,11 @@ def run(*words: str, timeout: float | None = None, environment: t.Mapping[str, s
     except OSError as exc:
         return Answer(NOT_STARTED, "", f"docker cannot be run: {exc.strerror}")
     return Answer(done.returncode, done.stdout.decode("utf-8", "replace"), (done.stderr or b"").decode("utf-8", "replace"))
+
+
+def start(*words: str, **options: t.Any) -> subprocess.Popen[bytes]:
+    """For a command whose streams the caller reads or writes. ``options`` are those of Popen."""
+    return subprocess.Popen(command(*words), **options)
 
 
 def output(*words: str, timeout: float | None = None) -> str:
@@ -98,20 +118,25 @@ def engine_directories(info: str, containerd_config: str) -> list[str]:
     return found
 
 
-def engine_answer(resource: str, path: str = "/var/run/docker.sock", timeout: float = 3) -> str:
+@contextlib.contextmanager
+def request(method: str, resource: str, path: str, timeout: float | None) -> t.Iterator[http.client.HTTPResponse]:
+    """``path`` is that of the engine's socket. Raises FileNotFoundError for a container that is gone."""
+    with contextlib.closing(http.client.HTTPConnection("docker")) as connection:
+        connection.sock = socket.socket(socket.AF_UNIX)
+        connection.sock.settimeout(timeout)
+        connection.sock.connect(path)
+        connection.request(method, resource)
+        answer = connection.getresponse()
+        if answer.status >= 300:
+            error = FileNotFoundError if answer.status == 404 else OSError
+            raise error(f"the engine answers {answer.status}: {answer.read(300)!r}")
+        yield answer
+
+
+def engine_answer(resource: str, path: str = SOCKET, timeout: float = 3) -> str:
     """The body of the engine's answer, or an empty text where it gives none."""
     try:
-        with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as connection:
-            connection.settimeout(timeout)
-            connection.connect(path)
-            connection.sendall(f"GET {resource} HTTP/1.0\r\nHost: docker\r\n\r\n".encode())
-            data = b""
-            while True:
-                chunk = connection.recv(65536)
-                if not chunk:
-                    break
-                data += chunk
-        head, _separator, body = data.partition(b"\r\n\r\n")
-        return body.decode("utf-8") if b" 200 " in head.split(b"\r\n", 1)[0] else ""
-    except (OSError, ValueError):
+        with request("GET", resource, path, timeout) as answer:
+            return answer.read().decode("utf-8")
+    except (OSError, ValueError, http.client.HTTPException):
         return ""

@@ -14,13 +14,25 @@ import typing as t
 Json = t.Dict[str, t.Any]
 
 
-@contextlib.contextmanager
-def replaced(path: pathlib.Path, durable: bool = True) -> t.Iterator[t.BinaryIO]:
-    """A stream whose content replaces the file. Without `durable`, a power cut may lose it."""
-    path.parent.mkdir(parents=True, exist_ok=True)
-    temporary = path.with_name(f".{path.name}.new")
+def sync_directory(path: str | pathlib.Path) -> None:
+    """Make renames in a directory durable."""
+    handle = os.open(path, os.O_RDONLY | os.O_DIRECTORY)
     try:
-        with temporary.open("wb") as stream:
+        os.fsync(handle)
+    finally:
+        os.close(handle)
+
+
+@contextlib.contextmanager
+def replaced(path: pathlib.Path, durable: bool = True, mode: int = 0o666, tag: str = "new") -> t.Iterator[t.BinaryIO]:
+    """A stream whose content replaces the file. Without `durable`, a power cut may lose it.
+
+    Processes that may write at the same time each need their own `tag`.
+    """
+    path.parent.mkdir(parents=True, exist_ok=True)
+    temporary = path.with_name(f".{path.name}.{tag}")
+    try:
+        with open(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, mode), "wb") as stream:
             yield stream
             stream.flush()
             if durable:
@@ -29,11 +41,7 @@ def replaced(path: pathlib.Path, durable: bool = True) -> t.Iterator[t.BinaryIO]
     finally:
         temporary.unlink(missing_ok=True)
     if durable:
-        folder = os.open(path.parent, os.O_RDONLY)
-        try:
-            os.fsync(folder)
-        finally:
-            os.close(folder)
+        sync_directory(path.parent)
 
 
 def write(path: pathlib.Path, text: str, durable: bool = True) -> None:

@@ -8,7 +8,6 @@ Private to this collection.
 
 from __future__ import annotations
 
-import base64
 import contextlib
 import dataclasses
 import http.client
@@ -99,13 +98,6 @@ def tls_context(ca_file: str | None, public: bool = False) -> ssl.SSLContext:
         raise AddressError(f"ca_file is {ca_file!r}, and cannot be read as certificates in PEM form: {exc.__class__.__name__}.") from exc
     context.minimum_version = ssl.TLSVersion.TLSv1_2
     return context
-
-
-def basic(username: str, password: str) -> dict[str, str]:
-    """The header of HTTP basic authentication, none without a user."""
-    if not username:
-        return {}
-    return {"Authorization": "Basic " + base64.b64encode(f"{username}:{password}".encode()).decode()}
 
 
 class Client:

@@ -11,13 +11,14 @@ Private to this collection.
 
 from __future__ import annotations
 
-import fcntl
 import json
 import os
 import time
 import typing as t
 
-from .tree import ROOT, TreeFile, list_files, read_file, sync_directory, write_file
+from . import locks
+from .files import sync_directory
+from .tree import ROOT, TreeFile, list_files, read_file, write_file
 
 # Bytes after which the journal is put aside; one earlier file is kept.
 LARGEST = 4 * 1024 * 1024
@@ -42,8 +43,7 @@ class Journal:
         A controller that was killed leaves its module at work here. Whoever comes next waits for it, and then sees what it came to.
         """
         os.makedirs(self.base, mode=0o755, exist_ok=True)
-        # Never closed: the kernel ends the claim with the process, whatever becomes of it. The process itself may claim again.
-        fcntl.lockf(os.open(os.path.join(self.base, "claim"), os.O_RDWR | os.O_CREAT, 0o600), fcntl.LOCK_EX)
+        locks.claim(os.path.join(self.base, "claim"))
 
     def note(self, event: str, **facts: t.Any) -> None:
         """Append an event, such as ``activated``, with its time in seconds since the epoch. Facts are no secrets."""

@@ -22,6 +22,7 @@ import typing as t
 import zlib
 
 from .certificate_series import with_current
+from .files import sync_directory
 
 MAX_DIFF_BYTES = 64 * 1024
 
@@ -219,15 +220,6 @@ def commit_temporary(temporary: str, path: str) -> None:
 def write_file(path: str, item: TreeFile, owner: Owner | None) -> None:
     """Write one file atomically."""
     commit_temporary(write_temporary(path, item, owner), path)
-
-
-def sync_directory(path: str) -> None:
-    """Make renames in a directory durable."""
-    handle = os.open(path, os.O_RDONLY | os.O_DIRECTORY)
-    try:
-        os.fsync(handle)
-    finally:
-        os.close(handle)
 
 
 def json_bytes(document: t.Any) -> bytes:

@@ -20,8 +20,11 @@ class Refused(OSError):
     """The server does not accept the login."""
 
 
-def basic(user: str, password: str) -> dict[str, str]:
-    return {"Authorization": "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()}
+def basic(username: str, password: str) -> dict[str, str]:
+    """The header of HTTP basic authentication, none without a user."""
+    if not username:
+        return {}
+    return {"Authorization": "Basic " + base64.b64encode(f"{username}:{password}".encode()).decode()}
 
 
 def unverified() -> ssl.SSLContext:

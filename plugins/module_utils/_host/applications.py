@@ -14,7 +14,7 @@ import os
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
+from .._base.tree import read_file
 
 STATE = "/var/lib/platform-applications"
 # The data that no application has any more.

@@ -11,17 +11,16 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
-import fcntl
 import glob
 import json
 import os
 import stat
-import time
 import typing as t
 
-from .._base import certificate_series
+from .._base import certificate_series, locks
 from .._base.certificate_series import Series, series_path, stored_series
 from .._base.journal import Journal, lock_path
+from .._base.times import day_of
 from .._base.tree import Owner, TreeFile, read_file, write_file
 from .certificate_users import RenewalError, read_json, users, write_json
 from .public_certificates import (
@@ -57,11 +56,7 @@ def claim() -> None:
     os.makedirs(certificate_series.STATE, 0o755, exist_ok=True)
     for folder in ("series", "public"):
         os.makedirs(state_path(folder), 0o700, exist_ok=True)
-    fcntl.lockf(os.open(state_path("claim"), os.O_RDWR | os.O_CREAT, 0o600), fcntl.LOCK_EX)
-
-
-def date(moment: float) -> str:
-    return time.strftime("%Y-%m-%d", time.gmtime(moment))
+    locks.claim(state_path("claim"))
 
 
 def rollout_is_active(root: str, now: float) -> bool:
@@ -86,7 +81,7 @@ def recorded_problems(now: float) -> list[str]:
     """For status.yml: what the last pass has found, or that there has been none for a day."""
     report = read_json(state_path("report.json"))
     if report and now - report["time"] > DAY:
-        return [f"certificates were last checked on {date(report['time'])}: see systemctl status platform-certificates.timer"]
+        return [f"certificates were last checked on {day_of(report['time'])}: see systemctl status platform-certificates.timer"]
     return list(report.get("problems", []))
 
 
@@ -144,7 +139,7 @@ class Renewal:
         last = series.leaves[-1].expires
         if last - self.now < RESERVE_WARNING_DAYS * DAY and due == len(series.leaves) - 1:
             self.report.expiring[series.name] = last
-            self.report.problems.append(f"the certificate of {series.name} expires on {date(last)} and has no successor: run playbooks/certificates.yml")
+            self.report.problems.append(f"the certificate of {series.name} expires on {day_of(last)} and has no successor: run playbooks/certificates.yml")
 
     def reload(self) -> None:
         for name in sorted(self.owed):
@@ -165,7 +160,7 @@ class Renewal:
                 continue
             if order.pem:
                 self.report.expiring[name] = order.expires
-                self.report.problems.append(f"the public certificate of {name} expires on {date(order.expires)} and was not renewed: {reason}")
+                self.report.problems.append(f"the public certificate of {name} expires on {day_of(order.expires)} and was not renewed: {reason}")
             elif name in skipped:
                 self.report.notes.append(f"{name} has no public certificate yet: {reason}. The host orders it once that is fixed.")
             else:

@@ -17,7 +17,7 @@ import signal
 import subprocess
 import typing as t
 
-from .._base import certificate_series, manifests
+from .._base import certificate_series, docker, manifests
 from .._base.tree import TreeFile, json_bytes, list_files, read_file, write_file
 
 # The label of a container whose server reads its certificate only when it starts.
@@ -70,7 +70,7 @@ class Member:
         return [os.path.join(folder, path) for folder in folders for path in list_files(folder)]
 
     def containers(self, label: str) -> list[str]:
-        return run(["docker", "ps", "--quiet", "--filter", f"label=novacorrente.tier={self.name}", "--filter", f"label={label}"]).split()
+        return run(docker.command("ps", "--quiet", "--filter", f"label=novacorrente.tier={self.name}", "--filter", f"label={label}")).split()
 
     def reload(self) -> None:
         """A step that fails holds up no other: after a long outage, one server may wait for another whose certificate has expired."""
@@ -82,7 +82,7 @@ class Member:
             except RenewalError as error:
                 failures.append(f"{step['service']}: {error}")
         for container in self.containers(LABEL_RESTART):
-            run(["docker", "restart", container])
+            run(docker.command("restart", container))
         if failures:
             raise RenewalError("; ".join(failures))
 
@@ -94,10 +94,10 @@ class Member:
             return
         for container in containers:
             if step.get("command"):
-                run(["docker", "exec", container, *step["command"]])
+                run(docker.command("exec", container, *step["command"]))
                 continue
             # After `docker kill`, the container would not be started when the host boots. 0 stands for one that has just ended.
-            pid = int(run(["docker", "inspect", "--format", "{{.State.Pid}}", container]))
+            pid = int(run(docker.command("inspect", "--format", "{{.State.Pid}}", container)))
             if pid:
                 os.kill(pid, signal.Signals[f"SIG{step['signal']}"])
 

@@ -14,7 +14,7 @@ import socket
 import sys
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import engine_answer
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import SOCKET, engine_answer
 
 DAEMON = "/etc/docker/daemon.json"
 
@@ -183,7 +183,7 @@ def parse_containers(answer: str) -> list[Container]:
     return found
 
 
-def ask_engine(path: str = "/var/run/docker.sock", timeout: float = 3) -> list[Container] | None:
+def ask_engine(path: str = SOCKET, timeout: float = 3) -> list[Container] | None:
     """The running containers, or none where the engine does not answer."""
     try:
         return parse_containers(engine_answer("/containers/json", path, timeout))

@@ -20,6 +20,7 @@ import subprocess
 import time
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import poolers
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import Cluster, ClusterError, Json, Session, wait_until
@@ -45,9 +46,9 @@ class Step:
     """A step in the server's container on this host. It notices the end of this process by the end of its input."""
 
     def __init__(self, container: str, *words: object) -> None:
-        command = ["docker", "exec", "--interactive", container, *STEPS.split(), *map(str, words)]
+        command = ["exec", "--interactive", container, *STEPS.split(), *map(str, words)]
         pipe = subprocess.PIPE
-        self.process = subprocess.Popen(command, stdin=pipe, stdout=pipe, stderr=pipe, bufsize=0, start_new_session=True)
+        self.process = docker.start(*command, stdin=pipe, stdout=pipe, stderr=pipe, bufsize=0, start_new_session=True)
 
     def tell(self, word: str) -> None:
         # The next answer says why it has ended.

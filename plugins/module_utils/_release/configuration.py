@@ -13,7 +13,8 @@ import os
 import shutil
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, sync_directory, tree_differences, tree_id, write_tree
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import sync_directory
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, tree_differences, tree_id, write_tree
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
 CONFIG = "config"

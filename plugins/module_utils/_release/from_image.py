@@ -143,7 +143,7 @@ class FromImage:
     def archive(self, words: list[str]) -> t.Iterator[tarfile.TarFile | None]:
         """What a command of the engine writes, as a stream. None if the path that it was asked for does not exist."""
         with tempfile.TemporaryFile() as errors:
-            with subprocess.Popen(["docker", *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors) as process:
+            with docker.start(*words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors) as process:
                 stream = t.cast(t.Any, process.stdout)
                 try:
                     with tarfile.open(fileobj=stream, mode="r|") if stream.peek(1) else contextlib.nullcontext() as archive:

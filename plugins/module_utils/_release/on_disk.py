@@ -16,6 +16,7 @@ import shutil
 import time
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import sync_directory
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
     ROOT,
     Owner,
@@ -27,7 +28,6 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
     json_bytes,
     read_file,
     read_tree,
-    sync_directory,
     tree_differences,
     write_file,
     write_tree,

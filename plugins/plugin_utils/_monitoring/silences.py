@@ -9,19 +9,17 @@ import json
 import time
 import typing as t
 
+from ...module_utils._base.times import iso
+
 WAIT_TIMEOUT = 5  # seconds, for an Alertmanager that does not answer: a rollout waits for it
-
-
-def moment(seconds: float) -> str:
-    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
 def silence(args: dict[str, t.Any], now: float) -> dict[str, t.Any]:
     """What Alertmanager's API takes for a silence."""
     return {
         "matchers": [{"name": name, "value": str(value), "isRegex": False, "isEqual": True} for name, value in args["labels"].items()],
-        "startsAt": moment(now),
-        "endsAt": moment(now + args["seconds"]),
+        "startsAt": iso(now),
+        "endsAt": iso(now + args["seconds"]),
         "createdBy": args["created_by"],
         "comment": args["comment"],
     }

@@ -18,8 +18,9 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.https import basic, tls_context
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.https import tls_context
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.web import basic
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import Image, parse_image, registry_logins, source_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Presence, check_images, check_presence, digests_of_index

@@ -8,6 +8,7 @@ import http.client
 import json
 import typing as t
 
+from ....plugins.module_utils._base.web import basic
 from .transfer import Problem
 
 
@@ -31,8 +32,7 @@ def transaction_of(bookmark: str) -> int:
 
 def query(connection: http.client.HTTPConnection, password: str, statement: str, database: str = "neo4j") -> Answer:
     """Run a statement as the administrator, and close the connection. Raises Problem."""
-    login = base64.b64encode(f"neo4j:{password}".encode()).decode()
-    headers = {"Authorization": f"Basic {login}", "Content-Type": "application/json", "Accept": "application/json"}
+    headers = {**basic("neo4j", password), "Content-Type": "application/json", "Accept": "application/json"}
     try:
         connection.request("POST", f"/db/{database}/tx/commit", json.dumps({"statements": [{"statement": statement}]}), headers)
         found = json.load(connection.getresponse())

@@ -12,9 +12,9 @@ import os
 import pathlib
 import ssl
 import struct
-import subprocess
 import typing as t
 
+from ....plugins.module_utils._base import docker
 from . import cypher
 from .transfer import Problem
 
@@ -24,7 +24,7 @@ FLOCK = "hhqqi"  # struct flock: type, whence, start, length, pid
 
 @dataclasses.dataclass(frozen=True)
 class Member:
-    """`clients` are the addresses of the backup hosts. `max_pause` is in seconds. `compose` is the command that reaches the member's containers."""
+    """`clients` are the addresses of the backup hosts. `max_pause` is in seconds."""
 
     root: str
     uid: int
@@ -34,7 +34,6 @@ class Member:
     max_pause: float
     password: str = dataclasses.field(repr=False)
     https_port: int = 7473
-    compose: t.Sequence[str] = ("docker", "compose", "--project-name=neo4j")
 
     @classmethod
     def load(cls, path: str) -> Member:
@@ -69,9 +68,9 @@ class Member:
 
     def container(self, *arguments: str) -> None:
         """Needs root. Raises Problem."""
-        done = subprocess.run([*self.compose, *arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-        if done.returncode:
-            raise Problem("FAILED", f"docker compose {arguments[0]}: {(done.stderr or done.stdout).strip()[-800:]}")
+        code, out, err = docker.run("compose", "--project-name=neo4j", *arguments)
+        if code:
+            raise Problem("FAILED", f"docker compose {arguments[0]}: {(err or out).strip()[-800:]}")
 
     def become(self) -> None:
         """Give up root for good."""

@@ -12,6 +12,7 @@ import pathlib
 import shutil
 import time
 
+from ....plugins.module_utils._base.files import sync_directory
 from .member import Member
 from .transfer import PARTS, Problem
 
@@ -24,22 +25,14 @@ ADMINISTRATION = 3600.0  # seconds for a statement that waits for a cluster
 def sync(folder: pathlib.Path) -> None:
     """Names in this directory and below it survive a power cut."""
     for parent, _folders, _names in os.walk(folder):
-        sync_one(parent)
-
-
-def sync_one(folder: str | pathlib.Path) -> None:
-    descriptor = os.open(folder, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
+        sync_directory(parent)
 
 
 def move(source: pathlib.Path, target: pathlib.Path) -> None:
     target.parent.mkdir(parents=True, exist_ok=True)
     source.rename(target)
-    sync_one(target.parent)
-    sync_one(source.parent)
+    sync_directory(target.parent)
+    sync_directory(source.parent)
 
 
 def demand_whole(work: pathlib.Path, edition: str) -> None:
@@ -67,7 +60,7 @@ def order(member: Member) -> None:
     (work / FAILED).unlink(missing_ok=True)
     sync(work / INCOMING)
     (work / ORDER).touch()
-    sync_one(work)
+    sync_directory(work)
     end, why = time.monotonic() + ONLINE, "platform-neo4j-restore.service has not ended, and keeps trying. Its journal says why."
     while time.monotonic() < end:
         time.sleep(1)
@@ -132,4 +125,4 @@ def carry_out(member: Member) -> None:
         member.container("start", "neo4j")
     with member.as_owner():
         (member.work / ORDER).unlink()
-        sync_one(member.work)
+        sync_directory(member.work)

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import hmac
 import shutil
 import socket
@@ -12,6 +11,7 @@ import ssl
 import time
 import typing as t
 
+from ....plugins.module_utils._base.locks import locked
 from . import replace, snapshot
 from .member import Member
 from .transfer import Json, Problem, Stream, hear, receive, say, send
@@ -23,8 +23,9 @@ GREETING, SILENCE = 10.0, 600.0  # seconds for the handshake, and for any later 
 def alone(member: Member, wait: bool = True) -> t.Iterator[None]:
     """One copy or restore at a time. Raises BlockingIOError where it is not to wait."""
     member.work.mkdir(exist_ok=True, mode=0o700)
-    with open(member.work / "lock", "wb") as file:
-        fcntl.flock(file, fcntl.LOCK_EX | (0 if wait else fcntl.LOCK_NB))
+    with locked(member.work / "lock", wait) as is_free:
+        if not is_free:
+            raise BlockingIOError
         # Whoever held the lock before may have been killed together with its child.
         snapshot.resume(member.process())
         yield

@@ -11,6 +11,8 @@ import shutil
 import stat
 import typing as t
 
+from ...backup_base import settings
+
 Json = dict[str, t.Any]
 Listing = dict[str, list[int]]  # by relative path: bytes, and a time in nanoseconds that tells one content from another
 Stream = io.BufferedIOBase
@@ -18,8 +20,6 @@ Stream = io.BufferedIOBase
 # The directories of the graph below a server's data directory. The database `system` has the users, which come from the inventory.
 PARTS = ("databases/neo4j", "transactions/neo4j")
 LONGEST = 64 << 20  # bytes of a message
-RESERVE = 0.1  # part of a disk that copies leave free
-MOST_RESERVED = 2 << 30  # bytes
 
 
 class Problem(Exception):
@@ -75,7 +75,7 @@ def remove_others(folder: pathlib.Path, wanted: t.Container[str]) -> None:
 def demand_room(folder: pathlib.Path, count: int) -> None:
     """A copy must never fill the disk of a running server. Raises Problem."""
     disk = shutil.disk_usage(folder)
-    reserve = int(min(disk.total * RESERVE, MOST_RESERVED))
+    reserve = settings.reserve(disk.total)
     if count > 0 and disk.free - count < reserve:
         raise Problem("FULL", f"The copy of the graph needs {count} more bytes in {folder.resolve()}. {disk.free} are free, and {reserve} must stay free.")
 

@@ -8,6 +8,7 @@ import pathlib
 import subprocess
 import typing as t
 
+from ....plugins.module_utils._base.docker import command as docker_command
 from .host import Volume, run
 from .wire import Json, Problem
 
@@ -17,9 +18,13 @@ LABEL = "novacorrente.app"
 WITH_CHILDREN = 'trap "kill -KILL -$$" TERM; "$@" & wait $!'
 
 
+def docker(*words: str) -> str:
+    return run(*docker_command(*words))
+
+
 def running(*filters: str) -> list[str]:
     """The newest first."""
-    return run("docker", "ps", "--quiet", "--no-trunc", *(f"--filter={each}" for each in filters)).split()
+    return docker("ps", "--quiet", "--no-trunc", *(f"--filter={each}" for each in filters)).split()
 
 
 def release_of(member: pathlib.Path) -> Json:
@@ -28,10 +33,10 @@ def release_of(member: pathlib.Path) -> Json:
     if not current.exists():
         return {}
     labels = (f"{LABEL}={member.name}", f"novacorrente.release={current.resolve().name}", "com.docker.compose.service=app")
-    found = run("docker", "ps", "--all", "--quiet", *(f"--filter=label={label}" for label in labels)).split()
+    found = docker("ps", "--all", "--quiet", *(f"--filter=label={label}" for label in labels)).split()
     if not found:
         return {}
-    config = json.loads(run("docker", "inspect", "--format={{json .Config}}", found[0]))
+    config = json.loads(docker("inspect", "--format={{json .Config}}", found[0]))
     return {
         "image": config["Image"],
         "command": config["Cmd"],
@@ -51,14 +56,14 @@ def users_of(volumes: t.Iterable[Volume], members_only: bool = False) -> list[st
 def stop(volumes: t.Sequence[Volume]) -> None:
     # A job may start while the others stop.
     while users := users_of(volumes):
-        run("docker", "stop", *users)
+        docker("stop", *users)
 
 
 def start(containers: t.Iterable[str]) -> None:
-    existing = run("docker", "ps", "--all", "--quiet", "--no-trunc").split()
+    existing = docker("ps", "--all", "--quiet", "--no-trunc").split()
     wanted = [container for container in containers if container in existing]
     if wanted:
-        run("docker", "start", *wanted)
+        docker("start", *wanted)
 
 
 def before_backup(volume: Volume) -> None:
@@ -70,7 +75,7 @@ def before_backup(volume: Volume) -> None:
         raise Problem("COMMAND", f"before_backup cannot run, because {volume.member} is stopped.")
     limit = [BUSYBOX, "timeout", str(seconds), BUSYBOX, "sh", "-c", WITH_CHILDREN, "sh"]
     inside = [*limit, BUSYBOX, "sh", "/.platform/launch.sh", *words]
-    command = ["timeout", "--signal=KILL", str(seconds + 10), "docker", "exec", containers[0], *inside]
+    command = ["timeout", "--signal=KILL", str(seconds + 10), *docker_command("exec", containers[0], *inside)]
     process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     with process, open(log, "wb") as file:
         subprocess.run(["tail", "--bytes=64K"], stdin=process.stdout, stdout=file, check=False)

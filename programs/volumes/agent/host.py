@@ -3,23 +3,21 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
-import fcntl
 import json
 import os
 import pathlib
 import re
 import shutil
 import subprocess
-import typing as t
 
+from ....plugins.module_utils._host import applications
+from ...backup_base.settings import usable
 from .wire import Json, Problem
 
 FILE = "/etc/platform-volumes/settings.json"
 NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
-HELD = pathlib.Path("/var/lib/platform-applications/held")
-MOST_RESERVED = 2 << 30  # bytes
+HELD = pathlib.Path(applications.HELD)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -120,13 +118,6 @@ class Host:
         return found
 
 
-@contextlib.contextmanager
-def locked(path: pathlib.Path) -> t.Iterator[None]:
-    with open(path, "wb") as file:
-        fcntl.flock(file, fcntl.LOCK_EX)
-        yield
-
-
 def run(*words: str | pathlib.Path) -> str:
     """What the command prints. Raises Problem."""
     done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, errors="replace", check=False)
@@ -147,6 +138,6 @@ def flush(path: pathlib.Path) -> None:
 def demand_space(folder: pathlib.Path, needed: int, purpose: str) -> None:
     """A tenth of the disk, or 2 GiB if that is less, stays free for the applications. Raises Problem."""
     disk = shutil.disk_usage(folder)
-    spare = max(0, disk.free - min(disk.total // 10, MOST_RESERVED))
+    spare = usable(disk.total, disk.free)
     if needed > spare:
         raise Problem("FULL", f"{purpose} needs {needed >> 20} MiB in {folder}, which can spare {spare >> 20} MiB.")

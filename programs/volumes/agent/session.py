@@ -14,8 +14,9 @@ import tempfile
 import time
 import typing as t
 
+from ....plugins.module_utils._base.locks import locked
 from . import containers, exchange, sqlite_copies, wire
-from .host import HELD, Host, Volume, locked, remove
+from .host import HELD, Host, Volume, remove
 from .wire import Json, Problem
 
 GREETING = 15.0  # seconds for the handshake and the request

@@ -13,7 +13,7 @@ import pytest
 from backup_host import backed_up
 from store_servers import MongoDB
 
-from ansible_collections.novacorrente.platform.programs.backup_base.order import iso
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.programs.mongodb.copying import RAW
 
 pytestmark = pytest.mark.servers

@@ -175,7 +175,7 @@ def test_the_checker_gets_one_full_artifact_of_each_database(tmp_path, vendor, m
 
     monkeypatch.setattr(system, "admin", admin)
     monkeypatch.setattr(system, "wait", lambda *_given: None)
-    monkeypatch.setattr(system.neo4j, "start", lambda _scratch, _image, _home, restore, _options: started.append(restore))
+    monkeypatch.setattr(system.backup, "start", lambda _scratch, _image, _home, restore, _options: started.append(restore))
     system.revive(None, {"image": "", "license": "yes"}, tmp_path, manifest, None)
     assert checked == {"neo4j": [expected], "system": [expected]}
     assert "--from-path=/set/seed/neo4j.backup" in started[0]

@@ -58,8 +58,11 @@ def problem(work):
 
 
 @pytest.fixture
-def member(tmp_path):
-    found = Member(str(tmp_path), os.getuid(), "community", "127.0.0.1", [], 30, "password", compose=["sh", "-c", f'echo "$0" >> {tmp_path}/asked'])
+def member(tmp_path, monkeypatch):
+    (tmp_path / "docker").write_text(f'#!/bin/sh\necho "$3" >> {tmp_path}/asked\n')
+    (tmp_path / "docker").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
+    found = Member(str(tmp_path), os.getuid(), "community", "127.0.0.1", [], 30, "password")
     graph(found.data, "0")
     found.work.mkdir()
     return found

@@ -1,0 +1,23 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Times as text, in UTC. Pure. Private to this collection."""
+
+from __future__ import annotations
+
+import datetime
+import time
+
+
+def iso(moment: float) -> str:
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment))
+
+
+def day_of(moment: float) -> str:
+    return time.strftime("%Y-%m-%d", time.gmtime(moment))
+
+
+def nanoseconds(stamp: str) -> int:
+    """Since 1970, of a time as the Docker engine writes it."""
+    whole, _dot, fraction = stamp.rstrip("Z").partition(".")
+    return int(datetime.datetime.fromisoformat(f"{whole}+00:00").timestamp()) * 10**9 + int(fraction.ljust(9, "0"))
