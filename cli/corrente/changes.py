@@ -61,7 +61,7 @@ def apply(
     try:
         if prepare:
             prepare()
-        deployment = Deployment(project.read(), advice, deploy_app=app, **variables)
+        deployment = Deployment(Inventory(project), advice, deploy_app=app, **variables)
         is_done = not full and deployment.directly()
         if not deployment.is_valid:
             allowed = {name: value for name, value in variables.items() if name == "leave_data"}

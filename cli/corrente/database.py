@@ -13,10 +13,12 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import databases
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
 from corrente import processes
+from corrente.cache import layout_of
 from corrente.errors import Failure
-from corrente.layout import Host, layout_of
+from corrente.inventory import Inventory
+from corrente.layout import Host
 from corrente.project import Project
-from corrente.remote import RUN, Remote, Unreachable
+from corrente.remote import RUN, Remote, Unreachable, first_answer
 
 BLOCK = 1 << 20
 
@@ -74,17 +76,14 @@ class Database:
             output.flush()
 
 
-def answering(project: Project, hosts: t.Iterable[Host], tier: str = "") -> Remote:
+def answering(project: Project, hosts: t.Sequence[Host], tier: str = "") -> Remote:
     """The first host that answers, and runs ``tier`` if one is named. Raises Failure for all but admins."""
-    problem = Failure(f"{tier} runs on none of the hosts that were asked.", f"Run {project.command('status')}.")
-    for host in hosts:
-        remote = Remote(project, host)
-        try:
-            if remote.ask(RUN, "db_member", tier=tier)["runs"] or not tier:
-                return remote
-        except Unreachable as error:
-            problem = error
-    raise problem
+
+    def ask(remote: Remote) -> None:
+        if not remote.ask(RUN, "db_member", tier=tier)["runs"] and tier:
+            raise Unreachable(f"{tier} runs on none of the hosts that answered.", f"Run {project.command('status')}.")
+
+    return first_answer(project, hosts, ask)[0]
 
 
 def database_of(project: Project, app: str, service: str, clients: t.Sequence[str], host: str | None) -> Database:
@@ -93,7 +92,7 @@ def database_of(project: Project, app: str, service: str, clients: t.Sequence[st
     members = [each for name in services if name in layout.tiers for each in layout.tiers[name].hosts]
     # Before the vault is opened: a viewer lacks the role, and the password would not help.
     answering(project, [layout.hosts[name] for name in dict.fromkeys(members or layout.hosts)])
-    inventory = project.read()
+    inventory = Inventory(project)
     applications = Applications(inventory.view().variables, inventory.view().templar)
     try:
         service = databases.target_of(applications, app, service, clients)["service"]

@@ -69,7 +69,8 @@ def vault_secrets(needed: bool) -> list[tuple[str, t.Any]]:
 class Inventory:
     """Without ``host`` the methods read the first one, for variables that all hosts share."""
 
-    def __init__(self, project: Project, secrets: bool) -> None:
+    def __init__(self, project: Project, secrets: bool = True) -> None:
+        """Reads the files as they are now. Without ``secrets`` it needs no key, and may lack what is encrypted."""
         self.project, self.loader = project, Loader(secrets)
         # Ansible resolves the paths in ansible.cfg and in lookups from here. Commands have made theirs absolute.
         os.chdir(project.root)

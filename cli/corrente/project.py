@@ -11,11 +11,7 @@ import typing as t
 
 import click
 
-from corrente import installation
 from corrente.errors import Failure
-
-if t.TYPE_CHECKING:
-    from corrente.inventory import Inventory
 
 Function = t.TypeVar("Function", bound=t.Callable[..., t.Any])
 
@@ -31,13 +27,6 @@ class Project:
     @property
     def directory(self) -> pathlib.Path:
         return self.root / "inventories" / self.environment
-
-    def read(self, secrets: bool = True) -> Inventory:
-        """The inventory as its files are now. Without ``secrets`` it needs no key, and may lack what is encrypted."""
-        installation.load_ansible()
-        from corrente.inventory import Inventory
-
-        return Inventory(self, secrets)
 
     def command(self, words: str) -> str:
         """A command for this inventory, to be named in a message."""

@@ -3,13 +3,13 @@
 
 from __future__ import annotations
 
-import datetime
 import math
 import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from corrente.errors import Failure
+from corrente.text import seconds_of
 
 SHOWN = 5
 
@@ -60,7 +60,6 @@ def moment_of(text: str) -> str:
     if text == "newest":
         return text
     try:
-        found = datetime.datetime.fromisoformat(text if re.search(r"\d:\d", text) else "")
+        return iso(seconds_of(text if re.search(r"\d:\d", text) else ""))
     except ValueError:
         raise Failure(f"--to is {text!r}.", "Accepted is a time such as 2026-12-17T14:30:00Z, or newest.") from None
-    return iso(found.replace(tzinfo=found.tzinfo or datetime.UTC).timestamp())

@@ -23,7 +23,7 @@ TIMEOUT = 120
 
 
 class Unreachable(Failure):
-    """SSH has not reached the host."""
+    """SSH has not reached the host, or the service is not there. Another host may answer."""
 
 
 def has_terminal() -> bool:

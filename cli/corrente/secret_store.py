@@ -142,7 +142,7 @@ def opened(project: Project) -> t.Iterator[Store]:
     directory = os.open(project.directory, os.O_RDONLY)
     try:
         fcntl.flock(directory, fcntl.LOCK_EX)
-        yield Store(project.read())
+        yield Store(Inventory(project))
     except (AnsibleError, OSError) as error:
         raise Failure(str(error), "Fix that, and try again.") from None
     finally:

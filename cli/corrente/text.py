@@ -12,16 +12,21 @@ UNITS = {"d": 86400, "h": 3600, "m": 60, "s": 1}
 CONTROLS = re.compile(r"(?!\t|\x1b\[[0-9;]*m)[\x00-\x1f\x7f-\x9f]")
 
 
+def seconds_of(text: str) -> float:
+    """Since 1970. A time without a zone is in UTC. Raises ValueError."""
+    found = datetime.datetime.fromisoformat(text)
+    return found.replace(tzinfo=found.tzinfo or datetime.UTC).timestamp()
+
+
 def moment(text: str, now: float) -> float:
-    """Seconds since 1970 of an age such as 1h30m, or of a time, which without a zone is in UTC. Raises ValueError."""
+    """Seconds since 1970 of an age such as 1h30m, or of a time. Raises ValueError."""
     if re.fullmatch(r"([0-9]{1,6}[dhms])+", text):
         age = sum(int(count) * UNITS[unit] for count, unit in re.findall(r"([0-9]+)([dhms])", text))
         return max(0.0, now - age)
     try:
-        found = datetime.datetime.fromisoformat(text)
+        return max(0.0, seconds_of(text))
     except ValueError:
         raise ValueError(f"It is {text!r}. Accepted is an age such as 10m, 2h or 7d, or 2026-12-17T14:30.") from None
-    return max(0.0, found.replace(tzinfo=found.tzinfo or datetime.UTC).timestamp())
 
 
 def age(seconds: float) -> str:

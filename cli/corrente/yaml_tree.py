@@ -9,6 +9,7 @@ import typing as t
 
 import yaml
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import yaml_quoted
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secret_templates import MARKERS
 
@@ -129,7 +130,7 @@ def tagged(value: t.Any) -> t.Any:
 def quoted(text: str) -> str:
     if NEEDS_NO_QUOTES.fullmatch(text) and tag_of(text) == TEXT:
         return text
-    return yaml.safe_dump(text, default_style='"', allow_unicode=True, width=float("inf")).rstrip("\n")
+    return yaml_quoted(text)
 
 
 def flow(value: t.Any) -> str:

@@ -10,9 +10,10 @@ import click
 from ansible.template import trust_as_template
 
 from corrente import playbooks, recovery
+from corrente.cache import layout_of
 from corrente.confirmation import confirm
 from corrente.errors import Failure
-from corrente.layout import layout_of
+from corrente.inventory import Inventory
 from corrente.project import Project, pass_project
 from corrente.remote import RUN, Remote
 
@@ -77,7 +78,7 @@ def restore_command(project: Project, tiers: tuple[str, ...], to: str, only: str
     if only is not None and not names_in([only]):
         raise Failure(f"--only is {only!r}.", "Name what to restore, or leave the option out to restore everything.")
     backup_host(project)
-    inventory = project.read()
+    inventory = Inventory(project)
     asked = {**inventory.view().variables, "restore_tiers": names, "restore_only": only or ""}
     templar = inventory.view().templar.copy_with_new_env(available_variables=asked)
     if problems := templar.evaluate_expression(trust_as_template(PLAN))["problems"]:

@@ -14,8 +14,10 @@ import click
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.exclusions import read_log, stable_path
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.refusals import Policy, Refusal, refusals
 from corrente import text
+from corrente.cache import layout_of
 from corrente.errors import Failure
-from corrente.layout import Host, layout_of
+from corrente.inventory import Inventory
+from corrente.layout import Host
 from corrente.project import Project, pass_project
 from corrente.remote import VIEW, Remote
 
@@ -92,7 +94,7 @@ def blocked_command(project: Project, request_id: str | None, since: float | Non
     hosts = layout_of(project).members("edge")
     if since is None:
         since = 0 if request_id else text.moment(DEFAULT_SINCE, time.time())
-    logs, inventory, found = logs_of(project, hosts, since, request_id or ""), project.read(secrets=False), []
+    logs, inventory, found = logs_of(project, hosts, since, request_id or ""), Inventory(project, secrets=False), []
     for host, log in sorted(logs.items()):
         limits, seconds = (
             inventory.value(name, host=host, role="edge") for name in ("edge_limits", "edge_ban_seconds")

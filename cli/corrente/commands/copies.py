@@ -37,7 +37,7 @@ def test_release_command(project: Project, app: str, tag: str | None, image: str
       corrente test-release shop
       corrente test-release shop --tag 1.4.3
     """
-    inventory = project.read()
+    inventory = Inventory(project)
     choice = copy_image.named(inventory, app, tag, image) or copy_image.built(inventory, app)
     variables = {"test_release_app": app, "test_release_image": choice.image, **choice.variables}
     playbooks.play(project, "test_release", advice="Nothing was deployed.", **variables)
@@ -93,7 +93,7 @@ def up_command(
 
     The image is the inventory's, or with `build` that of the working tree.
     """
-    inventory = project.read()
+    inventory = Inventory(project)
     app = checked_app(inventory, app, {"NAME": name, "--hours": hours})
     with tempfile.TemporaryDirectory(prefix="corrente-preview-") as store:
         choice = copy_image.named(inventory, app, tag, image) or copy_image.built(inventory, app, store)

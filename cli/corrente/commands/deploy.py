@@ -9,10 +9,10 @@ import click
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
 from corrente import changes, images, installation, playbooks, summary
+from corrente.cache import layout_of
 from corrente.edits import Entries
 from corrente.errors import Failure
 from corrente.inventory import Inventory
-from corrente.layout import layout_of
 from corrente.project import Project, pass_project
 
 
@@ -31,7 +31,7 @@ def lock_images(inventory: Inventory, app: str | None, rebuild: bool) -> Invento
             # As earlier releases of `init` wrote it. The lock file does not tell whether its files have changed.
             update.append(name)
     if images.lock(inventory, update, app or ""):
-        inventory = project.read()
+        inventory = Inventory(project)
     for name, before in built.items():
         image = inventory.application(name, "image")["image"]
         said = "stays at {}; no file has changed since the last build" if image == before else "built {}"
@@ -57,7 +57,7 @@ def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: 
       corrente deploy
       corrente deploy shop --tag 1.4.3
     """
-    inventory = project.read()
+    inventory = Inventory(project)
     if app:
         inventory.application(app)
     given["test_release_skip"], full = given.pop("skip_test"), given.pop("full")
@@ -118,7 +118,7 @@ def scale_command(project: Project, app: str, count: int) -> None:
     \b
       corrente scale shop 3
     """
-    inventory = project.read()
+    inventory = Inventory(project)
     target = inventory.application(app, "kubernetes").get("kubernetes")
     if isinstance(target, dict) and target.get("autoscale"):
         advice = f"Change kubernetes.autoscale in its entry, and run {project.command('deploy')}."

@@ -15,9 +15,9 @@ from ansible.errors import AnsibleError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import requirements
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.certificates import route_hosts
 from corrente import installation, playbooks
+from corrente.cache import layout_of
 from corrente.errors import Failure
 from corrente.inventory import Inventory
-from corrente.layout import layout_of
 from corrente.project import Project, chosen, common_options, find_root
 from corrente.remote import SSH_FAILED, Remote
 
@@ -103,12 +103,12 @@ def platform(project: Project) -> t.Iterator[Check]:
     layout = layout_of(project)
     if any(tier.cluster for tier in layout.tiers.values()):
         yield program("kubectl", "reads logs and runs commands on Kubernetes", WARNING)
-    yield from dns(project.read(secrets=False))
+    yield from dns(Inventory(project, secrets=False))
     with concurrent.futures.ThreadPoolExecutor(32) as pool:
         logins = list(pool.map(login, [Remote(project, host) for host in layout.hosts.values()]))
     yield from logins
     if all(check.level == OK for check in logins):
-        project.read().value("platform_ca_passphrase")
+        Inventory(project).value("platform_ca_passphrase")
         yield Check(OK, "The secrets can be read")
         playbooks.play(project, "validate")
         yield Check(OK, "The inventory and the hosts pass validation")

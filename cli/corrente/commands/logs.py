@@ -14,8 +14,9 @@ import time
 import click
 
 from corrente import processes, text
+from corrente.cache import layout_of
 from corrente.errors import Failure
-from corrente.layout import Tier, layout_of
+from corrente.layout import Tier
 from corrente.log_lines import Line, Query, Source, merged
 from corrente.pod_logs import PodLogs
 from corrente.pods import Pods

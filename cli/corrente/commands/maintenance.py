@@ -40,7 +40,7 @@ def maintenance_command(project: Project, app: str, action: str) -> None:
       corrente maintenance shop link
       corrente maintenance shop off
     """
-    inventory = project.read()
+    inventory = Inventory(project)
     inventory.application(app)
     links = "" if action == "off" else "\n".join(links_of(inventory, app))
     if action == "link":

@@ -11,9 +11,9 @@ import webbrowser
 import click
 
 from corrente import processes
+from corrente.cache import layout_of
 from corrente.errors import Failure
 from corrente.inventory import Inventory
-from corrente.layout import layout_of
 from corrente.project import Project, pass_project
 from corrente.remote import Remote
 
@@ -85,7 +85,7 @@ def open_command(project: Project, page: str, port: int | None, no_browser: bool
       corrente open logs
       corrente open alerts --port 9093 --no-browser
     """
-    inventory = project.read(secrets=False)
+    inventory = Inventory(project, secrets=False)
     host, target, path = place_of(inventory, page)
     remote, port = Remote(project, layout_of(project).hosts[host]), port or free_port()
     forward = f"127.0.0.1:{port}:{inventory.value('platform_address', host=host)}:{target}"

@@ -10,6 +10,7 @@ from corrente import changes
 from corrente.commands.deploy import lock_images
 from corrente.edits import Entries
 from corrente.errors import Failure
+from corrente.inventory import Inventory
 from corrente.project import Project, pass_project
 
 
@@ -25,7 +26,7 @@ def rename_command(project: Project, app: str, name: str) -> None:
     \b
       corrente rename web shop
     """
-    inventory = project.read()
+    inventory = Inventory(project)
     stored_as = inventory.application(app, "data_name").get("data_name") or app
     if name in inventory.applications() or not spec.NAME.fullmatch(name):
         accepted = "at most 32 small letters, digits, - and _, beginning with a letter, that no application has"
@@ -40,4 +41,4 @@ def rename_command(project: Project, app: str, name: str) -> None:
     else:
         entries.set(app, ["data_name"], stored_as)
     entries.rename(app, name)
-    changes.apply(project, entries, name, lambda: lock_images(project.read(), name, rebuild=False))
+    changes.apply(project, entries, name, lambda: lock_images(Inventory(project), name, rebuild=False))

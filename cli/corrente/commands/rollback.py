@@ -17,11 +17,11 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
 from corrente import images, playbooks
+from corrente.cache import layout_of
 from corrente.direct import rollback
 from corrente.direct.site import Unsuited
 from corrente.errors import Failure
 from corrente.inventory import Inventory
-from corrente.layout import layout_of
 from corrente.pods import Pods
 from corrente.project import Project, pass_project
 from corrente.remote import RUN, first_answer
@@ -93,7 +93,7 @@ def write_back(store: Store, app: str, changed: dict[Keys, t.Any]) -> None:
 def plan_of(project: Project, name: str) -> t.Mapping[str, t.Any]:
     advice = f"{name} is rolled back. Check with {project.command('plan')} that the inventory describes what runs."
     try:
-        return rollback.plan(project.read(), name)
+        return rollback.plan(Inventory(project), name)
     except Unsuited:
         with tempfile.TemporaryDirectory() as folder:
             file = pathlib.Path(folder, "plan.json")
@@ -138,12 +138,12 @@ def rollback_command(project: Project, name: str) -> None:
       corrente rollback shop
     """
     try:
-        settings = rollback.roll_back(project.read(), name)
+        settings = rollback.roll_back(Inventory(project), name)
     except Unsuited:
         settings = by_playbook(project, name)
     try:
         if settings:
-            write_back(Store(project.read()), name, differences(*settings))
+            write_back(Store(Inventory(project)), name, differences(*settings))
     except Failure as failure:
         failure.show()
     check_inventory(project, name)

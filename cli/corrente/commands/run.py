@@ -9,7 +9,7 @@ import typing as t
 
 import click
 
-from corrente.layout import layout_of
+from corrente.cache import layout_of
 from corrente.pods import Pods
 from corrente.project import Function, Project, pass_project
 from corrente.remote import RUN, first_answer, has_terminal

@@ -13,6 +13,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secret_templates import names_in
 from corrente.errors import Failure
+from corrente.inventory import Inventory
 from corrente.project import Project, common_options, pass_project
 from corrente.secret_store import Store, application_of, opened, users_of
 from corrente.user_text import decoded, printable
@@ -156,7 +157,7 @@ def unset_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
             store.save()
         elif name not in store.stored:
             raise Failure(f"There is no secret {name!r}.", listing)
-        users = users_of(project.read())
+        users = users_of(Inventory(project))
         if not chosen and name in users:
             raise Failure(f"{name} is used by {', '.join(sorted(users[name]))}.", "Remove it there first.")
         if unused := released - set(users):

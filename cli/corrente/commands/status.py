@@ -15,8 +15,9 @@ import typing as t
 import click
 
 from corrente import playbooks, text
+from corrente.cache import layout_of
 from corrente.errors import Failure
-from corrente.layout import Layout, Tier, layout_of
+from corrente.layout import Layout, Tier
 from corrente.pods import Pods, app_status
 from corrente.project import Project, pass_project
 from corrente.remote import VIEW, Remote

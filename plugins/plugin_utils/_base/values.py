@@ -10,6 +10,8 @@ from __future__ import annotations
 
 import typing as t
 
+import yaml
+
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.sizes import MIB, in_bytes
 
 Values = t.Mapping[str, t.Any]
@@ -50,3 +52,8 @@ def number(value: t.Any, default: float) -> float:
 def mebibytes(value: t.Any) -> float | None:
     size = in_bytes(value)
     return None if size is None else size / MIB
+
+
+def yaml_quoted(text: str) -> str:
+    """JSON would leave characters unescaped that YAML refuses, or takes for a line break."""
+    return yaml.safe_dump("".join(text), default_style='"', allow_unicode=True, width=float("inf")).rstrip("\n")

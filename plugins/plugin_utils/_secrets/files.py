@@ -21,7 +21,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret, is_encrypted
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain, yaml_quoted
 
 VAULT_FILE, SOPS_FILE = "group_vars/all/vault.yml", "group_vars/all/secrets.sops.yml"
 VAULT_ID = "platform"
@@ -99,8 +99,7 @@ class VaultFile:
             if isinstance(value, list):
                 return "[" + ", ".join(map(written, value)) + "]"
             if whole:
-                # JSON would leave characters unescaped that YAML refuses, or takes for a line break.
-                quoted = yaml.safe_dump("".join(value), default_style='"', allow_unicode=True, width=float("inf")).rstrip("\n")
+                quoted = yaml_quoted(value)
                 return f"!unsafe {quoted}" if "{" in value or value.startswith("#jinja2:") else quoted
             return f"!vault {json.dumps(vault.encrypt(value, secret, label).decode())}"
 

@@ -31,7 +31,9 @@ READ = """
 import json, pathlib
 from corrente import installation, project
 installation.prepare(pathlib.Path.cwd())
-print(json.dumps(project.Project(pathlib.Path.cwd(), "prod").read().application("shop", "env", "secrets")))
+installation.load_ansible()
+from corrente.inventory import Inventory
+print(json.dumps(Inventory(project.Project(pathlib.Path.cwd(), "prod")).application("shop", "env", "secrets")))
 """
 
 

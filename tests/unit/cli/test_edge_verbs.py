@@ -53,9 +53,11 @@ def test_a_flood_hides_no_blocked_request_and_a_path_stays_text():
 def inventory(monkeypatch):
     project = mock.Mock(command=str)
     values = {"edge_limits": [], "edge_ban_seconds": 600, "platform_domain": "a.test", "platform_app_secret": "s"}
-    project.read().value = lambda name, **_where: values[name]
+    made = mock.Mock(value=lambda name, **_where: values[name])
+    for verb in (blocked, maintenance):
+        monkeypatch.setattr(verb, "Inventory", lambda *_project, **_options: made)
     monkeypatch.setattr("corrente.project.chosen", lambda: project)
-    return project.read()
+    return made
 
 
 @pytest.mark.parametrize(

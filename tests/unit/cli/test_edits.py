@@ -82,16 +82,16 @@ import pathlib, pytest
 from corrente import installation, project
 installation.prepare(pathlib.Path.cwd())
 installation.load_ansible()
-from corrente.edits import Entries, Failure
+from corrente.edits import Entries, Failure, Inventory
 for name in ("file", "hosts", "none", "null"):
     shop = project.Project(pathlib.Path.cwd(), name)
-    entries = Entries(shop.read())
+    entries = Entries(Inventory(shop))
     entries.set("shop", ["env", "A"], "{{ a }}")
     entries.save()
-    print(entries.path.name, entries.written("shop", "image"), shop.read().application("shop", "env")["env"]["A"])
+    print(entries.path.name, entries.written("shop", "image"), Inventory(shop).application("shop", "env")["env"]["A"])
     entries.restore()
 with pytest.raises(Failure, match="is a template"):
-    Entries(project.Project(pathlib.Path.cwd(), "template").read())
+    Entries(Inventory(project.Project(pathlib.Path.cwd(), "template")))
 """
 
 
