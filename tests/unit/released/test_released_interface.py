@@ -49,8 +49,8 @@ def keys(table, prefix=""):
 
 def plugin_names(root, kind, path):
     found = documents(path)
-    # A file with several filters has their documentation beside it.
-    if not found:
+    # A file with several filters has their documentation beside it. A private plugin may change.
+    if not found or "Private to the" in str(found["DOCUMENTATION"]["description"]):
         return
     fragments = found["DOCUMENTATION"].get("extends_documentation_fragment", ())
     own = [root / "plugins" / "doc_fragments" / f"{name.split('.')[2]}.py" for name in fragments if name.startswith("novacorrente.platform.")]
