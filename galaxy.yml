@@ -50,14 +50,7 @@ build_ignore:
   - apps
   - cli
   - collections
-  # The Dockerfiles of images that nobody publishes are part of the collection.
-  - images/base
-  - images/haproxy
-  - images/lab-host
-  - images/lab-host-ubuntu
-  - images/mongodb
-  - images/neo4j
-  - images/redis
+  - examples/pipeline/source
   # The lab is made from the repository; its secrets and certificates belong to one machine.
   - inventories/bare
   - inventories/demo

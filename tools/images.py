@@ -81,7 +81,7 @@ class Image:
 def base(official: str, folder: str, pulled: bool = OFFICIAL) -> Image:
     """A base image: our own of packages, or the official one."""
     tag = official if pulled else f"{PREFIX}/{official}"
-    return Image(official, ROOT / "images/base" / folder, tag, pulled=pulled)
+    return Image(official, ROOT / "tests/images/base" / folder, tag, pulled=pulled)
 
 
 BASES = [
@@ -101,9 +101,9 @@ PRODUCTS = [
     Image("haproxy", ROOT / "images/haproxy", f"{PREFIX}/haproxy:latest", True),
     Image("neo4j", ROOT / "images/neo4j", f"{PREFIX}/neo4j:latest", True, weight=8),
     Image("mongodb", ROOT / "images/mongodb", f"{PREFIX}/mongodb:latest", True, weight=4),
-    Image("api", ROOT / "apps/api", f"{PREFIX}/api:latest", True, weight=5, siblings=("common",)),
-    Image("pipeline", ROOT / "apps/pipeline", f"{PREFIX}/pipeline:latest", True, weight=5, siblings=("common",)),
-    Image("frontend", ROOT / "apps/frontend", f"{PREFIX}/frontend:latest", True, weight=6),
+    Image("api", ROOT / "examples/pipeline/source/api", f"{PREFIX}/api:latest", True, weight=5, siblings=("common",)),
+    Image("pipeline", ROOT / "examples/pipeline/source/pipeline", f"{PREFIX}/pipeline:latest", True, weight=5, siblings=("common",)),
+    Image("frontend", ROOT / "examples/pipeline/source/frontend", f"{PREFIX}/frontend:latest", True, weight=6),
 ]
 STORES = [
     Image("logsearch", ROOT / "images/logsearch", f"{PREFIX}/logsearch:latest", True, weight=7),
@@ -114,9 +114,9 @@ if os.environ.get("LAB_STORES") != "no":
     PRODUCTS += STORES
 # Built only by name: the lab's inventory does not have them.
 OPTIONAL = [Image(name, ROOT / "images" / name, f"{PREFIX}/{name}:latest", True) for name in ("nginx", "postgresql", "restic")]
-HOST = Image("host", ROOT / "images/lab-host", f"{PREFIX}/host:latest", weight=10)
+HOST = Image("host", ROOT / "tests/images/lab-host", f"{PREFIX}/host:latest", weight=10)
 if os.environ.get("LAB_DISTRIBUTION") == "ubuntu":
-    HOST = dataclasses.replace(HOST, context=ROOT / "images/lab-host-ubuntu", siblings=("lab-host",))
+    HOST = dataclasses.replace(HOST, context=ROOT / "tests/images/lab-host-ubuntu", siblings=("lab-host",))
 IMAGES = {image.name: image for image in [*BASES, HOST, *PRODUCTS, *STORES, *OPTIONAL]}
 
 _print_lock = threading.Lock()

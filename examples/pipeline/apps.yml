@@ -101,7 +101,7 @@ platform_apps:
       <<: *redis
       PIPELINE_SCHEDULE: 0 2 * * *
 
-example_tables: "{{ inventory_dir }}/../../apps/pipeline/sources.example.yml"
+example_tables: "{{ inventory_dir }}/../../examples/pipeline/source/pipeline/sources.example.yml"
 example_sources: "{{ inventory_dir }}/../../.lab/sources"
 
 # Links cannot be read while the one member of Neo4j restarts.

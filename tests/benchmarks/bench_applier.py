@@ -23,7 +23,7 @@ import time
 import typing as t
 
 REPO = pathlib.Path(__file__).resolve().parents[2]
-sys.path += [str(REPO / name) for name in ("apps", "apps/api", "tests/standins")]
+sys.path += [str(REPO / name) for name in ("examples/pipeline/source", "examples/pipeline/source/api", "tests/standins")]
 
 from app import applier, outbox  # type: ignore[import-not-found]  # noqa: E402 - found by the path above
 from app.mongo import Mongo  # type: ignore[import-not-found]  # noqa: E402

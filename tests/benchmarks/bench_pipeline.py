@@ -28,7 +28,7 @@ import duckdb
 import yaml
 
 REPO = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(REPO / "apps/pipeline"))
+sys.path.insert(0, str(REPO / "examples/pipeline/source/pipeline"))
 from pipeline import config, engine, reader  # type: ignore[import-not-found]  # noqa: E402 - found by the path above
 
 WORKER = yaml.safe_load((REPO / "roles/worker/defaults/main.yml").read_text())

@@ -11,4 +11,4 @@ worker_source_files:
     src: '{{ inventory_dir }}/../../.lab/sources/iowa-electricity.csv'
   - path: sources/us-employment.csv
     src: '{{ inventory_dir }}/../../.lab/sources/us-employment.csv'
-worker_tables: "{{ (lookup('ansible.builtin.file', inventory_dir ~ '/../../apps/pipeline/sources.example.yml') | from_yaml).tables }}"
+worker_tables: "{{ (lookup('ansible.builtin.file', inventory_dir ~ '/../../examples/pipeline/source/pipeline/sources.example.yml') | from_yaml).tables }}"

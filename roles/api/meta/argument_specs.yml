@@ -56,7 +56,7 @@ argument_specs:
         no_log: true
         description:
           - Users beside C(admin), whose password is O(api_admin_password). By name C(password_hash) and C(roles), a list of V(reader) and V(admin).
-          - "C(PYTHONPATH=apps/api python3 -m app.passwords) reads a password and prints its hash."
+          - "C(PYTHONPATH=examples/pipeline/source/api python3 -m app.passwords) reads a password and prints its hash."
           - Removed rights end with the rollout, even if the user is logged in. A new user may have to log in again until all members are updated.
       api_token_ttl:
         type: int

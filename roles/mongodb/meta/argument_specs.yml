@@ -229,7 +229,7 @@ argument_specs:
         type: list
         elements: dict
         description:
-          - Indexes that must exist, by default those of the example API if the inventory has it (C(apps/api/app/schema.py)).
+          - Indexes that must exist, by default those of the example API if the inventory has it (C(examples/pipeline/source/api/app/schema.py)).
           - One that exists with other keys or options is not replaced; the run stops and says what to do.
         options:
           database:

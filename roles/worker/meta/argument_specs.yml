@@ -38,7 +38,7 @@ argument_specs:
         type: list
         default: []
         elements: dict
-        description: The tables, in the form of C(apps/pipeline/sources.example.yml). Checked by the image itself before a release is used.
+        description: The tables, in the form of C(examples/pipeline/source/pipeline/sources.example.yml). Checked by the image itself before a release is used.
       worker_source_files:
         type: list
         default: []

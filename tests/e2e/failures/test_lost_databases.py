@@ -14,7 +14,7 @@ from harness import load, observed, replica_set, rollouts, support
 
 pytestmark = pytest.mark.tidy
 
-# A member is missed after 10 s, and elected in some more; the API waits for the next primary (apps/api/app/mongo.py).
+# A member is missed after 10 s, and elected in some more; the API waits for the next primary (examples/pipeline/source/api/app/mongo.py).
 WATCHED = 30
 
 

@@ -57,7 +57,7 @@ def build(image: str) -> str:
         if image in CONDA:
             run("micromamba", "create", "--yes", "--no-deps", "--channel=conda-forge", f"--prefix={dockerfile.parent}/conda", CONDA[image])
         bases = re.findall(r"(?m)^FROM ((\w+):\S+)", dockerfile.read_text())
-        lab_images.entries(*{base for base, name in bases if (support.REPO / "images/base" / name).is_dir()})
+        lab_images.entries(*{base for base, name in bases if (support.REPO / "tests/images/base" / name).is_dir()})
         present = run("docker", "images", "--format", "{{.Repository}}:{{.Tag}}").split()
         # The lab has base images of its own, unless it was made with LAB_IMAGES=registry.
         own = re.sub(r"(?m)^FROM (\S+)", lambda m: f"FROM {support.LAB}/{m[1]}" if f"{support.LAB}/{m[1]}" in present else m[0], dockerfile.read_text())

@@ -16,7 +16,8 @@ from harness import bare, demo, lab_hosts, support
 from harness.snapshots import Snapshot
 
 # What a converged platform is made of.
-SOURCES = ("apps", "examples/pipeline", "images", "inventories/lab", "playbooks", "plugins", "programs", "roles")
+SOURCES = ("examples/pipeline", "images", "inventories/lab", "playbooks", "plugins", "programs", "roles")
+SOURCES += ("tests/images",)
 SOURCES += ("tests/e2e/apps/images/notes", *(f"tests/e2e/harness/{name}*" for name in ("bare", "demo", "from_init")))
 EXAMPLE_PAGE = "/api/v1/tables"
 

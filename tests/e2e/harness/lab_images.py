@@ -32,4 +32,4 @@ def sources(*names: str) -> dict[str, str]:
 
 
 def is_known(name: str) -> bool:
-    return any((support.REPO / folder / name / "Dockerfile").exists() for folder in ("images", "apps"))
+    return any((support.REPO / folder / name / "Dockerfile").exists() for folder in ("images", "examples/pipeline/source"))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A platform's snapshot: its inventory, and its hosts' disks, which each host keeps (images/lab-host/lab-snapshot)."""
+"""A platform's snapshot: its inventory, and its hosts' disks, which each host keeps (tests/images/lab-host/lab-snapshot)."""
 
 from __future__ import annotations
 

@@ -69,12 +69,12 @@ class VirtualMachine:
             "root/.ssh/authorized_keys": self.key.with_suffix(".pub").read_text(),
         }
         write_files(root, files)
-        shutil.copy(support.REPO / "images/lab-host/shared_runc.py", root / "usr/local/sbin")
-        shutil.copy(support.REPO / "images/lab-host/shared-runc.service", root / "etc/systemd/system")
+        shutil.copy(support.REPO / "tests/images/lab-host/shared_runc.py", root / "usr/local/sbin")
+        shutil.copy(support.REPO / "tests/images/lab-host/shared-runc.service", root / "etc/systemd/system")
         (root / "etc/systemd/system/multi-user.target.wants/shared-runc.service").symlink_to("../shared-runc.service")
         # As on the lab's hosts, Python keeps what it compiles of Ansible's modules.
         for name in ("lab_bytecode.py", "lab_bytecode.pth"):
-            shutil.copy(support.REPO / "images/lab-host" / name, root / "usr/lib/python3/dist-packages")
+            shutil.copy(support.REPO / "tests/images/lab-host" / name, root / "usr/lib/python3/dist-packages")
         (root / "var/cache/lab-bytecode").mkdir(mode=0o700)
         for name in ("vmlinuz", "initrd.img"):
             shutil.copy(root / name, self.folder / name)

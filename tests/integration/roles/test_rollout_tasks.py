@@ -75,7 +75,7 @@ class Member:
     rate: float = 200.0
     seconds: float = 0.004
     failing: float = 0.0
-    metrics: dict[str, t.Any] = dataclasses.field(default_factory=lambda: runpy.run_path(str(REPOSITORY / "apps/api/app/metrics.py")))
+    metrics: dict[str, t.Any] = dataclasses.field(default_factory=lambda: runpy.run_path(str(REPOSITORY / "examples/pipeline/source/api/app/metrics.py")))
     told: float = dataclasses.field(default_factory=time.monotonic)
 
     def text(self) -> bytes:

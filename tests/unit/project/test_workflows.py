@@ -99,7 +99,7 @@ def test_the_example_deploys_its_three_images_by_digest(machine: Machine, enviro
         return [each["source"].removeprefix("docker://") for each in changed]
 
     (built,) = machine.succeed(EXAMPLE, "build").splitlines()
-    assert "platform/api:candidate --file apps/api/Dockerfile apps\n" in calls.read_text()
+    assert "platform/api:candidate --file examples/pipeline/source/api/Dockerfile examples/pipeline/source\n" in calls.read_text()
     code, shown = machine.run(EXAMPLE, "deploy", environment, IMAGE=built.split()[0])
     assert code == 2 and "for each of: api pipeline frontend" in shown and file.read_text() == before
     assert machine.run(EXAMPLE, "deploy", environment, IMAGE=built, CODE="4")[0] == 4

@@ -68,7 +68,7 @@ def test_the_indexes_are_those_that_the_app_makes(monkeypatch: pytest.MonkeyPatc
     pymongo = pytest.importorskip("pymongo")
     from ansible.template import trust_as_template
 
-    source = (REPOSITORY / "apps" / "api" / "app" / "schema.py").read_text()
+    source = (REPOSITORY / "examples/pipeline/source/api/app/schema.py").read_text()
     # The app's own packages are not installed here: only its data is read.
     names = re.search(r"^INSIGHTS, OUTBOX = .*$", source, re.MULTILINE)
     data = re.search(r"^_ORDER = .*?^CONSTRAINTS", source, re.MULTILINE | re.DOTALL)

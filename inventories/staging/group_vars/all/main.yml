@@ -40,7 +40,7 @@ platform_operations_networks:
 platform_observability: true
 # Alerts reach nobody until you set a channel. Test it with playbooks/alert_test.yml.
 # prometheus_channels: [{name: team, chat: "{{ vault_team_chat_url }}"}]
-# Hardening and the web application firewall. It needs ModSecurity, which the image of apps/frontend has (docs/guides/protect-the-edge.md).
+# Hardening and the web application firewall. It needs ModSecurity, which the image of examples/pipeline/source/frontend has (docs/guides/protect-the-edge.md).
 platform_security_profile: standard
 
 # -- Rollouts ----------------------------------------------------------------------------------------------------------------------------

@@ -124,7 +124,7 @@ class Server:
 @pytest.fixture(scope="module")
 def server(tmp_path_factory: pytest.TempPathFactory, authority: t.Any) -> t.Iterator[Server]:
     if not JARS.is_dir():
-        pytest.skip(f"no Neo4j: {JARS} is missing; NEO4J_HOME_LIB names another directory, and the tests of apps/api fetch the jars")
+        pytest.skip(f"no Neo4j: {JARS} is missing; NEO4J_HOME_LIB names another directory, and the tests of examples/pipeline/source/api fetch the jars")
     found = Server(tmp_path_factory.mktemp("neo4j"), authority.leaf("127.0.0.1"), authority.file.read_text())
     try:
         found.wait()

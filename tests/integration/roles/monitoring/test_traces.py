@@ -39,7 +39,7 @@ def test_a_request_id_leads_to_its_trace_with_database_spans(tmp_path):
         assert (given[ENDPOINT], given[CERTIFICATE]) == ("https://127.0.0.1:4318", "/live/tls/ca.crt")
         given.update({ENDPOINT: stores.url("ops1", 4318), CERTIFICATE: str(stores.authority.file)})
         command = [sys.executable, "-c", REQUEST]
-        trace = subprocess.check_output(command, cwd=REPOSITORY / "apps", env=given, text=True).strip()
+        trace = subprocess.check_output(command, cwd=REPOSITORY / "examples/pipeline/source", env=given, text=True).strip()
         tree = until(lambda: stores.watch("trace", "Request-1"))
         assert [line[21:] for line in tree[1:]] == [
             "GET /orders  [api on ops1]",

@@ -159,7 +159,7 @@ def test_every_metric_of_our_own_in_a_panel_or_a_rule_has_a_source():
     def text(*patterns):
         return "".join(path.read_text(encoding="utf-8") for pattern in patterns for path in REPOSITORY.glob(pattern))
 
-    sources = text("programs/**/*.py", "apps/*/*/metrics.py", "apps/api/app/applier.py")
+    sources = text("programs/**/*.py", "examples/pipeline/source/*/*/metrics.py", "examples/pipeline/source/api/app/applier.py")
     sources += "".join(f'"redis_{name}"' for name in RELEASED_OF_REDIS.split())
     boards = [
         dashboards.read(str(path), ()) for pattern in ("roles/*/meta/dashboard.yml", "roles/*/files/dashboards/*.yml") for path in REPOSITORY.glob(pattern)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The build context is apps/: docker build -f apps/api/Dockerfile apps
+# The build context is the parent directory: docker build -f api/Dockerfile .
 FROM python:3.13-slim-trixie AS build
 # The system's own certificates, so that a build behind an inspecting proxy works where the base image trusts it.
 ENV PIP_CERT=/etc/ssl/certs/ca-certificates.crt \

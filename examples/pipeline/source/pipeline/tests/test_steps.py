@@ -66,7 +66,7 @@ def test_the_same_input_twice_changes_nothing(make_context: t.Any, example_confi
 
 def test_the_trial_of_a_new_worker_touches_no_table_of_users(environment: dict[str, str], python_environment: dict[str, str], buckets: t.Any) -> None:
     # The role's own words.
-    text = pathlib.Path(__file__).parents[3].joinpath("roles/worker/tasks/trial.yml").read_text(encoding="utf-8")
+    text = pathlib.Path(__file__).parents[5].joinpath("roles/worker/tasks/trial.yml").read_text(encoding="utf-8")
     trial = yaml.safe_load(text.replace("{{ worker_bucket_bronze }}", buckets.names["bronze"]))[0]["vars"]
     changes = dict(word.removeprefix("--env=").split("=", 1) for word in trial["__worker_trial_environment"])
     pathlib.Path(environment["PIPELINE_CONFIG"]).write_text(json.dumps(trial["__worker_trial_tables"]), encoding="utf-8")
