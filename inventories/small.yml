@@ -4,12 +4,13 @@
 #
 # What three hosts cannot give:
 # - MinIO has no node to spare. Without one host it goes on reading and writing, without a second one it does neither, and a drive that fails meanwhile
-#   stops writes. This is the risk that is accepted below.
+#   stops writes. This risk is accepted below.
+# - Neo4j Community has one member. Links cannot be read while node2 is away.
 # - The backups lie on a host of the platform, and who has that host has all data. Name a repository elsewhere in backup_extra_repositories.
 # - While node3 is away there are no rollouts, measurements and backups.
 all:
   vars:
-    platform_accept_risks: [MINIO_TOO_FEW_NODES]
+    platform_accept_risks: [MINIO_TOO_FEW_NODES, NEO4J_SINGLE]
   hosts:
     node1: {ansible_host: 192.0.2.131, platform_zone: a}
     node2: {ansible_host: 192.0.2.132, platform_zone: b}
@@ -31,7 +32,7 @@ all:
     mongodb:
       hosts: {node1: {}, node2: {}, node3: {}}
     neo4j:
-      hosts: {node2: {}, node3: {}}
+      hosts: {node2: {}}
     registry:
       hosts: {node3: {}}
     prometheus:

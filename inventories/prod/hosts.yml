@@ -6,6 +6,9 @@
 # A group is a tier: a host runs what its groups say. Everything else about a host is its address and its zone; how the tiers find
 # each other, who may talk to whom, and who may be taken down when, follows from these facts.
 all:
+  vars:
+    # Codes of findings that you accept. Links cannot be read while the one member of Neo4j restarts.
+    platform_accept_risks: [NEO4J_SINGLE]
   hosts:
     # ansible_host is the address that the hosts use among themselves, too. Where Ansible logs in at another one, set platform_address beside it. The
     # controller has to reach that as well: it fills the registry, asks gates and settles clusters. Behind a jump host, run it on a host of the group ops.
@@ -44,9 +47,9 @@ all:
     # Documents, and the outbox of the graph: a replica set. An odd number of members, one a zone, as a primary needs the majority.
     mongodb:
       hosts: {data1: {}, data2: {}, data3: {}}
-    # The graph: Neo4j Community, two independent members in different zones, each kept equal to the outbox in MongoDB. Enterprise needs three.
+    # The graph. Neo4j Community has one member, and a cluster of Enterprise needs three.
     neo4j:
-      hosts: {data5: {}, data6: {}}
+      hosts: {data5: {}}
     # The image registry, and what operators use.
     registry:
       hosts: {ops1: {}}

@@ -4,6 +4,9 @@
 #   ansible-playbook playbooks/validate.yml -i inventories/staging -e validate_online=false
 # says that MinIO does not survive the loss of zone a, and why; compare inventories/prod/hosts.yml, where it does.
 all:
+  vars:
+    # Codes of findings that you accept. Links cannot be read while the one member of Neo4j restarts.
+    platform_accept_risks: [NEO4J_SINGLE]
   hosts:
     edge1: {ansible_host: 192.0.2.131, platform_zone: a}
     edge2: {ansible_host: 192.0.2.132, platform_zone: b}
@@ -31,9 +34,9 @@ all:
     # Documents, and the outbox of the graph: a replica set, one member a zone.
     mongodb:
       hosts: {data1: {}, data2: {}, data3: {}}
-    # Two members of Neo4j Community, each kept equal to the outbox in MongoDB.
+    # The graph. Neo4j Community has one member, and a cluster of Enterprise needs three.
     neo4j:
-      hosts: {data3: {}, data4: {}}
+      hosts: {data3: {}}
     registry:
       hosts: {ops1: {}}
     # Measurements: a rollout compares the first new member of the API with the others by them.

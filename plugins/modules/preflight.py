@@ -248,6 +248,7 @@ applications:
   description:
     - C(apps) has the record of each application on the host, and C(former) the data that no application has any more.
     - C(held) names the applications that wait for a restore, and C(closed) those whose maintenance page is on for it.
+    - C(tiers) names the other tiers that have a release on the host.
   returned: where the host answered
   type: dict
 left_open:

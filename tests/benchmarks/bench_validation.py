@@ -30,9 +30,8 @@ def grow(content: t.Any, count: int) -> None:
 
 def processor_seconds(count: int) -> float:
     with tempfile.TemporaryDirectory() as folder:
-        inventory = Inventory(pathlib.Path(folder))
+        inventory = Inventory(pathlib.Path(folder), on_roles=False)
         inventory.run("secrets").check_returncode()
-        inventory.add_example_entries()
         inventory.change("hosts.yml", lambda content: grow(content, count))
         before = os.times()
         code, output = inventory.validate(timeout=3600)

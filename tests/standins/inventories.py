@@ -16,22 +16,38 @@ import yaml
 from plays import REPOSITORY
 
 PLAYBOOKS = pathlib.Path(sys.executable).with_name("ansible-playbook")
+SECOND_NEO4J = {"prod": "data6", "staging": "data4"}
+
+
+def hosts_on_roles(example: str) -> t.Any:
+    """Its hosts.yml for the deprecated roles, which keep two members of Neo4j equal."""
+    hosts = yaml.safe_load((REPOSITORY / "inventories" / example / "hosts.yml").read_text(encoding="utf-8"))
+    hosts["all"]["children"]["neo4j"]["hosts"][SECOND_NEO4J[example]] = {}
+    del hosts["all"]["vars"]
+    return hosts
+
+
+def copy_example(example: str, path: pathlib.Path, on_roles: bool) -> None:
+    shutil.copytree(REPOSITORY / "inventories" / example, path, ignore=shutil.ignore_patterns("pki", "vault.yml"))
+    if on_roles:
+        (path / "group_vars/all/apps.yml").unlink()
+        (path / "hosts.yml").write_text(yaml.safe_dump(hosts_on_roles(example), sort_keys=False), encoding="utf-8")
 
 
 class Inventory:
     """A copy of an example with a vault of its own, a key for the escrow, and an alert channel."""
 
-    def __init__(self, directory: pathlib.Path, example: str = "prod") -> None:
+    def __init__(self, directory: pathlib.Path, example: str = "prod", on_roles: bool = True) -> None:
         self.path = directory / example
-        shutil.copytree(REPOSITORY / "inventories" / example, self.path, ignore=shutil.ignore_patterns("pki", "vault.yml"))
+        copy_example(example, self.path, on_roles)
         (self.path / "group_vars/all/escrow.yml").write_text("backup_escrow_recipient: age1example\n", encoding="utf-8")
         mail = "platform_alert_smtp_host: smtp.example.org\nplatform_alert_email_to: [ops@example.org]\n"
         (self.path / "group_vars/all/alerts.yml").write_text(mail, encoding="utf-8")
         self.password = directory / "password"
         self.password.write_text("a password of thirty characters\n", encoding="utf-8")
 
-    def copy(self, directory: pathlib.Path, example: str = "prod") -> Inventory:
-        other = Inventory(directory, example)
+    def copy(self, directory: pathlib.Path, example: str = "prod", on_roles: bool = True) -> Inventory:
+        other = Inventory(directory, example, on_roles)
         shutil.copy(self.path / "group_vars/all/vault.yml", other.path / "group_vars/all/vault.yml")
         return other
 
@@ -43,13 +59,6 @@ class Inventory:
     def validate(self, *arguments: str, timeout: int = 300, **variables: t.Any) -> tuple[int, str]:
         done = self.run("validate", "-e", json.dumps({"validate_online": False, **variables}), *arguments, timeout=timeout)
         return done.returncode, done.stdout + done.stderr
-
-    def add_example_entries(self) -> None:
-        """examples/pipeline in place of the deprecated roles, without the demo's source files."""
-        example = yaml.safe_load((REPOSITORY / "examples/pipeline/apps.yml").read_text(encoding="utf-8"))
-        del example["platform_apps"]["worker"]["files"]
-        (self.path / "group_vars/all/apps.yml").write_text(yaml.safe_dump(example), encoding="utf-8")
-        self.change("hosts.yml", lambda content: content["all"]["children"]["neo4j"]["hosts"].popitem())
 
     def change(self, name: str, edit: t.Callable[[t.Any], None]) -> None:
         path = self.path / name

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import functools
 import pathlib
+import tempfile
 import typing as t
 
 import compiled_templates
@@ -14,6 +15,7 @@ from ansible.template import Templar, trust_as_template
 from ansible.vars.manager import VariableManager
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import typed_variables
+from inventories import copy_example
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 SECRETS = {
@@ -42,9 +44,11 @@ Inventory = tuple[dict[str, list[str]], dict[str, dict[str, t.Any]]]
 
 @functools.cache
 def inventory(source: pathlib.Path | None = None) -> Inventory:
-    """Groups, and the variables of each host. By default those of prod, with the roles' defaults for SWITCHES."""
+    """Groups, and the variables of each host. By default those of prod on the deprecated roles, with the defaults for SWITCHES."""
     if source is None:
-        groups, hostvars = inventory(REPOSITORY / "inventories" / "prod")
+        with tempfile.TemporaryDirectory() as folder:
+            copy_example("prod", pathlib.Path(folder, "prod"), on_roles=True)
+            groups, hostvars = inventory(pathlib.Path(folder, "prod"))
         plain = {}
         for host, values in hostvars.items():
             plain[host] = {name: value for name, value in values.items() if name not in SWITCHES}

@@ -17,9 +17,9 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from plays import REPOSITORY, write_files
 
-from inventories import Inventory
+from inventories import Inventory, hosts_on_roles
 
-STAGING = yaml.safe_load((REPOSITORY / "inventories/staging/hosts.yml").read_text())["all"]
+STAGING = hosts_on_roles("staging")["all"]
 DOMAIN = yaml.safe_load((REPOSITORY / "inventories/staging/group_vars/all/main.yml").read_text())["platform_domain"]
 OUTSIDERS = ["localhost ansible_connection=local", "bastion ansible_host=bastion.example.org"]
 BRACES = "Zq7{{uW2Kd9vBtRm4Lp}}Xse5"

@@ -13,10 +13,4 @@ minio_drives:
 minio_memory_limit: 4096m
 # minio_cpu_limit: 2.0
 
-# Buckets with versioning; noncurrent_days is how long an overwritten or deleted version is kept.
-# minio_buckets:
-#   - {name: bronze, versioning: true, noncurrent_days: 30, locked_days: 1}
-#   - {name: silver, versioning: true, noncurrent_days: 30}
-#   - {name: gold, versioning: true, noncurrent_days: 90, locked_days: 30}
-#   - {name: probe, versioning: false, expire_days: 1}    # rollouts need it
-#   - {name: ledger, versioning: false, expire_days: 7}   # backups need it
+# The buckets are in all/apps.yml.

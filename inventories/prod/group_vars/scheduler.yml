@@ -1,7 +1,6 @@
 ---
-# The scheduler of the pipeline. What is commented out has the default that is shown; all variables: roles/scheduler/README.md.
+# The scheduler of the pipeline. Its entry in all/apps.yml reads these variables.
 
-# When the pipeline runs (minute, hour, day, month, weekday), in the time zone scheduler_time_zone.
+# When the pipeline runs (minute, hour, day, month, weekday), in the time zone platform_time_zone.
 scheduler_cron: 0 2 * * *
-# scheduler_time_zone: "{{ platform_time_zone }}"
 # scheduler_memory_mib: 256

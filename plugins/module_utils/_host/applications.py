@@ -44,4 +44,6 @@ def report(root: str) -> dict[str, t.Any]:
         apps[path.split(os.sep)[-3]] = record_of(os.path.dirname(os.path.dirname(path)))
     pages = glob.glob(os.path.join(glob.escape(root), "*", f"{PAGE}*"))
     held = sorted(os.listdir(HELD)) if os.path.isdir(HELD) else []
-    return {"apps": apps, "former": former(), "held": held, "closed": sorted(page.split(PAGE)[-1] for page in pages)}
+    closed = sorted(page.split(PAGE)[-1] for page in pages)
+    members = {path.split(os.sep)[-2] for path in glob.glob(os.path.join(glob.escape(root), "*", "current"))}
+    return {"apps": apps, "former": former(), "held": held, "closed": closed, "tiers": sorted(members - set(apps))}

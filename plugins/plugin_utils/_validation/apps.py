@@ -101,6 +101,12 @@ def check_data(findings: Findings, wanted: ownership.Wanted, answers: ownership.
     running = {host: answer["applications"]["apps"] for host, answer in answers.items() if "applications" in answer}
     for problem, host in ownership.problems(running, wanted, allowed):
         report(findings, problem, [host])
+    for host in running:
+        for name in sorted(wanted.keys() & answers[host]["applications"].get("tiers", ())):
+            cause = "would replace a tier that a role has deployed, which would lose its accounts while it serves"
+            fix = "Remove the entry to keep the role. In an example inventory, delete group_vars/all/apps.yml."
+            problem = spec.AppProblem(name, "", None, cause, "a name that no role uses", "APP_REPLACES_TIER", fix=fix)
+            report(findings, problem, [host])
 
 
 def check_previews(findings: Findings, inventory: Inventory, host: str) -> None:

@@ -107,6 +107,7 @@ CODES: dict[str, Code] = {
     "APP_PORT": Code(ERROR, False, "An application's host ports are taken."),
     "APP_VOLUME": Code(ERROR, False, "An application takes a volume from one that does not have it on its hosts."),
     "APP_DATA_LEFT": Code(ERROR, False, "An application would go on without data that it has now."),
+    "APP_REPLACES_TIER": Code(ERROR, True, "An application would take the place of a tier that a role has deployed."),
     "APP_DUPLICATE": Code(ERROR, False, "A key is written twice, and the second one drops an application or a volume."),
     "APP_KEY_TWICE": Code(WARNING, False, "A key of platform_apps is written twice, and only the second one counts."),
     "APP_OUTSIDE": Code(WARNING, False, "What looks like an application is not indented below platform_apps."),

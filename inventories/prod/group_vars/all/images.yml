@@ -1,6 +1,6 @@
 ---
 # The images by digest: what was tested is what runs, on every host, and going back means going back. The digests here are placeholders.
-# Build and list your own with the Dockerfiles in images/ and apps/, or take the official ones; a digest is shown by
+# Build and list your own with the Dockerfiles in images/ and examples/pipeline/source, or take the official ones; a digest is shown by
 #   skopeo inspect --format '{{.Digest}}' docker://docker.io/library/redis:8.2
 # The registry is that of the group registry.
 platform_images:

@@ -25,11 +25,8 @@ platform_operations_networks:
 # Addresses of the containers' networks on each host; nobody else may use them.
 # platform_container_networks: 198.19.0.0/17
 
-# -- The pipeline's runs -------------------------------------------------------------------------------------------------------------------
-# Seconds that a run may take, and how often a failed one is tried again. Scheduler, API and workers must agree, so both are set here.
-# platform_job_timeout: 1800
-# platform_job_retries: 3
-# Where runs that failed or were missed are announced. What is secret belongs into the vault: platform_alert_smtp_password, and
+# -- Notifications --------------------------------------------------------------------------------------------------------------
+# Where rollouts and alerts are announced. What is secret belongs into the vault: platform_alert_smtp_password, and
 # platform_alert_webhook_url for a webhook.
 # platform_alert_smtp_host: smtp.example.org
 # platform_alert_smtp_username: pipeline
@@ -44,7 +41,7 @@ platform_observability: true
 platform_security_profile: standard
 
 # -- Rollouts ----------------------------------------------------------------------------------------------------------------------------
-# The first new member of the API or the workers is watched before the others follow. News of rollouts go where the runs' alerts go.
+# The first new member of the API or the workers is watched before the others follow.
 # platform_canary_seconds: 60
 
 # -- Backups -----------------------------------------------------------------------------------------------------------------------------
@@ -57,7 +54,6 @@ platform_minimum_disk_gib: 10
 # platform_minimum_inodes: 100000
 # platform_memory_reserve_mib: 384
 # platform_clock_tolerance: 5
-# platform_accept_risks: []   # codes of findings that you accept; they become warnings
 
 # Applications do not see each other's keys, unless they name the same database in uses.
 redis_separate_databases: true

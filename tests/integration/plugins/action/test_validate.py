@@ -33,14 +33,19 @@ def test_the_production_example_has_no_findings(complete: Inventory) -> None:
     assert "Validation: 0 errors and 0 warnings." in output
 
 
-def test_three_hosts_run_everything_with_one_risk(complete: Inventory, tmp_path: pathlib.Path) -> None:
-    inventory = complete.copy(tmp_path, "staging")
+def test_the_production_example_runs_as_applications_with_one_risk(complete, tmp_path):
+    code, output = complete.copy(tmp_path, on_roles=False).validate()
+    assert code == 0 and found(output) == {"NEO4J_SINGLE"}, output
+
+
+def test_three_hosts_run_everything_with_two_risks(complete: Inventory, tmp_path: pathlib.Path) -> None:
+    inventory = complete.copy(tmp_path, "staging", on_roles=False)
     shutil.copy(REPOSITORY / "inventories/small.yml", inventory.path / "hosts.yml")
     # Of the user's own roles: the inventory has no such tiers.
     (inventory.path / "group_vars/all/own.yml").write_text("postgresql_global_config_options: []\n")
     code, output = inventory.validate()
-    assert code == 0 and found(output) == {"MINIO_TOO_FEW_NODES", "BACKUP_SAME_HOST"}, output
-    assert "Validation: 0 errors and 2 warnings." in output
+    assert code == 0 and found(output) == {"MINIO_TOO_FEW_NODES", "NEO4J_SINGLE", "BACKUP_SAME_HOST"}, output
+    assert "Validation: 0 errors and 3 warnings." in output
 
 
 @pytest.mark.parametrize(("given", "codes"), [("", {"GROUP_UNUSED"}), ("platform_postgresql: false\n", set())])
