@@ -22,11 +22,12 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Engine
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs, Lazy
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Entry, Plan, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.staging import staging_call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.variables import Lazy
 from corrente import survey
 from corrente.direct.session import Answer, Session
 from corrente.inventory import Inventory

@@ -143,6 +143,8 @@ def service_path(state: str, name: str) -> str:
 
 def register_service(state: str, name: str, files: t.Iterable[TreeFile], reactions: list[dict[str, t.Any]]) -> None:
     """Tell the timer of a tree that has certificates or keys."""
+    # The source of a program may quote the first line of one.
+    files = [item for item in files if not item.path.endswith(".py")]
     paths = ["/" + item.path for item in files if certificate_series.holds_pem(item.content)]
     if paths:
         write_json(service_path(state, name), dataclasses.asdict(Service(name, paths, reactions)))

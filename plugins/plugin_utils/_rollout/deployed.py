@@ -14,15 +14,13 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import NEW
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import left_data, ownership, relatives
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications, reported_by
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.records import data_names_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbook_options import names_in
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Values
-
-if t.TYPE_CHECKING:
-    from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
+from ...module_utils._release.model import NEW
+from .._apps import left_data, ownership, relatives
+from .._apps.inventory import Applications, reported_by
+from .._apps.records import data_names_of
+from .._base.playbook_options import names_in
+from .model import Plan, Values
+from .variables import Variables
 
 HELD = (
     "is held, because a restore of its data has not ended. Run the restore or the recovery again. "
@@ -31,7 +29,7 @@ HELD = (
 
 
 class Deployed:
-    def __init__(self, inputs: Inputs) -> None:
+    def __init__(self, inputs: Variables) -> None:
         self.inputs = inputs
 
     @functools.cached_property

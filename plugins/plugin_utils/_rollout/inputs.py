@@ -8,83 +8,26 @@ Private to this collection.
 
 from __future__ import annotations
 
-import collections
 import functools
 import typing as t
 
 from ansible.errors import AnsibleError
-from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SERVICES
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import relatives
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import catalog_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import left_out
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, managed_hosts
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import fingerprints
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, members, plan, record, steps, tasks
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.deployed import Deployed
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Entry, Plan, Task, Turn, Values, outside_turns
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, concerned, selected
+from ...module_utils._host.converged import SERVICES
+from .._apps import relatives
+from .._apps.spec import SHAPING
+from .._base.addresses import addresses
+from .._base.inventory import left_out
+from .._base.values import plain
+from .._host import fingerprints
+from . import calls, members, plan, steps, tasks
+from .deployed import Deployed
+from .model import Plan, Task, Turn, Values, outside_turns
+from .state import concerned
+from .variables import Lazy, Variables
 
 
-class Lazy(t.Mapping[str, t.Any]):
-    """Each value is read once, at its first use."""
-
-    def __init__(self, names: t.Collection[str], read: t.Callable[[str], t.Any]) -> None:
-        self.names, self.read = names, functools.cache(read)
-
-    def __getitem__(self, name: str) -> t.Any:
-        return self.read(name)
-
-    def __contains__(self, name: object) -> bool:
-        return name in self.names
-
-    def __iter__(self) -> t.Iterator[str]:
-        return iter(self.names)
-
-    def __len__(self) -> int:
-        return len(self.names)
-
-
-class Inputs:
-    def __init__(self, variables: Values, templar: t.Any) -> None:
-        self.raw, self.templar = variables, templar
-        self.variables = Lazy(variables, lambda name: templar.template(variables[name]))
-        self.host = str(variables.get("inventory_hostname", ""))
-        self.groups = variables.get("groups") or {}
-        self.applications: dict[str, calls.Application] = {}
-
-    def flag(self, name: str, default: bool = False) -> bool:
-        return bool(boolean(self.variables.get(name, default), strict=False))
-
-    @functools.cached_property
-    def catalog(self) -> Catalog:
-        return catalog_of(self.raw, self.templar)
-
-    @functools.cached_property
-    def tiers(self) -> Catalog:
-        """A renewal of certificates is about the tiers that have one."""
-        found = selected(self.catalog, self.variables.get("rollout_only") or "")
-        if self.flag("rollout_renews"):
-            return {tier: entry for tier, entry in found.items() if entry["certificate"] is not None}
-        return found
-
-    @functools.cached_property
-    def run(self) -> Run:
-        # There are no hosts yet while a playbook is read.
-        hostvars, kept = self.raw.get("hostvars"), record.read()
-
-        def facts_of(host: str) -> Values:
-            return collections.ChainMap(kept.unchanged.staged.get(host, {}), self.raw["hostvars"][host])
-
-        facts = {} if hostvars is None else Lazy(self.groups["all"], facts_of)
-        dry = self.flag("ansible_check_mode") or self.flag("plan_only")
-        entries = t.cast(dict[str, Entry], selected(self.catalog) if facts else {})
-        return Run(entries, facts, kept, self.flag("rollout_renews"), dry)
-
+class Inputs(Variables):
     def unchanged(self, lenient: bool = False) -> fingerprints.Unchanged:
         """Compares the fingerprints of validation with what it has found on the hosts.
 
@@ -127,10 +70,6 @@ class Inputs:
     @functools.cached_property
     def left_out(self) -> set[str]:
         return set(left_out(self.raw))
-
-    @functools.cached_property
-    def managed(self) -> list[str]:
-        return [host for host in managed_hosts(self.catalog, self.groups) if host not in self.left_out]
 
     @property
     def concerned(self) -> list[str]:

@@ -377,7 +377,7 @@ def engine(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> Engine:
     monkeypatch.setattr(restore, "bring_back", bring_back)
     monkeypatch.setattr(restore, "find", lambda *_arguments: restore.Found([]))
     monkeypatch.setattr(part("backup.beside"), "KEY", tmp_path / "key")
-    monkeypatch.setattr(part("backup.beside").subprocess, "run", lambda command, **_options: subprocess.CompletedProcess(command, 0, "", ""))
+    monkeypatch.setattr(part("backup.beside").subprocess, "run", lambda command, **_options: subprocess.CompletedProcess(command, 0, b"", b""))
     return found
 
 

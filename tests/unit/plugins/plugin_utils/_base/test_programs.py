@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import holds_pem
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_users import register_service
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import programs
 
 IMPORT_ALL = """
@@ -19,8 +19,6 @@ for file in pathlib.Path().rglob("*.py"):
 
 def install(name, root):
     for file in programs.files_of(name):
-        # The timer would take such a file for one that it has to renew.
-        assert not holds_pem(file.content)
         (root / file.path).parent.mkdir(parents=True, exist_ok=True)
         (root / file.path).write_text(file.content.decode().replace(programs.LIBRARY, f"{root}/{programs.LIBRARY}"))
 
@@ -53,3 +51,8 @@ def test_every_file_but_the_probes_belongs_to_a_program():
     paths = [file.path for name in programs.PROGRAMS for file in programs.files_of(name)]
     unused = [file for file in programs.sources_of(["**/*.py"]) if not any(path.endswith(str(file)) for path in paths)]
     assert {file.parent.name for file in unused} == {"probe"}
+
+
+def test_no_source_file_is_taken_for_a_certificate(tmp_path):
+    register_service(str(tmp_path), "host", programs.files_of("ops"), [])
+    assert not list(tmp_path.iterdir())
