@@ -8,7 +8,6 @@ import dataclasses
 import hashlib
 import json
 import os
-import pathlib
 import tempfile
 import time
 
@@ -22,10 +21,6 @@ CACHE_SECONDS = 600
 VOLATILE = ("_", "PWD", "OLDPWD", "SHLVL")
 
 
-def cache_directory() -> pathlib.Path:
-    return pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "corrente")
-
-
 def inputs_of(project: Project) -> str:
     paths = [__file__, str(project.root / "ansible.cfg")]
     for base, folders, names in os.walk(project.directory, followlinks=True):
@@ -37,7 +32,7 @@ def inputs_of(project: Project) -> str:
 
 
 def layout_of(project: Project) -> Layout:
-    file = cache_directory() / f"{hashlib.sha256(bytes(project.directory)).hexdigest()[:16]}.json"
+    file = installation.cache_directory() / f"{hashlib.sha256(bytes(project.directory)).hexdigest()[:16]}.json"
     inputs = inputs_of(project)
     with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
         kept = json.loads(file.read_bytes())

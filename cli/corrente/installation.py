@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import atexit
 import configparser
 import functools
 import importlib.abc
@@ -29,6 +30,10 @@ def collections() -> pathlib.Path:
 
 def collection() -> pathlib.Path:
     return collections() / "ansible_collections" / "novacorrente" / "platform"
+
+
+def cache_directory() -> pathlib.Path:
+    return pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "corrente")
 
 
 def configured_collections() -> str:
@@ -70,6 +75,14 @@ def load_ansible() -> None:
     from ansible.plugins.loader import init_plugin_loader
     from ansible.utils import collection_loader
 
+    from corrente import precompiled
+
     if not vars(collection_loader)["AnsibleCollectionConfig"].collection_finder:
+        store, file = precompiled.Store(collection()), cache_directory() / "precompiled"
+        store.load(file)
+        atexit.register(store.save, file)
+        precompiled.keep_routing(store)
         init_plugin_loader()
         sys.meta_path.insert(0, CompiledOnce())
+        precompiled.keep_role_metadata(store)
+        precompiled.keep_templates(store)

@@ -27,12 +27,17 @@ import sys
 import time
 import typing as t
 
-import aiohttp
-import aiohttp.abc
-import yarl
-
 from ...plugins.module_utils._base import content
 from . import assets
+
+# At its import aiohttp loads the system's authorities twice, for contexts that the probe does not use.
+ENVIRONMENT = dict(os.environ)
+os.environ["SSL_CERT_FILE"] = os.devnull
+import aiohttp.abc  # noqa: E402
+import yarl  # noqa: E402
+
+del os.environ["SSL_CERT_FILE"]
+os.environ.update(ENVIRONMENT)
 
 TIMEOUT = 30.0  # seconds after which a request has failed
 IN_FLIGHT = 1000  # requests of a kind that may wait for their answer at a time
@@ -210,7 +215,9 @@ class Web:
         self.users = [kind for kind in ("api_read", "api_write") if config["rates"].get(kind)]  # kinds that need a login
         # Names of its own: the probe of a run that was killed lives a minute longer, and then removes what it wrote.
         self.insights = f"{self.api.get('url')}/api/v1/insights/rollout-probe-{os.path.basename(config['directory'])}"
-        context = ssl.create_default_context()
+        # Loading the system's authorities takes longer than the first requests.
+        is_private = config.get("tls_name") and not config["rates"].get("s3")
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if is_private else ssl.create_default_context()
         if config["ca_file"]:
             context.load_verify_locations(config["ca_file"])
         limit, trace = aiohttp.ClientTimeout(total=TIMEOUT), aiohttp.TraceConfig()

@@ -23,7 +23,7 @@ import timeit
 from ansible.plugins.loader import init_plugin_loader
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests/standins"), str(ROOT / ".ansible/collections")]
+sys.path[:0] = [str(ROOT / "tests/standins"), str(ROOT / ".ansible/collections"), str(ROOT / "cli")]
 init_plugin_loader([str(ROOT / ".ansible/collections")])  # type: ignore[no-untyped-call]
 
 from log_stores import Stores  # noqa: E402

@@ -21,7 +21,7 @@ import time
 import typing as t
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests/standins"), str(ROOT / ".ansible/collections")]
+sys.path[:0] = [str(ROOT / "tests/standins"), str(ROOT / ".ansible/collections"), str(ROOT / "cli")]
 import postgresql_servers as servers  # noqa: E402
 from postgresql_backups import Backups, ask, cluster  # noqa: E402
 

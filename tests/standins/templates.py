@@ -8,13 +8,13 @@ import pathlib
 import tempfile
 import typing as t
 
-import compiled_templates
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 from ansible.vars.manager import VariableManager
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import typed_variables
+from corrente import precompiled
 from inventories import copy_example
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
@@ -36,7 +36,7 @@ SHARED = {"applier": ["neo4j"], "prometheus_portal": ["prometheus"], "prometheus
 
 SWITCHES = ("platform_observability", "platform_security_profile")
 LOADER = DataLoader()
-compiled_templates.install()
+precompiled.keep_templates(precompiled.Store(REPOSITORY))
 
 
 Inventory = tuple[dict[str, list[str]], dict[str, dict[str, t.Any]]]

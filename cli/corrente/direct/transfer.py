@@ -16,9 +16,9 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host.regist
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from corrente.cache import cache_directory
 from corrente.direct.site import Site
 from corrente.errors import Failure
+from corrente.installation import cache_directory
 from corrente.progress import Progress
 
 KEPT_DESCRIPTIONS = 200

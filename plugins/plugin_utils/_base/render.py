@@ -48,8 +48,10 @@ def list_tree(base: str) -> list[str]:
     What Python compiled while a test imported a module is no file of the role.
     """
     found: list[str] = []
-    for folder, _dirs, names in os.walk(base):
-        found.extend(os.path.relpath(os.path.join(folder, name), base) for name in names if not name.endswith(".pyc"))
+    for folder, folders, names in os.walk(base):
+        folders[:] = [name for name in folders if name != "__pycache__"]
+        below = folder[len(base) :].lstrip(os.sep)
+        found.extend(os.path.join(below, name) for name in names if not name.endswith(".pyc"))
     return sorted(found)
 
 

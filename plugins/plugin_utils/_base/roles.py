@@ -29,6 +29,11 @@ class RoleLoader(Loader):
 RoleLoader.add_multi_constructor("!", lambda loader, tag, node: node.value)
 
 
+def remembered(_path: str, _source: object, parse: t.Callable[[], t.Any], /) -> t.Any:
+    """`corrente` replaces this with its cache."""
+    return parse()
+
+
 def read_yaml(path: str) -> t.Any:
     """Read once, so callers must not change the result."""
     return _read_yaml(os.path.realpath(path))
@@ -37,7 +42,9 @@ def read_yaml(path: str) -> t.Any:
 @functools.cache
 def _read_yaml(path: str) -> t.Any:
     with open(path, encoding="utf-8") as stream:
-        return yaml.load(stream, Loader=RoleLoader)  # noqa: S506 -- a safe loader
+        text = stream.read()
+        stream.seek(0)
+        return remembered(path, text, lambda: yaml.load(stream, Loader=RoleLoader))  # noqa: S506 -- a safe loader
 
 
 @dataclasses.dataclass(frozen=True)
@@ -81,10 +88,10 @@ IDENTIFIER = re.compile(r"[A-Za-z_]\w+")
 
 def _words(role: str) -> frozenset[str]:
     """All words in a role's templates, to see which variables of other roles it uses."""
-    words: set[str] = set()
+    texts = []
     for base, _folders, names in os.walk(os.path.join(role, "templates")):
         for name in names:
             if name.endswith(".j2"):
                 with open(os.path.join(base, name), encoding="utf-8", errors="replace") as stream:
-                    words.update(IDENTIFIER.findall(stream.read()))
-    return frozenset(words)
+                    texts.append(stream.read())
+    return frozenset(remembered(role, texts, lambda: set(IDENTIFIER.findall("\n".join(texts)))))

@@ -15,7 +15,7 @@ import yaml
 from ansible import constants as C
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import read_yaml
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import problems
 
@@ -26,8 +26,7 @@ TIER_NAME = re.compile(r"[a-z][a-z0-9_]{0,31}")
 
 
 def read_source(name: str, role: str, path: str) -> Source:
-    with open(os.path.join(path, DESCRIPTOR_FILE), encoding="utf-8") as stream:
-        descriptor = yaml.load(stream, Loader=LOADER)
+    descriptor = read_yaml(os.path.join(path, DESCRIPTOR_FILE))
     tasks = os.path.join(path, "tasks")
     hooks = sorted(file.removesuffix(".yml") for file in os.listdir(tasks) if file.endswith(".yml")) if os.path.isdir(tasks) else []
     return Source(name, role, path, {} if descriptor is None else descriptor, tuple(hooks))
@@ -43,8 +42,7 @@ def own_sources() -> tuple[Source, ...]:
 @functools.cache
 def shared_defaults() -> dict[str, t.Any]:
     """The defaults of the role platform, which hostvars lacks."""
-    with open(os.path.join(ROLES, "platform", "defaults", "main.yml"), encoding="utf-8") as stream:
-        return dict(yaml.load(stream, Loader=LOADER))
+    return dict(read_yaml(os.path.join(ROLES, "platform", "defaults", "main.yml")))
 
 
 def role_variables(loader: t.Any, path: str, kind: str = "defaults") -> t.Mapping[str, t.Any]:

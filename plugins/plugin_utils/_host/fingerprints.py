@@ -57,8 +57,12 @@ def digest_of_files(paths: t.Iterable[str]) -> str:
     digest = hashlib.sha256()
     for path in paths:
         for name in list_tree(path) if os.path.isdir(path) else [""] if os.path.isfile(path) else []:
-            with open(os.path.join(path, name) if name else path, "rb") as stream:
-                digest.update(f"{name}\0".encode() + hashlib.file_digest(stream, "sha256").digest())
+            with open(os.path.join(path, name) if name else path, "rb", buffering=0) as stream:
+                # hashlib.file_digest fills a large buffer for each file, and most are small.
+                own = hashlib.sha256()
+                while block := stream.read(1 << 16):
+                    own.update(block)
+            digest.update(f"{name}\0".encode() + own.digest())
     return digest.hexdigest()
 
 
@@ -101,7 +105,7 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin:
         key = str(first.get("platform_ca_passphrase")).encode()
         return hmac.new(key, json.dumps(parts, default=str).encode(), "sha256").hexdigest()
 
-    code = [os.path.join(ROLES, os.pardir, folder) for folder in ("plugins", "programs", "roles", "playbooks")]
+    code = [os.path.realpath(f"{ROLES}/../{folder}") for folder in ("plugins", "programs", "roles", "playbooks")]
     code += [entry["path"] for entry in catalog.values() if not entry["role"].startswith(f"{COLLECTION}.")]
     entries = [{**entry, "path": "", "role": ""} for entry in catalog.values()]
     program = digest_of_files(code)
