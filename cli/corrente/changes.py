@@ -9,11 +9,9 @@ import typing as t
 import click
 
 from corrente import playbooks, summary
-from corrente.direct.deployment import deploy
-from corrente.direct.inspection import Invalid
-from corrente.direct.site import Unsuited
+from corrente.direct.children import Children
 from corrente.edits import Entries
-from corrente.errors import Failure
+from corrente.errors import Failure, Invalid, Unsuited
 from corrente.inventory import Inventory
 from corrente.project import Project
 
@@ -28,7 +26,11 @@ class Deployment:
     def directly(self) -> bool:
         """Returns False, with nothing changed, if it needs site.yml."""
         try:
-            deploy(self.inventory, self.options, self.advice, lambda: setattr(self, "is_valid", True))
+            with Children(self.inventory) as children:
+                children.start_early()
+                from corrente.direct.deployment import deploy
+
+                deploy(children, self.options, self.advice, lambda: setattr(self, "is_valid", True))
         except Unsuited as reason:
             click.echo(f"Running site.yml, because {reason}.")
             return False

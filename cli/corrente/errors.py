@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 import click
 
 
@@ -12,3 +14,15 @@ class Failure(click.ClickException):
     def __init__(self, cause: str, advice: str = "", status: int = 1) -> None:
         super().__init__(f"{cause}\n{advice}".rstrip())
         self.status = status
+
+
+class Invalid(Failure):
+    """Validation has found errors."""
+
+    def __init__(self, result: t.Mapping[str, t.Any]) -> None:
+        self.report = f"{result['report']}\n"
+        super().__init__(self.report, "Nothing was changed.", 2)
+
+
+class Unsuited(Exception):
+    """The run needs a playbook. The text says why."""

@@ -85,6 +85,8 @@ class Inventory:
         if not self.groups.get("all"):
             raise Failure(f"{project.directory} has no hosts, or cannot be parsed.", "Correct its hosts.yml.")
         self.variable_manager = VariableManager(self.loader, manager)
+        for host in self.groups["all"] if project.user else ():
+            self.variable_manager.set_nonpersistent_facts(host, {"ansible_user": project.user})
         self.hostvars = HostVars(manager, self.variable_manager, self.loader)
         self.view = functools.cache(self._view)
 
@@ -104,6 +106,9 @@ class Inventory:
     def catalog(self) -> Catalog:
         """The tiers and applications. One whose entry is wrong may be missing; validation reports that."""
         return load.survey(self.view())[0]
+
+    def has_authority(self) -> bool:
+        return os.path.isfile(os.path.join(self.value("platform_pki_dir"), "ca.crt"))
 
     def applications(self) -> list[str]:
         return list(self.view().applications())

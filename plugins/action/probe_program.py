@@ -13,9 +13,9 @@ import time
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.programs import COLLECTION, sources_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.programs import COLLECTION, PROBE, PROBE_HERE, sources_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.probing import RUN, RUN_HERE, config_of, plan_of, waiting_in
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.probing import config_of, plan_of, waiting_in
 
 
 class ActionModule(RolloutAction):
@@ -33,7 +33,7 @@ class ActionModule(RolloutAction):
         return str(answer["stdout"])
 
     def program(self, name: str, directory: str) -> list[str]:
-        file = RUN_HERE if self._task.delegate_to == "localhost" else f"{directory}/{RUN}"
+        file = PROBE_HERE if self._task.delegate_to == "localhost" else f"{directory}/{PROBE}"
         return [self.variables["probe_python"], file, name]
 
     def do_start(self, directory: str, baseline: int) -> Result:
@@ -59,7 +59,7 @@ class ActionModule(RolloutAction):
         if self._task.delegate_to != "localhost":
             os.makedirs(question["directory"], exist_ok=True)
             self._connection.fetch_file(f"{directory}/samples.jsonl", f"{question['directory']}/samples.jsonl")
-        words, text = [sys.executable, RUN_HERE, "report"], json.dumps(plan_of(self.inputs) | question)
+        words, text = [sys.executable, PROBE_HERE, "report"], json.dumps(plan_of(self.inputs) | question)
         done = subprocess.run(words, input=text, capture_output=True, text=True, check=False)
         if done.returncode != 0:
             raise AnsibleActionFail(done.stderr.strip())

@@ -6,6 +6,7 @@ from __future__ import annotations
 import time
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import module_cache
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.silences import login_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, outcome, record, results, steps, tasks
@@ -67,7 +68,7 @@ class ActionModule(RolloutAction):
         """After a hook. The play ignores an unreachable host, so only registered results tell of one."""
         step = self.inputs.task.step
         if not step.unchecked and self.is_unreachable(step):
-            return dict(results.LOST)
+            return dict(module_cache.LOST)
         found = {}
         if isinstance(step, steps.Switch):
             found = plain(self.variables["rollout_switched"])

@@ -27,7 +27,7 @@ import sys
 import time
 import typing as t
 
-from ...plugins.module_utils._base import content
+from ...plugins.module_utils._base import content, tunnel
 from . import assets
 
 # At its import aiohttp loads the system's authorities twice, for contexts that the probe does not use.
@@ -641,6 +641,7 @@ def playbook() -> tuple[int, str]:
 def start(config: Config) -> None:
     """Go to the background; the process that was called ends with what the other one says."""
     parent = (config["parent"], started(config["parent"])) if "parent" in config else playbook()
+    tunnel.divert(config.get("tunnel", ""))
     home = config["directory"]
     os.makedirs(home, 0o750, exist_ok=True)
     ours, theirs = os.pipe()

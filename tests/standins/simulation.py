@@ -8,8 +8,9 @@ import random
 from simulated_hosts import BAD, ERRS, World, promise
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import module_cache
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, members, plan, results
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, members, plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Engine
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, selected
@@ -138,11 +139,11 @@ class Attempt:
         if fault in ("drop", "hang"):
             self.world.unreached.add(call.host)
         if fault == "drop" or call.host in self.hung:
-            return results.LOST
+            return module_cache.LOST
         answer = self.world.answer(call)
         if fault == "hang":
             self.hung.add(call.host)
-            return results.LOST
+            return module_cache.LOST
         return answer
 
 

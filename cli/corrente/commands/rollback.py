@@ -18,9 +18,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
 from corrente import images, playbooks
 from corrente.cache import layout_of
-from corrente.direct import rollback
-from corrente.direct.site import Unsuited
-from corrente.errors import Failure
+from corrente.direct.children import Children
+from corrente.errors import Failure, Unsuited
 from corrente.inventory import Inventory
 from corrente.pods import Pods
 from corrente.project import Project, pass_project
@@ -90,10 +89,15 @@ def write_back(store: Store, app: str, changed: dict[Keys, t.Any]) -> None:
         click.echo(f"Changed {app}.{'.'.join(keys)} in {os.path.relpath(file, project.root)}")
 
 
-def plan_of(project: Project, name: str) -> t.Mapping[str, t.Any]:
+def plan_of(children: Children, name: str) -> t.Mapping[str, t.Any]:
+    from corrente.direct import rollback
+
+    project = children.project
     advice = f"{name} is rolled back. Check with {project.command('plan')} that the inventory describes what runs."
     try:
-        return rollback.plan(Inventory(project), name)
+        # The hosts are the same, so their sessions stay.
+        children.inventory = Inventory(project)
+        return rollback.plan(children, name)
     except Unsuited:
         with tempfile.TemporaryDirectory() as folder:
             file = pathlib.Path(folder, "plan.json")
@@ -103,8 +107,8 @@ def plan_of(project: Project, name: str) -> t.Mapping[str, t.Any]:
         raise Failure(str(error), advice, 2) from None
 
 
-def check_inventory(project: Project, name: str) -> None:
-    plan = plan_of(project, name)
+def check_inventory(children: Children, name: str) -> None:
+    plan, project = plan_of(children, name), children.project
     if plan["changes"]:
         cause = f"{name} is rolled back, but the next deployment would change it again:\n{plan['text']}"
         raise Failure(cause, f"Undo that in the inventory or its secrets, until {project.command('plan')} is empty.", 3)
@@ -137,8 +141,12 @@ def rollback_command(project: Project, name: str) -> None:
     \b
       corrente rollback shop
     """
+    children = click.get_current_context().with_resource(Children(Inventory(project)))
+    children.start_early(name)
+    from corrente.direct import rollback
+
     try:
-        settings = rollback.roll_back(Inventory(project), name)
+        settings = rollback.roll_back(children, name)
     except Unsuited:
         settings = by_playbook(project, name)
     try:
@@ -146,5 +154,5 @@ def rollback_command(project: Project, name: str) -> None:
             write_back(Store(Inventory(project)), name, differences(*settings))
     except Failure as failure:
         failure.show()
-    check_inventory(project, name)
+    check_inventory(children, name)
     click.echo(f"The inventory describes what {name} runs. Commit it.")

@@ -8,20 +8,20 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 from corrente.direct import ending, inspection, transfer
+from corrente.direct.children import Children
 from corrente.direct.driver import Driver
 from corrente.direct.site import Site
-from corrente.inventory import Inventory
 
 
-def deploy(inventory: Inventory, options: Values, advice: str, validated: t.Callable[[], None]) -> None:
+def deploy(children: Children, options: Values, advice: str, validated: t.Callable[[], None]) -> None:
     """``options`` are those of site.yml. ``validated`` is called once validation has passed.
 
     Raises Failure, and Unsuited before any change if it needs site.yml.
     """
-    with Site(inventory, options) as site, transfer.remembered_images(site):
+    with Site(children, options) as site, transfer.remembered_images(site):
         driver = Driver(site, "deploy")
         with contextlib.closing(driver.probe):
-            findings = inspection.inspect(site, validated, driver.load_probe)
+            findings = inspection.inspect(site, validated)
             driver.display.findings(findings, site.project.command("doctor"))
             site.use_tunnel()
             staged = site.run.catalog.keys() - site.run.record.unchanged.tiers

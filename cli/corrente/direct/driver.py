@@ -14,7 +14,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import notifications, silences
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder, steps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import (
     Flow,
@@ -57,10 +57,6 @@ class Driver:
         finally:
             self.ended.set()
 
-    def load_probe(self) -> None:
-        if self.engine.probes:
-            self.probe.load()
-
     def abort(self) -> None:
         if self.site.run.dry:
             return
@@ -98,6 +94,9 @@ class Driver:
     def tell(self, news: Progress | Planned) -> float:
         if isinstance(news, Progress):
             self.display.progress(news)
+            if self.probe.directory and isinstance(news.task.step, steps.Drain) and news.result is not None:
+                # It loads while the old release stops.
+                self.probe.program("report")
         else:
             self.display.plan(news.plan)
             if news.plan["changes"] and not self.site.run.stopped():

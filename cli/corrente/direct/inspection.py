@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import os
 import time
 import typing as t
 
@@ -19,16 +18,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.run import Validation
 from corrente.direct.limits import ask_authority, check_authority, check_settings, check_tiers
 from corrente.direct.session import Answer, Session
-from corrente.direct.site import Site, Unsuited, answers_to
-from corrente.errors import Failure
-
-
-class Invalid(Failure):
-    """Validation has found errors."""
-
-    def __init__(self, result: t.Mapping[str, t.Any]) -> None:
-        self.report = f"{result['report']}\n"
-        super().__init__(self.report, "Nothing was changed.", 2)
+from corrente.direct.site import Site, answers_to
+from corrente.errors import Invalid, Unsuited
 
 
 def preflight(session: Session, arguments: dict[str, t.Any]) -> Answer:
@@ -49,7 +40,7 @@ def likely_staged(site: Site, checked: t.Mapping[str, t.Any], drift: t.Mapping[s
     return tiers if unchanged.services and all(site.run.catalog[tier]["role"] == ROLE for tier in tiers) else []
 
 
-def validate(site: Site, expects_change: t.Callable[[], None]) -> list[Finding]:
+def validate(site: Site) -> list[Finding]:
     """Does what playbooks/validate.yml does. Returns the warnings. Raises Invalid and Unsuited."""
     authority, managed = ask_authority(site), site.context().managed
     roots = {host: {"root": site.value("platform_root", host=host)} for host in managed}
@@ -72,7 +63,6 @@ def validate(site: Site, expects_change: t.Callable[[], None]) -> list[Finding]:
     asked = site.ask_hosts(managed, lambda host, session: preflight(session, wanted[host]))
     drift = {host: {"unchanged": answer.get("unchanged", {})} for host, answer in answers_to(drifting).items()}
     for tier in likely_staged(site, checked, drift):
-        expects_change()
         site.prepare_staging(tier)
 
     answers = answers_to(asked)
@@ -102,11 +92,8 @@ def find_unchanged(site: Site) -> Unchanged:
     return unchanged
 
 
-def inspect(site: Site, validated: t.Callable[[], None], expects_change: t.Callable[[], None]) -> list[Finding]:
-    """Prepares the run of a deployment. Returns the warnings of validation. Raises Invalid and Unsuited.
-
-    ``expects_change`` is called as soon as a release is likely.
-    """
+def inspect(site: Site, validated: t.Callable[[], None]) -> list[Finding]:
+    """Prepares the run of a deployment. Returns the warnings of validation. Raises Invalid and Unsuited."""
     check_settings(site)
     if site.context().flag("image_scan_gate"):
         raise Unsuited("image_scan_gate is on")
@@ -114,9 +101,9 @@ def inspect(site: Site, validated: t.Callable[[], None], expects_change: t.Calla
         raise Unsuited("platform_fast_path is off")
     if site.value("leave_data") or site.value("forget_data"):
         raise Unsuited("the data of an application change")
-    if not os.path.isfile(os.path.join(site.value("platform_pki_dir"), "ca.crt")):
+    if not site.inventory.has_authority():
         raise Unsuited("this is the first deployment from here")
-    findings = validate(site, expects_change)
+    findings = validate(site)
     validated()
     unchanged = site.run.record.unchanged = find_unchanged(site)
     for host, facts in unchanged.staged.items():

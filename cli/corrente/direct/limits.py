@@ -10,7 +10,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import Local
-from corrente.direct.site import Asked, Site, Unsuited, answers_to
+from corrente.direct.site import Asked, Site, answers_to
+from corrente.errors import Unsuited
 
 
 def check_settings(site: Site) -> None:

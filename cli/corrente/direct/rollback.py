@@ -12,20 +12,20 @@ import yaml
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import PROXY
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan
 from corrente.direct import ending, limits, transfer
+from corrente.direct.children import Children
 from corrente.direct.driver import Driver
-from corrente.direct.site import Site, Unsuited
-from corrente.errors import Failure
-from corrente.inventory import Inventory
+from corrente.direct.site import Site
+from corrente.errors import Failure, Unsuited
 
 # Seconds for which the probe watches a release that fails already, before the rollback begins.
 PATIENCE = 3
 
 
 @contextlib.contextmanager
-def driver_for(inventory: Inventory, app: str) -> t.Iterator[Driver]:
-    if app not in inventory.applications():
+def driver_for(children: Children, app: str) -> t.Iterator[Driver]:
+    if app not in children.inventory.applications():
         raise Unsuited(f"{app} is no application")
-    with Site(inventory, {"rollout_only": app, "probe_patience": PATIENCE}) as site:
+    with Site(children, {"rollout_only": app, "probe_patience": PATIENCE}) as site:
         limits.check_settings(site)
         limits.check_tiers(site, site.context().tiers)
         driver = Driver(site, f"rollback {app}")
@@ -61,12 +61,11 @@ def settings_of(site: Site, app: str) -> list[dict[str, t.Any]]:
     return []
 
 
-def roll_back(inventory: Inventory, app: str) -> list[dict[str, t.Any]]:
+def roll_back(children: Children, app: str) -> list[dict[str, t.Any]]:
     """Returns what settings_of does."""
-    with driver_for(inventory, app) as driver:
+    with driver_for(children, app) as driver:
         site = driver.site
         with contextlib.closing(driver.probe):
-            driver.load_probe()
             site.use_tunnel()
             limits.check_authority(site, limits.ask_authority(site))
             limits.check_sessions(site)
@@ -75,9 +74,9 @@ def roll_back(inventory: Inventory, app: str) -> list[dict[str, t.Any]]:
         return settings_of(site, app)
 
 
-def plan(inventory: Inventory, app: str) -> Plan:
+def plan(children: Children, app: str) -> Plan:
     """What a deployment of the application would change."""
-    with driver_for(inventory, app) as driver, transfer.remembered_images(driver.site):
+    with driver_for(children, app) as driver, transfer.remembered_images(driver.site):
         run = driver.site.run
         run.dry = True
         limits.check_sessions(driver.site)

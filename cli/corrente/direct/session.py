@@ -15,7 +15,7 @@ import threading
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import module_cache, module_session
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.results import LOST
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import LOST
 from corrente.layout import Host
 
 Answer = dict[str, t.Any]

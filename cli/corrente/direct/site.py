@@ -6,13 +6,10 @@ from __future__ import annotations
 import collections
 import concurrent.futures
 import contextlib
-import functools
 import os
 import typing as t
 
-from ansible import constants
 from ansible.errors import AnsibleError
-from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.template import Templar
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import tunnel
@@ -28,9 +25,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.rec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.staging import staging_call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, selected
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.variables import Lazy
-from corrente import survey
+from corrente.direct.children import Children
 from corrente.direct.session import Answer, Session
-from corrente.inventory import Inventory
+from corrente.errors import Unsuited
 
 # As many hosts at once as the ansible.cfg of a project has.
 THREADS = 25
@@ -42,32 +39,25 @@ def answers_to(asked: Asked) -> dict[str, Answer]:
     return {host: future.result() for host, future in asked.items()}
 
 
-class Unsuited(Exception):
-    """The run needs a playbook. The text says why."""
-
-
 class Site:
     """``options`` stand for the extra variables of a playbook."""
 
-    def __init__(self, inventory: Inventory, options: Values) -> None:
-        self.inventory, self.project = inventory, inventory.project
-        self.hosts: list[str] = inventory.groups["all"]
-        self.sessions: dict[str, Session] = {}
+    def __init__(self, children: Children, options: Values) -> None:
+        self.children, self.inventory, self.project = children, children.inventory, children.project
+        self.hosts: list[str] = self.inventory.groups["all"]
+        self.session, self.sessions = children.session, children.sessions
         self.threads = concurrent.futures.ThreadPoolExecutor(THREADS)
         self.views: dict[str, Inputs] = {}
         self.rendered: dict[tuple[str, str], Call] = {}
         self.raw: dict[str, Values] = {}
-        user = {"ansible_user": self.project.user} if self.project.user else {}
         for host in self.hosts:
-            self.register(host, **options, **user)
+            self.register(host, **options)
         self.run = self.new_run()
 
     def __enter__(self) -> t.Self:
         return self
 
     def __exit__(self, *_error: object) -> None:
-        for session in self.sessions.values():
-            session.close()
         self.threads.shutdown(wait=False, cancel_futures=True)
 
     def new_run(self) -> Run:
@@ -145,19 +135,6 @@ class Site:
         return Engine(self, t.cast(dict[str, Entry], inputs.tiers), inputs.concerned, keeper, *flags)
 
     # The hosts
-
-    def session(self, host: str) -> Session:
-        """Call it in the main thread. It connects in the background."""
-        if host not in self.sessions:
-            value = functools.partial(self.value, host=host)
-            is_usual = value("ansible_connection", "ssh").rpartition(".")[2] in ("ssh", "smart")
-            is_usual = is_usual and value("ansible_become_method", "sudo").rpartition(".")[2] == "sudo"
-            if not is_usual or not boolean(value("platform_module_cache", True), strict=False):
-                raise Unsuited(f"{host} is not reached by SSH, sudo and the module cache")
-            python = value("ansible_python_interpreter") or vars(constants)["INTERPRETER_PYTHON"]
-            python = "/usr/bin/python3" if python.startswith("auto") else python
-            self.sessions[host] = Session(survey.host_of(self.inventory, host), python, self.project.root)
-        return self.sessions[host]
 
     def ask_hosts(self, hosts: t.Iterable[str], ask: t.Callable[[str, Session], Answer]) -> Asked:
         """Asks them at the same time, and does not wait."""

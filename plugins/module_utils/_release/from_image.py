@@ -17,7 +17,7 @@ import tempfile
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, Owner, TreeError, TreeFile, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, Owner, TreeError, TreeFile, read_file, write_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.assets import Store
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.engine import Engine
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import FROM_IMAGE, Releases
@@ -67,11 +67,12 @@ class FromImage:
         volumes = {directory: path for directory, path in self.directories().items() if not os.path.exists(directory)}
         needs_user = bool(self.wanted["user"]) and not os.path.exists(os.path.join(users, "passwd"))
         needs_assets = self.wanted["assets"] and not self.assets.has(image)
-        if volumes or needs_user or needs_assets:
+        reads_user = needs_user and not self.copy_user(users)
+        if volumes or reads_user or needs_assets:
             with self.container_of(image) as container:
                 for directory, path in volumes.items():
                     self.make_volume(directory, path, self.holder_of(path) or container)
-                if needs_user:
+                if reads_user:
                     self.name_user(container, users)
                 if needs_assets:
                     self.take_assets(image, container)
@@ -94,11 +95,26 @@ class FromImage:
                 volume.fill(archive, self.wanted["as_root"])
         volume.finish()
 
+    @property
+    def user_source(self) -> str:
+        return f"{self.wanted['image']} {self.wanted['user']} {self.owner.gid}\n"
+
+    def copy_user(self, folder: str) -> bool:
+        """Takes the files of the current release, if they were made from the same image for the same user."""
+        current = os.path.join(self.releases.path(self.releases.here().release), FROM_IMAGE)
+        files = {name: read_file(os.path.join(current, name)) or b"" for name in ("source", "group", "passwd")}
+        if files["source"] != self.user_source.encode() or not all(files.values()):
+            return False
+        for name, content in files.items():
+            write_file(os.path.join(folder, name), TreeFile(name, content, "0444"), ROOT)
+        return True
+
     def name_user(self, container: str, folder: str) -> None:
         uid, _colon, gid = self.wanted["user"].partition(":")
         group = with_entry(self.text_of(container, "/etc/group") or "root:x:0:\n", gid, "")
         passwd = with_entry(self.text_of(container, "/etc/passwd") or "root:x:0:0::/root:/bin/sh\n", uid, f"{gid}::/tmp:/bin/sh")
-        for name, text in (("group", with_entry(group, str(self.owner.gid), "")), ("passwd", passwd)):
+        group = with_entry(group, str(self.owner.gid), "")
+        for name, text in (("source", self.user_source), ("group", group), ("passwd", passwd)):
             write_file(os.path.join(folder, name), TreeFile(name, text.encode("utf-8", "surrogateescape"), "0444"), ROOT)
 
     def text_of(self, container: str, path: str) -> str:

@@ -35,7 +35,8 @@ LAUNCHER = [BUSYBOX, "sh", "/.platform/launch.sh"]
 ROOT_CAPABILITIES = ["CHOWN", "DAC_OVERRIDE", "FOWNER", "KILL", "NET_BIND_SERVICE", "SETGID", "SETUID"]
 PROXY_PORT = 8443
 CHECK_SECONDS = {"interval": 30, "start_period": 60, "start_interval": 1, "timeout": 5}
-WEB_START_MS = 200
+# Between the first checks of a web application's containers: with its own command, and with BusyBox's.
+OWN_START_MS, WEB_START_MS = 200, 50
 CONFINED = {"init": True, "cap_drop": ["ALL"], "security_opt": ["no-new-privileges:true"]}
 SHARED_MOUNTS = [
     # Not in the short form, with which the engine makes a directory where the package is missing.
@@ -184,7 +185,8 @@ def health_check(member: Member, words: list[str]) -> dict[str, t.Any]:
     times = {name: f"{seconds * member.check_factor}s" for name, seconds in CHECK_SECONDS.items()}
     if member.app["kind"] == "web":
         # The proxy, not this check, decides when it gets requests. A release waits for it twice.
-        times["start_interval"] = f"{WEB_START_MS * member.check_factor}ms"
+        milliseconds = OWN_START_MS if member.app["health_command"] else WEB_START_MS
+        times["start_interval"] = f"{milliseconds * member.check_factor}ms"
     return {"test": ["CMD", BUSYBOX, *words], **times, "retries": 3}
 
 

@@ -29,6 +29,8 @@ PLUGINS = pathlib.Path(__file__).resolve().parents[2]
 LAUNCHER = PLUGINS / "plugin_utils" / "_base" / "module_launcher.py"
 PACKAGE = "ansible_collections/novacorrente/platform/plugins"
 PROFILE = "legacy"
+# A driver's answer if the connection has failed. The call may have been made.
+LOST = {"failed": True, "lost": True, "msg": "It cannot be reached any more."}
 
 
 @dataclasses.dataclass(frozen=True)

@@ -12,6 +12,8 @@ import typing as t
 from ...module_utils._base.tree import TreeFile
 
 COLLECTION = pathlib.Path(__file__).absolute().parents[3]
+PROBE = "programs/probe/run.py"
+PROBE_HERE = str(COLLECTION / PROBE)
 LIBRARY = "usr/local/lib/platform/programs"
 # Not a shell script: validation recognizes a service on its port by the name of this file.
 LAUNCHER = """#!/usr/bin/python3 -I

@@ -10,13 +10,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.programs import COLLECTION
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import watched_routes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
-
-RUN = "programs/probe/run.py"
-RUN_HERE = str(COLLECTION / RUN)
 
 
 def plan_of(inputs: Inputs) -> dict[str, t.Any]:

@@ -16,9 +16,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.cal
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Task, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
 
-# A driver's answer if the connection has failed. The call may have been made.
-LOST = {"failed": True, "lost": True, "msg": "It cannot be reached any more."}
-
 
 def perform(task: Task, calls: t.Iterable[Call]) -> t.Generator[Call, Values, Values]:
     """Gives each call, also after one has failed. The result has the lines for people in `said`."""

@@ -162,11 +162,7 @@ class Validation:
         directories = sorted({str(values["inventory_dir"]) for values in raw.values() if values.get("inventory_dir")})
         check_app_files(findings, self._loader, inventory_files(directories), inventory.applications())
         view = functools.cache(lambda host: resolver.app_view({**raw[host], "hostvars": task_vars["hostvars"]}))
-        if inventory.applications() or misfits:
-            names = inventory.applications()
-            architectures, self._applications = check_apps(findings, names, catalog, misfits, view, managed[0], online)
-        if online and not asked and inventory.value("platform_kubernetes", {}):
-            check_app_clusters(findings, inventory, inventory.value("rollout_only", ""))
+        whole = catalog
         catalog = {name: entry for name, entry in catalog.items() if not asked or name in asked}
         tiers = tiers_of(with_agents(catalog, managed))
         views = resolver.views(catalog, raw, [] if asked or not catalog else managed)
@@ -196,6 +192,12 @@ class Validation:
             check_missing_images(findings, waiting, task_vars.get("inventory_dir") or "")
             check_protections(findings, stated, task_vars.get("inventory_dir") or "")
 
+        # Late, since `corrente` asks the registries meanwhile.
+        if inventory.applications() or misfits:
+            names = inventory.applications()
+            architectures, self._applications = check_apps(findings, names, whole, misfits, view, managed[0], online)
+        if online and not asked and inventory.value("platform_kubernetes", {}):
+            check_app_clusters(findings, inventory, inventory.value("rollout_only", ""))
         if online and not asked:
             check_packages(findings, [roles[role].path for view in views for role in view.roles])
             check_host_keys(findings, {view.name: view.raw for view in views}, os.environ)

@@ -16,7 +16,7 @@ __probe_routed: "{{ __probe_plan.http.values() | flatten | map(attribute='tier')
 
 # How the client reaches each system. The role of a tier says so in templates/probe.yml.j2.
 __probe_systems: "{{ query('ansible.builtin.template', *(__probe_plan.roles | map('regex_replace', '$', '/templates/probe.yml.j2')))
-  | map('from_yaml') | combine }}"
+  | map('from_yaml') | combine if __probe_plan.roles else {} }}"
 
 # Where members stop, the report compares the latency with that before. A release that starts beside the old one has its canary for that.
 __probe_stopping: "{{ rollout.plan.tiers | default({}) | dict2items | selectattr('value.roll') | rejectattr('value.starts_first') | list }}"

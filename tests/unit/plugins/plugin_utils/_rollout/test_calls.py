@@ -7,6 +7,7 @@ import subprocess
 import pytest
 import simulation
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import module_cache
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import DESCRIPTOR, complete
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
     calls,
@@ -121,7 +122,7 @@ def test_a_canary_beside_the_old_release_is_drained_only_after_a_failure(verdict
     with pytest.raises(StopIteration) as ended:
         while True:
             later.append(made.send(answer).arguments["servers"])
-            answer = results.LOST
+            answer = module_cache.LOST
     assert later == [["app_web/a-b"]] * drains and ended.value.value["msg"] == "slow"
 
 
