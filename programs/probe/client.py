@@ -51,6 +51,7 @@ PAUSE = 5.0  # seconds between two tries to log in, or to find something to read
 WARM = 8  # requests after which each member of the API has fetched a table
 CONNECTIONS = 16  # that the requests for one application may have; the edge limits those of a client
 RENEWAL = 60.0  # seconds between two logins at most, as users log in all the time
+PRELOADED: list[ssl.SSLContext] = []  # the system's authorities, loaded while the configuration is awaited
 AGENT = "novacorrente-probe"  # the proxy of an application counts these requests apart from those of visitors
 APPLICATION = "X-Platform-App"  # the header in which that proxy names its application
 MAINTENANCE = "X-Platform-Maintenance"  # has the token that passes a maintenance page, and marks that page
@@ -215,9 +216,7 @@ class Web:
         self.users = [kind for kind in ("api_read", "api_write") if config["rates"].get(kind)]  # kinds that need a login
         # Names of its own: the probe of a run that was killed lives a minute longer, and then removes what it wrote.
         self.insights = f"{self.api.get('url')}/api/v1/insights/rollout-probe-{os.path.basename(config['directory'])}"
-        # Loading the system's authorities takes longer than the first requests.
-        is_private = config.get("tls_name") and not config["rates"].get("s3")
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if is_private else ssl.create_default_context()
+        context = PRELOADED.pop() if PRELOADED else ssl.create_default_context()
         if config["ca_file"]:
             context.load_verify_locations(config["ca_file"])
         limit, trace = aiohttp.ClientTimeout(total=TIMEOUT), aiohttp.TraceConfig()
@@ -651,8 +650,8 @@ def start(config: Config) -> None:
             said = answer.read()
         if not said:
             sys.exit(f"The probe did not start: see {home}/probe.log")
-        print(said)
-        return
+        print(said, flush=True)
+        os._exit(0)  # the rollout does not wait for the interpreter's clean-up
     os.setsid()
     os.close(ours)
     with open(os.path.join(home, "probe.log"), "a", encoding="utf-8") as log:
@@ -685,4 +684,5 @@ def start(config: Config) -> None:
 if __name__ == "__main__":
     if sys.argv[1:] != ["start"]:
         sys.exit(__doc__)
+    PRELOADED.append(ssl.create_default_context())
     start(json.load(sys.stdin))
