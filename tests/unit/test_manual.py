@@ -47,6 +47,7 @@ def files(*patterns: str) -> list[pathlib.Path]:
 
 
 PAGES = files("README*.md", "CONTRIBUTING.md", "docs/**/*.md", "roles/*/README.md", "inventories/README.md", "images/README.md")
+PAGES += files("tests/images/README.md")
 
 
 def load(text: str) -> t.Any:

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A project that a release's `init` wrote and deployed works with this checkout, and none of its files is edited."""
 
+import sys
+
 import pytest
 
 from harness import released, support, user_project, visitors
@@ -12,6 +14,8 @@ HOSTS = {"released1": 75}
 MIRROR = {"image": "{{ platform_images.mirror }}", "hosts": "app", "uses": ["redis"], "env": {"REDIS_URL": "${redis.url}"}, "memory_mib": 128}
 # Its image also declares a volume, which that release did not keep.
 APPS = {"shop": {**MIRROR, "port": 8000, "routes": ["/shop"], "volumes": {"themes": "/app/themes"}, "user": "root"}, "tasks": MIRROR}
+# docs/guides/upgrade.md says that these may be deleted.
+OLD_PROGRAMS = "/usr/local/lib/platform/platform_* /usr/local/lib/platform-certificates"
 REDIS = "import os, redis; keys = redis.Redis.from_url(os.environ['REDIS_URL']); "
 
 
@@ -44,7 +48,7 @@ def test_a_project_of_4380a3c6_works_unchanged():
         project.play("playbooks/status.yml")
 
 
-def test_a_project_of_eeddf71b_keeps_its_databases_running_and_can_return_to_its_release():
+def test_a_project_of_eeddf71b_keeps_its_databases_timers_and_backups_and_can_return_to_its_release():
     """Redis is left out: it restarts once, as docs/guides/upgrade.md says."""
     with user_project.project("upgrade-project", 1, "", HOSTS) as project:
         machine, (address,) = project.machine, project.addresses
@@ -65,6 +69,16 @@ def test_a_project_of_eeddf71b_keeps_its_databases_running_and_can_return_to_its
             assert code == status, shown
             return shown
 
+        def sql(statement):
+            words = ["db", "shell", "web", "postgresql", "--", "-Atqc", statement]
+            command = [sys.executable, "-P", "-m", "corrente", *words]
+            return machine.succeed(*command, PYTHONPATH=str(machine.collections.parents[1] / "cli")).strip()
+
+        sql("CREATE TABLE notes AS SELECT 'old' AS word")
+        site.on_host("platform-backup ledger && platform-backup run && sleep 2")
+        moment = site.on_host("date -u +%FT%TZ").strip()
+        site.on_host("sleep 2 && platform-backup ledger && platform-backup run")
+
         databases, old, machine.collections = started(), release(), current
         with visitors.traffic(lambda _number: site.visit("/post", method="POST"), 3) as traffic:
             assert "Running site.yml" in corrente("deploy") and release() != old
@@ -73,3 +87,17 @@ def test_a_project_of_eeddf71b_keeps_its_databases_running_and_can_return_to_its
             assert "the new release is live" in corrente("deploy")
         traffic.assert_none_failed("an upgrade")
         assert started() == databases and "mongodb" in databases and "postgresql" in databases
+
+        site.on_host(f"rm -r {OLD_PROGRAMS}")
+        services = site.on_host("systemctl show --value --property=Unit 'platform-*.timer'").split()
+        assert {"platform-certificates.service", "platform-backup@mongodb.service"} <= set(services)
+        for service in sorted(services, key=lambda name: "drill" in name):
+            site.on_host(f"systemctl restart {service} || ! journalctl --lines=20 --unit={service}")
+        site.on_host("systemctl restart 'platform-watch-*.service' && sleep 5")
+        assert site.on_host("systemctl list-units --no-legend --state=failed,auto-restart 'platform-*'") == ""
+
+        sql("UPDATE notes SET word = 'new'")
+        assert "any second from" in corrente("backups")
+        corrente("restore", "postgresql", "--to", moment, "--yes")
+        assert sql("SELECT word FROM notes") == "old"
+        site.on_host(f"platform-backup beside mongodb --to {moment} && platform-backup end")
