@@ -16,20 +16,15 @@ description:
   - Makes a silence in Prometheus' Alertmanager, or ends one.
   - Runs on the controller, in Ansible's own process, whatever host the task is for, as a rollout does this twice for each member.
   - An Alertmanager that does not answer or refuses is a warning and no failure.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: Nothing is asked.
-  diff_mode:
-    support: none
-    description: The result tells it all.
   idempotent:
     support: partial
     description: Ending a silence twice changes nothing; making one twice makes two.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the controller runs on.
 options:
   url:
     description: Address of Alertmanager, without a path.

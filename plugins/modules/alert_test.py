@@ -15,6 +15,8 @@ author:
 description:
   - A step of C(playbooks/alert_test.yml). It runs on the controller, and reads the variables of the role C(prometheus).
   - It fails if Alertmanager cannot deliver the alert to a channel or to a person of the on-call rotation.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
@@ -25,10 +27,6 @@ attributes:
   idempotent:
     support: none
     description: Each run sends new messages.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the controller runs on.
 options:
   url:
     description: Address of Alertmanager, without a path.

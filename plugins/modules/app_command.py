@@ -18,14 +18,12 @@ description:
   - Where an interrupted run left the command running, this waits for its end before it starts again. A migration is not cut off halfway.
   - The output in the result has no secret of this host's releases.
 extends_documentation_fragment:
+  - novacorrente.platform.attributes
   - novacorrente.platform.root
 attributes:
   check_mode:
     support: full
     description: Nothing is run.
-  diff_mode:
-    support: none
-    description: There is nothing to show.
 requirements:
   - Docker Engine with the Compose plugin (v2) on the host
 options:

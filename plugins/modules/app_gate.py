@@ -18,6 +18,7 @@ description:
   - V(before) wants another member to take requests, where there are O(peers). V(final) wants all of them to.
   - Lines of logs in the result have no secret of this host's releases.
 extends_documentation_fragment:
+  - novacorrente.platform.root
   - novacorrente.platform.gate
 notes:
   - C(CONTAINER_NOT_READY) the application does not listen on its port, or its health path fails. The text names the key.
@@ -34,10 +35,6 @@ options:
     description: Name of the application.
     type: str
     required: true
-  root:
-    description: Directory under which all tiers are stored.
-    type: path
-    default: /srv/platform
   member:
     description: This host, where the application has a port.
     type: dict

@@ -22,20 +22,15 @@ description:
   - A CA whose key is lost, so that O(ca_key) does not exist, is replaced in the same way. Until V(leaves) no certificate can be issued.
 requirements:
   - cryptography (on the controller; ansible-core brings it)
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: Nothing is written.
-  diff_mode:
-    support: none
-    description: There is nothing to show but the phase.
   idempotent:
     support: full
     description: A rotation that is not in phase O(completed) is left alone. To complete V(none) begins another rotation.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the controller runs on.
 options:
   completed:
     description: The phase that has come to its end on all hosts. If the rotation is in it, the next begins.

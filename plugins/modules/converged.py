@@ -16,20 +16,15 @@ description:
   - Records a fingerprint of the inputs and one of the live state for each part of the host. A part is the system, or the member of a tier.
   - M(novacorrente.platform.preflight) compares the live state with this record. C(site.yml) skips the parts where both fingerprints are the same.
   - The record is a cache. Without it a run checks everything file by file.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: Nothing is recorded in check mode.
-  diff_mode:
-    support: none
-    description: There is nothing to show.
   idempotent:
     support: full
     description: The record is no change of the platform.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   keep:
     description: Parts that the run has not touched. Their recorded state stays.

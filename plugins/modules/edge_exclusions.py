@@ -14,13 +14,12 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - Finds the requests that an application accepted and that the mode C(block) would have refused. Runs on the controller, and changes nothing.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: It changes nothing.
-  diff_mode:
-    support: none
-    description: There is nothing to compare.
 options:
   logs:
     description: The log of nginx's container, one text for each edge host. Lines that are not its JSON are ignored.

@@ -17,20 +17,16 @@ description:
   - A drain survives a reload and a restart of HAProxy. It is in the host's journal until it is undone, so that M(novacorrente.platform.journal)
     can undo it when the run that made it is dead.
   - Where HAProxy does not run, nothing is sent to anybody, and there is nothing to drain.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
+  - novacorrente.platform.root
 attributes:
   check_mode:
     support: full
     description: Looks only, and waits for nothing.
-  diff_mode:
-    support: none
-    description: The result tells it all.
   idempotent:
     support: full
     description: A server that is in the wanted state is left alone.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   state:
     description:
@@ -67,10 +63,6 @@ options:
     description: What the drain is for, as the journal tells it.
     type: str
     default: a rollout
-  root:
-    description: Directory under which all tiers are stored.
-    type: path
-    default: /srv/platform
 notes:
   - M(community.general.haproxy) needs netcat, takes one server an execution, cannot tell how many sessions are left, and its drains end with a
     restart of HAProxy.

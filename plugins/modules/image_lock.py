@@ -15,20 +15,15 @@ author:
 description:
   - Resolves the tags of the images that the inventory's tiers need, builds those without an official image, and writes C(group_vars/all/images.lock.yml).
   - Runs on the controller, in Ansible's own process. It needs C(skopeo), and C(docker) to build. C(playbooks/images.yml) uses it.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: Nothing is resolved, built or written.
-  diff_mode:
-    support: none
-    description: The result names what has changed.
   idempotent:
     support: full
     description: An image keeps its digest until its source changes or O(update) names it.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the controller runs on.
 options:
   inventory:
     description: The inventory's directory.

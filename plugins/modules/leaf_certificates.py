@@ -23,6 +23,8 @@ description:
   - Without the CA's key, certificates that expire soon are left as they are, with a warning. Where others are due, it fails.
 requirements:
   - cryptography (on the controller; ansible-core brings it)
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
@@ -33,10 +35,6 @@ attributes:
   idempotent:
     support: full
     description: A certificate that states what is wanted and has enough days left is not touched.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the controller runs on.
 options:
   certificates:
     description: The certificates of the host.

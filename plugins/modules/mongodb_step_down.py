@@ -21,13 +21,12 @@ description:
   - For five minutes the member is not elected again, unless it is restarted. Nothing is to be undone.
   - Writes of drivers with C(retryWrites) wait for the new primary and show no error.
   - Runs on a member's host. Logs in with the key of the members themselves, so that no password is among the arguments.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: Says who would be the next primary, and fails where nobody could be.
-  diff_mode:
-    support: none
-    description: There are no files or settings to compare.
 options:
   member:
     description: Name of the member that must not be the primary, one of O(members).

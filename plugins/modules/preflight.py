@@ -18,20 +18,15 @@ description:
   - Whatever it finds is returned as data in the form of M(novacorrente.platform.validate); the task itself never fails. A host that cannot be
     reached, has no Python or does not let its user become root is a finding too.
   - A port that a container of the platform holds is not taken. The engine is asked over its socket whose container it is.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: Never changes anything. Looks for C(python3-apt), too, which a dry run of M(ansible.builtin.apt) needs.
-  diff_mode:
-    support: none
-    description: Never changes anything.
   idempotent:
     support: full
     description: Never changes anything.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   address:
     description: Address that the host must have on one of its interfaces.

@@ -14,13 +14,12 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - Private to the role C(novacorrente.platform.probe), and may change.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: none
     description: The task is skipped.
-  diff_mode:
-    support: none
-    description: There is nothing to compare.
 options:
   do:
     description: V(start) or V(stop). Further options depend on it.

@@ -15,20 +15,15 @@ author:
 description:
   - Writes an inventory, its secrets, C(ansible.cfg), playbooks and workflows, and locks the images of a new inventory. No file is ever replaced.
   - Runs on the controller, in Ansible's own process. The role C(init) uses it.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: Nothing is written or built.
-  diff_mode:
-    support: none
-    description: The result names what has changed.
   idempotent:
     support: full
     description: Files that exist are left alone.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the controller runs on.
 options:
   directory:
     description: The project's directory. It is created where it is missing.

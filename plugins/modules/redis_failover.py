@@ -21,13 +21,12 @@ description:
   - Where O(member) is not the master, or does not run, it is asked once and nothing else happens. One without others stays the master, and its
     stop is an outage.
   - Nothing is to be undone. Should this module be killed, the old master takes writes again by itself after 15 seconds.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: Fails where no replica could take over.
-  diff_mode:
-    support: none
-    description: There are no files or settings to compare.
 options:
   member:
     description: Name of the member that must not be a master.

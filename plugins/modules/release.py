@@ -20,6 +20,9 @@ description:
   - Files under C(live/) are not part of the release. They are what a server re-reads without a restart, such as certificates.
   - Staging touches nothing that runs. All that O(state=active) needs is then on the host, so that a run which was killed can be
     finished by another.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
+  - novacorrente.platform.root
 attributes:
   check_mode:
     support: full
@@ -30,10 +33,6 @@ attributes:
   idempotent:
     support: full
     description: A member that runs the wanted release is left alone, its containers are not restarted.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 requirements:
   - Docker Engine with the Compose plugin (v2) on the host
 options:
@@ -56,10 +55,6 @@ options:
     description: Name of the tier, which is the name of the Compose project and of the directory under O(root).
     type: str
     required: true
-  root:
-    description: Directory under which all tiers are stored.
-    type: path
-    default: /srv/platform
   owner:
     description: Numeric owner of secrets and data directories, C(uid) or C(uid:gid); the user that the containers run as.
     type: str

@@ -17,6 +17,9 @@ description:
   - A holder on this controller is dead when his process is gone or the machine has restarted, one on another when ten of his heartbeats are missing,
     or without these after O(lease) seconds. A dead holder's lock is taken over, with a warning. A living holder's is refused.
   - Who lost the lock learns it when he renews it.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
+  - novacorrente.platform.root
 attributes:
   action:
     support: full
@@ -24,16 +27,9 @@ attributes:
   check_mode:
     support: full
     description: Looks only. A living holder is a warning then, and no failure.
-  diff_mode:
-    support: none
-    description: The result tells it all.
   idempotent:
     support: full
     description: Who holds the lock gets it again, under the same name; releasing a lock that one does not hold changes nothing.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the module runs on.
 options:
   state:
     description:
@@ -58,10 +54,6 @@ options:
     description: Seconds after which a holder on another controller who has no O(heartbeat) and was not heard of is dead.
     type: int
     default: 14400
-  root:
-    description: Directory under which all tiers are stored.
-    type: path
-    default: /srv/platform
   holder:
     description: Who asks. Made by the action plugin.
     type: dict

@@ -15,20 +15,15 @@ author:
 description:
   - Writes the next step's values into the inventory's file of secrets, and returns them. That file records the step, so that a rotation can be resumed.
   - Runs on the controller, in Ansible's own process. C(playbooks/rotate_secrets.yml) uses it. The result has secrets, so the task needs C(no_log).
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: none
     description: A step depends on the run before it.
-  diff_mode:
-    support: none
-    description: The result names what has changed.
   idempotent:
     support: full
     description: V(begin) resumes a rotation that is not finished. After V(end) it starts another.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the controller runs on.
 options:
   step:
     description: V(begin) starts or resumes a rotation, V(next) follows a run of C(site.yml), and V(end) follows the last one.

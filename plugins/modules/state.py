@@ -15,20 +15,15 @@ author:
 description:
   - The steps of the role C(tls) that keep an encrypted copy of the CA and the record of verified backups on hosts.
   - Runs on the controller, in Ansible's own process. V(fetch), V(store) and V(report) reach the host that the task is delegated to.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: The copies are loaded, and none is written.
-  diff_mode:
-    support: none
-    description: The result names what has changed.
   idempotent:
     support: full
     description: A copy is written only where it differs.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the controller runs on.
 options:
   step:
     description:

@@ -15,13 +15,12 @@ author:
 description:
   - The copy is an encrypted text, which this module does not open. M(novacorrente.platform.state) uses it.
   - The copy is replaced atomically, and only if it is still the one that the caller has read.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: Nothing is written.
-  diff_mode:
-    support: none
-    description: The result names what has changed.
   idempotent:
     support: full
     description: The same copy is not written again.

@@ -21,20 +21,15 @@ description:
   - Errors whose code is in the variable C(platform_accept_risks) become warnings, where the code allows it.
   - With O(checked) and O(preflight) it checks nothing again, but adds what the hosts said about themselves to an earlier result.
   - This is an action plugin, it always runs on the controller. C(--limit) does not narrow what it sees.
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
 attributes:
   check_mode:
     support: full
     description: Never changes anything.
-  diff_mode:
-    support: none
-    description: Never changes anything.
   idempotent:
     support: full
     description: Never changes anything.
-  platform:
-    support: full
-    platforms: posix
-    description: The platforms the action runs on.
 requirements:
   - cryptography (on the controller, where there is a private CA)
 options:

@@ -7,11 +7,11 @@ import json
 import pathlib
 import secrets
 import subprocess
-import time
 import typing as t
 import urllib.request
 
 from ...plugins.module_utils._base import docker as engine
+from ...plugins.module_utils._base.times import still_missing
 from .settings import Failure, write
 
 NETWORK = "platform-backup"  # of the throw-away servers
@@ -62,11 +62,8 @@ class Revived(t.NamedTuple):
 
 def wait(what: str, question: t.Callable[[], t.Any], patience: float = 90.0) -> None:
     """Ask until the answer is yes. Raises Failure with what was awaited."""
-    end = time.monotonic() + patience
-    while not question():
-        if time.monotonic() > end:
-            raise Failure("NO_START", f"Waited {patience:.0f} s in vain until {what}.")
-        time.sleep(0.3)
+    if still_missing(lambda: "" if question() else what, patience, 0.3):
+        raise Failure("NO_START", f"Waited {patience:.0f} s in vain until {what}.")
 
 
 def answers(url: str) -> bool:

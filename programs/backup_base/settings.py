@@ -30,6 +30,22 @@ class Failure(Exception):
         return Failure(self.code, f"{str(self).partition(': ')[2]} {advice}".rstrip())
 
 
+class Problem(Exception):
+    """The same in an agent. It reaches the backup host as it is."""
+
+    def __init__(self, code: str, message: str) -> None:
+        super().__init__(f"{code}: {message}")
+        self.code, self.message = code, message
+
+
+def message_in(line: bytes | bytearray) -> Json:
+    """Raises Problem if the other side reports one."""
+    message: Json = json.loads(line)
+    if "problem" in message:
+        raise Problem(message["problem"], message["message"])
+    return message
+
+
 @dataclasses.dataclass(frozen=True)
 class Settings:
     """`key` is the one secret from which each tier's repository has its own password; `s3` has the keys of S3 by restic's names for them,

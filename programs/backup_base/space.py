@@ -12,10 +12,10 @@ import http.client
 import pathlib
 import shutil
 import ssl
-import threading
 import typing as t
 import urllib.request
 
+from ...plugins.module_utils._base.parallel import repeated
 from ...plugins.module_utils._base.web import basic
 from .settings import Failure, Settings, demand_space, reserve
 
@@ -71,24 +71,18 @@ def demand_server_space(settings: Settings, path: str) -> None:
 def guarded(folder: pathlib.Path, purpose: str, stop: t.Callable[[], None]) -> t.Iterator[None]:
     """Calls `stop` and raises Failure once a program that writes an unknown amount reaches the reserve."""
     demand_space(folder, 1, purpose)
-    ended = threading.Event()
     failures: list[Failure] = []
 
-    def watch() -> None:
-        while not ended.wait(POLL_SECONDS):
-            try:
-                demand_space(folder, 1, purpose)
-            except Failure:
-                failures.append(Failure("FULL", f"{purpose} was stopped before it filled the disk of {folder}."))
-                with contextlib.suppress(Failure):
-                    stop()
+    def check() -> None:
+        try:
+            demand_space(folder, 1, purpose)
+        except Failure:
+            failures.append(Failure("FULL", f"{purpose} was stopped before it filled the disk of {folder}."))
+            stop()
 
-    thread = threading.Thread(target=watch)
-    thread.start()
     try:
-        yield
+        with repeated(check, POLL_SECONDS, Failure):
+            yield
     finally:
-        ended.set()
-        thread.join()
         if failures:
             raise failures[0]

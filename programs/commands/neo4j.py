@@ -13,10 +13,10 @@ import contextlib
 import socket
 import sys
 
+from ..backup_base.settings import Problem
 from ..neo4j.agent.member import FILE, Member
 from ..neo4j.agent.replace import carry_out
 from ..neo4j.agent.session import alone, serve
-from ..neo4j.agent.transfer import Problem
 
 
 def main() -> None:

@@ -12,9 +12,9 @@ import argparse
 import socket
 import sys
 
+from ..backup_base.settings import Problem
 from ..volumes.agent import exchange, session
 from ..volumes.agent.host import FILE, Host
-from ..volumes.agent.wire import Problem
 
 
 def accept(host: Host, name: str) -> None:

@@ -19,13 +19,13 @@ import json
 import os
 import pathlib
 import shutil
-import threading
 import time
 import typing as t
 
 import pymongo
 from bson.timestamp import Timestamp
 
+from ...plugins.module_utils._base.parallel import repeated
 from ...plugins.module_utils._base.times import iso
 from ..backup_base import ledger, order
 from ..backup_base.containers import Revived, Scratch, client, remove_client
@@ -108,24 +108,10 @@ def mark(config: Json, ca_file: str, member: pymongo.MongoClient[t.Any]) -> tupl
     return place
 
 
-@contextlib.contextmanager
-def following(read_oplog: t.Callable[[], None]) -> t.Iterator[None]:
+def following(read_oplog: t.Callable[[], None]) -> t.ContextManager[None]:
     """Read the oplog again and again while the block runs, so that it may roll over."""
-    ended = threading.Event()
-
-    def repeat() -> None:
-        while not ended.wait(FOLLOW):
-            # The next read starts at the same entry, and the first one after the block reports a lasting error.
-            with contextlib.suppress(Failure, OSError, pymongo.errors.PyMongoError):
-                read_oplog()
-
-    thread = threading.Thread(target=repeat)
-    thread.start()
-    try:
-        yield
-    finally:
-        ended.set()
-        thread.join()
+    # The next read starts at the same entry, and the first one after the block reports a lasting error.
+    return repeated(read_oplog, FOLLOW, Failure, OSError, pymongo.errors.PyMongoError)
 
 
 def dump(config: Json, ca_file: str, member: str, folder: pathlib.Path) -> None:

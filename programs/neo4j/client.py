@@ -9,8 +9,8 @@ import socket
 import ssl
 import typing as t
 
-from ..backup_base.settings import Failure, Json
-from .agent.transfer import Problem, Stream, hear, say, send
+from ..backup_base.settings import Failure, Json, Problem
+from .agent.transfer import Stream, hear, say, send
 
 CLIENT = "/etc/platform-backup/neo4j"  # this host's certificate, and the settings of neo4j-admin
 SILENCE = 3600.0  # seconds for which a member may work before it answers

@@ -13,11 +13,11 @@ import shutil
 import socket
 
 from ..backup_base.containers import Revived, Scratch, client, wait
-from ..backup_base.settings import Failure, Json
+from ..backup_base.settings import Failure, Json, Problem
 from . import backup
 from . import client as neo4j_member
 from .agent import cypher, replace
-from .agent.transfer import PARTS, Problem, listing, receive, remove_others, send
+from .agent.transfer import PARTS, listing, receive, remove_others, send
 
 DATA = "data"
 PATIENCE = 7200.0  # seconds for a recovery

@@ -21,7 +21,7 @@ import sys
 import tempfile
 import typing as t
 
-from ..backup_base.settings import Failure, Json
+from ..backup_base.settings import Failure, Json, Problem
 from .agent import wire
 
 CONNECT_TIMEOUT = 15
@@ -64,7 +64,7 @@ class Agent:
                 connection.settimeout(QUICK_TIMEOUT if request["do"] == "list" else ANSWER_TIMEOUT)
                 wire.send(connection, request)
                 yield connection, wire.receive(connection)
-        except wire.Problem as exc:
+        except Problem as exc:
             raise Failure(exc.code, f"{subject}: {exc.message}") from exc
         except OSError as exc:
             raise Failure("GONE", f"{subject}: platform-volumes.socket at {self.address} does not answer: {exc}") from exc

@@ -62,3 +62,20 @@ def read_json(path: str | pathlib.Path, missing: Json | None = None) -> Json:
         return missing
     except (ValueError, TypeError) as error:
         raise ValueError(f"{path} is no JSON object: {error}") from None
+
+
+def text_of(path: str) -> str:
+    """Empty if the file cannot be read."""
+    try:
+        with open(path, encoding="utf-8", errors="replace") as stream:
+            return stream.read()
+    except OSError:
+        return ""
+
+
+def set_link(path: str, target: str, temporary: str) -> None:
+    if os.path.lexists(temporary):
+        os.unlink(temporary)
+    os.symlink(target, temporary)
+    os.rename(temporary, path)
+    sync_directory(os.path.dirname(path))

@@ -9,6 +9,8 @@ Private to this collection.
 from __future__ import annotations
 
 import concurrent.futures
+import contextlib
+import threading
 import typing as t
 
 Key = t.TypeVar("Key", bound=t.Hashable)
@@ -22,3 +24,22 @@ def together(work: t.Mapping[Key, t.Callable[[], Result]], limit: int = 32) -> d
     with concurrent.futures.ThreadPoolExecutor(max_workers=min(len(work), limit)) as pool:
         running = {key: pool.submit(function) for key, function in work.items()}
         return {key: future.result() for key, future in running.items()}
+
+
+@contextlib.contextmanager
+def repeated(work: t.Callable[[], None], interval: float, *ignored: type[Exception]) -> t.Iterator[None]:
+    """Another thread calls it again and again while the block runs."""
+    ended = threading.Event()
+
+    def repeat() -> None:
+        while not ended.wait(interval):
+            with contextlib.suppress(*ignored):
+                work()
+
+    thread = threading.Thread(target=repeat)
+    thread.start()
+    try:
+        yield
+    finally:
+        ended.set()
+        thread.join()

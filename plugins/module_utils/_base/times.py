@@ -1,12 +1,13 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Times as text, in UTC. Pure. Private to this collection."""
+"""Times as text in UTC, and waiting. Private to this collection."""
 
 from __future__ import annotations
 
 import datetime
 import time
+import typing as t
 
 
 def iso(moment: float) -> str:
@@ -21,3 +22,11 @@ def nanoseconds(stamp: str) -> int:
     """Since 1970, of a time as the Docker engine writes it."""
     whole, _dot, fraction = stamp.rstrip("Z").partition(".")
     return int(datetime.datetime.fromisoformat(f"{whole}+00:00").timestamp()) * 10**9 + int(fraction.ljust(9, "0"))
+
+
+def still_missing(missing: t.Callable[[], str], seconds: float, interval: float) -> str:
+    """Polls until nothing is missing. Returns what is missing when the time is up."""
+    deadline = time.monotonic() + seconds
+    while (text := missing()) and time.monotonic() < deadline:
+        time.sleep(interval)
+    return text

@@ -310,3 +310,11 @@ def summary(system: str, question: Question, outcome: Outcome) -> str:
     if margin is not None:
         lines.append(f"  {'can lose ' + str(margin) + ' more' if margin >= 0 else 'has ' + str(-margin) + ' members too few'}")
     return "\n".join(lines)
+
+
+def mixed_versions(code: str, versions: t.Mapping[str, str]) -> list[Reason]:
+    told = sorted({version for version in versions.values() if version})
+    if len(told) < 2:
+        return []
+    text = "; ".join(f"{version!r} on {', '.join(name for name in sorted(versions) if versions[name] == version)}" for version in told)
+    return [Reason(code, FAIL, f"the members run different versions: {text}", forceable=True)]

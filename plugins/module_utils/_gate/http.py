@@ -101,7 +101,8 @@ def evaluate(snapshot: Snapshot, question: Question, earlier: contract.Earlier[S
         reasons += [reason for name in sorted(faults) for reason in faults[name]]
         if question.phase == contract.FINAL:
             reasons += [reason for name, poll in sorted(members.items()) for reason in version_reasons(name, poll, question)]
-            reasons += mixed_versions({name: poll for name, poll in members.items() if poll.status in limits.statuses})
+            versions = {name: poll.version for name, poll in members.items() if poll.status in limits.statuses}
+            reasons += contract.mixed_versions("HTTP_VERSIONS_DIFFER", versions)
         reasons += through_reasons(snapshot.through, question, limits)
     return Evaluation(tuple(reasons), observed_of(snapshot), margin=healthy - (limits.min_available or 1))
 
@@ -149,17 +150,6 @@ def version_reasons(name: str, poll: Poll, question: Question) -> list[Reason]:
             # Where a new process does not answer at the moment, the old one beside it does.
             reasons.append(Reason("HTTP_NOT_RESTARTED", WAIT, text, name))
     return reasons
-
-
-def mixed_versions(members: t.Mapping[str, Poll]) -> list[Reason]:
-    by_version: dict[str, list[str]] = {}
-    for name, poll in sorted(members.items()):
-        if poll.version:
-            by_version.setdefault(poll.version, []).append(name)
-    if len(by_version) < 2:
-        return []
-    text = "; ".join(f"{version!r} on {', '.join(names)}" for version, names in sorted(by_version.items()))
-    return [Reason("HTTP_VERSIONS_DIFFER", FAIL, f"the members run different versions: {text}", forceable=True)]
 
 
 def through_reasons(through: Through | None, question: Question, limits: Limits) -> list[Reason]:

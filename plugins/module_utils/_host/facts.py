@@ -15,6 +15,7 @@ import sys
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import SOCKET, engine_answer
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import text_of
 
 DAEMON = "/etc/docker/daemon.json"
 
@@ -129,19 +130,11 @@ class Holder:
         return text + ")"
 
 
-def _read(path: str) -> str:
-    try:
-        with open(path, encoding="utf-8", errors="replace") as stream:
-            return stream.read()
-    except OSError:
-        return ""
-
-
 def find_holders(inodes: t.Iterable[int], proc: str = "/proc") -> dict[int, Holder]:
     """Which process holds each of these sockets. Stops as soon as all are found."""
     wanted = {f"socket:[{inode}]": inode for inode in inodes}
     holders: dict[int, Holder] = {}
-    init = _read(f"{proc}/1/cgroup")
+    init = text_of(f"{proc}/1/cgroup")
     for pid in sorted((name for name in os.listdir(proc) if name.isdigit()), key=int):
         if len(holders) == len(wanted):
             break
@@ -155,8 +148,8 @@ def find_holders(inodes: t.Iterable[int], proc: str = "/proc") -> dict[int, Hold
             except OSError:
                 continue
             if inode is not None and inode not in holders:
-                cgroup = _read(f"{proc}/{pid}/cgroup")
-                name = _read(f"{proc}/{pid}/comm").strip() or "unknown"
+                cgroup = text_of(f"{proc}/{pid}/cgroup")
+                name = text_of(f"{proc}/{pid}/comm").strip() or "unknown"
                 holders[inode] = Holder(int(pid), name, unit_of(cgroup), container_of(cgroup, init))
     return holders
 
@@ -217,15 +210,15 @@ def space_of(path: str) -> Space:
 
 def space_of_images(root: str = "/") -> Space | None:
     """Where the registry on this host, if there is one, holds its images."""
-    match = re.search(r"^ +rootdirectory: *(\S.*)$", _read(f"{root}etc/docker/registry/config.yml"), re.MULTILINE)
+    match = re.search(r"^ +rootdirectory: *(\S.*)$", text_of(f"{root}etc/docker/registry/config.yml"), re.MULTILINE)
     return space_of(match[1]) if match else None
 
 
 def has_overlay(release: str) -> bool:
-    if re.search(r"\boverlay$", _read("/proc/filesystems"), re.MULTILINE):
+    if re.search(r"\boverlay$", text_of("/proc/filesystems"), re.MULTILINE):
         return True
     modules = f"/lib/modules/{release}"
-    return any("/overlay.ko" in _read(f"{modules}/{name}") for name in ("modules.dep", "modules.builtin"))
+    return any("/overlay.ko" in text_of(f"{modules}/{name}") for name in ("modules.dep", "modules.builtin"))
 
 
 def has_nf_tables() -> bool:
@@ -242,7 +235,7 @@ def other_firewalls(root: str = "/") -> list[str]:
     """Firewalls besides the platform's that run, or will after the next start of the host."""
     found, wants = [], "etc/systemd/system/multi-user.target.wants"
     # The file says so also where the service was turned off.
-    if os.path.exists(f"{root}/{wants}/ufw.service") and re.search(r"^ENABLED=yes", _read(f"{root}/etc/ufw/ufw.conf"), re.MULTILINE | re.IGNORECASE):
+    if os.path.exists(f"{root}/{wants}/ufw.service") and re.search(r"^ENABLED=yes", text_of(f"{root}/etc/ufw/ufw.conf"), re.MULTILINE | re.IGNORECASE):
         found.append("ufw")
     if any(os.path.exists(f"{root}/{place}/firewalld.service") for place in ("sys/fs/cgroup/system.slice", wants)):
         found.append("firewalld")
@@ -258,6 +251,6 @@ def foreign_engine(root: str = "/") -> list[str]:
     """What the role docker would replace although it is not its own."""
     found = installed(["docker-ce"], root)
     # The role writes the hold before the settings.
-    if "".join(_read(f"{root}{DAEMON}").split()) not in ("", "{}") and not os.path.exists(f"{root}/etc/apt/preferences.d/60-platform-docker"):
+    if "".join(text_of(f"{root}{DAEMON}").split()) not in ("", "{}") and not os.path.exists(f"{root}/etc/apt/preferences.d/60-platform-docker"):
         found.append(DAEMON)
     return found

@@ -13,6 +13,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import text_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, write_file
 
 PREFERENCES = "/etc/apt/preferences.d"
@@ -65,14 +66,6 @@ def newer_kernel(running: str, images: t.Iterable[str]) -> str:
     return newest if order(newest) > order(running) else ""
 
 
-def read(path: str) -> str:
-    try:
-        with open(path, encoding="utf-8", errors="replace") as stream:
-            return stream.read()
-    except OSError:
-        return ""
-
-
 class Host:
     """The host, as far as its work goes."""
 
@@ -116,7 +109,7 @@ class Host:
         if os.path.exists(REBOOT_PENDING) or (self.params["reboot"] == "true" and self.params["state"] == "compared"):
             found.append("a reboot was asked for")
         if os.path.exists(REBOOT_REQUIRED):
-            names = ", ".join(sorted(set(read(f"{REBOOT_REQUIRED}.pkgs").split())))
+            names = ", ".join(sorted(set(text_of(f"{REBOOT_REQUIRED}.pkgs").split())))
             found.append(f"{names or 'a package'} asks for it")
         # A container has its machine's kernel.
         if not os.path.exists("/run/systemd/container"):
@@ -124,7 +117,7 @@ class Host:
             newer = self.expected(newer_kernel(running, glob.glob("/boot/vmlinuz-*")))
             found += [f"kernel {running} runs, {newer} is installed"] if newer else []
             found += [f"{item.split()[0]} comes with the upgrade" for item in packages if re.match(r"linux-image-\d", item)]
-        if found and self.params["controller"] == ",".join(read(path).strip() for path in IDENTITY):
+        if found and self.params["controller"] == ",".join(text_of(path).strip() for path in IDENTITY):
             self.module.warn(f"This playbook runs on the host, which it therefore does not reboot. Do so by hand: {'; '.join(found)}.")
             return []
         return found
@@ -134,7 +127,7 @@ class Host:
         missed = os.path.join(self.params["root"], "journal", "missed-kernel")
         if kernel and self.params["state"] == "rebooted" and not self.module.check_mode:
             write_file(missed, TreeFile("missed-kernel", kernel.encode("utf-8")), None)
-        elif kernel and self.params["reboot"] == "if_needed" and read(missed) == kernel:
+        elif kernel and self.params["reboot"] == "if_needed" and text_of(missed) == kernel:
             self.module.warn(f"A reboot has not brought kernel {kernel}, so none is made for it again. With maintenance_reboot=true there is one.")
             return ""
         return kernel
@@ -166,7 +159,7 @@ class Host:
         if self.params["packages"] == "all":
             return ["upgrade", "--with-new-pkgs"]
         if self.params["packages"] == "docker":
-            names = held_packages(read(os.path.join(PREFERENCES, ENGINE_HOLD)))
+            names = held_packages(text_of(os.path.join(PREFERENCES, ENGINE_HOLD)))
             return ["install", "--only-upgrade", *self.installed(names)] if names else []
         return []
 

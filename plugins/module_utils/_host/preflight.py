@@ -15,6 +15,7 @@ import sys
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import CONTAINERD_CONFIG, engine_answer, engine_directories
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import text_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.processors import processors
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import (
     SUPPORTED,
@@ -36,7 +37,6 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks
     check_user,
 )
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.facts import (
-    _read,
     ask_engine,
     find_holders,
     foreign_engine,
@@ -75,24 +75,24 @@ class Wanted:
 
 def poll(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
     """Read the host and check it. Returns findings and facts."""
-    release = parse_os_release(_read("/etc/os-release"))
+    release = parse_os_release(text_of("/etc/os-release"))
     machine = os.uname()
-    memory = parse_meminfo(_read("/proc/meminfo"))
-    listeners = parse_listeners(_read("/proc/net/tcp")) + parse_listeners(_read("/proc/net/tcp6"))
+    memory = parse_meminfo(text_of("/proc/meminfo"))
+    listeners = parse_listeners(text_of("/proc/net/tcp")) + parse_listeners(text_of("/proc/net/tcp6"))
     numbers = {int(port["port"]) for port in wanted.ports}
     taken = [listener for listener in listeners if listener.port in numbers]
     holders = find_holders(listener.inode for listener in taken) if taken else {}
-    addresses = parse_local_addresses(_read("/proc/net/fib_trie"), _read("/proc/net/if_inet6"))
-    stores = engine_directories(engine_answer("/info"), _read(CONTAINERD_CONFIG)) if wanted.directories and os.geteuid() == 0 else []
+    addresses = parse_local_addresses(text_of("/proc/net/fib_trie"), text_of("/proc/net/if_inet6"))
+    stores = engine_directories(engine_answer("/info"), text_of(CONTAINERD_CONFIG)) if wanted.directories and os.geteuid() == 0 else []
     spaces = [space_of(path) for path in dict.fromkeys([*wanted.directories, *stores])]
     kernel = {"overlay": has_overlay(machine.release), "nf_tables": has_nf_tables()}
-    init = _read("/proc/1/comm").strip()
+    init = text_of("/proc/1/comm").strip()
     total_mib = memory.get("MemTotal", 0) // 1024
 
     findings = check_user(os.geteuid())
     findings += check_os(release, wanted.supported)
     findings += check_machine(machine.machine, sys.version_info[:3], init)
-    findings += check_processor(machine.machine, _read("/proc/cpuinfo").partition("\n\n")[0].split(), wanted.tiers or ())
+    findings += check_processor(machine.machine, text_of("/proc/cpuinfo").partition("\n\n")[0].split(), wanted.tiers or ())
     findings += check_kernel(kernel) + check_kernel_release(machine.release, wanted.tiers or ())
     findings += check_firewalls(other_firewalls()) + check_engine([item for item in foreign_engine() if item != f"docker-{wanted.engine}"])
     findings += check_dry_run(installed(["python3-apt"])) if wanted.dry_run else []

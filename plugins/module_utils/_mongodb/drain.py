@@ -10,6 +10,7 @@ import threading
 import time
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import still_missing
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import PASS
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import fetch
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.gate import Limits, Scene, primaries_of
@@ -215,11 +216,5 @@ class StepDown:
 
     def wait(self, missing: t.Callable[[], str]) -> None:
         """Until nothing is missing. Raises StepDownError with the last words."""
-        deadline = time.monotonic() + WAIT_TIMEOUT
-        while True:
-            text = missing()
-            if not text:
-                return
-            if time.monotonic() >= deadline:
-                raise StepDownError(f"After {WAIT_TIMEOUT:g} s {text}.")
-            time.sleep(POLL)
+        if text := still_missing(missing, WAIT_TIMEOUT, POLL):
+            raise StepDownError(f"After {WAIT_TIMEOUT:g} s {text}.")

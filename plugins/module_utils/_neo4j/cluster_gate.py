@@ -120,7 +120,8 @@ def evaluate(snapshot: Snapshot, question: Question, earlier: contract.Earlier[S
                 text = f"has {size_of(database, snapshot)} primaries; with less than 3 every restart of its server is an outage"
                 reasons.append(Reason("NEO_FEW_PRIMARIES", FAIL, text, database, forceable=True))
         if question.phase == contract.FINAL:
-            reasons += gate.mixed_versions({name: member.version for name, member in members.items()})
+            versions = {name: member.version for name, member in members.items()}
+            reasons += contract.mixed_versions("NEO_VERSIONS_DIFFER", versions)
     progress = progress_of(target, snapshot) if question.phase == contract.AFTER else None
     return Evaluation(tuple(dict.fromkeys(reasons)), observed_of(snapshot, names, limits.database), min(margins, default=None), progress)
 

@@ -142,7 +142,8 @@ def evaluate(snapshot: Snapshot, question: Question, earlier: contract.Earlier[S
             else:
                 reasons += version_reasons(name, member.version, None, member.fault is None, question)
         if question.phase == contract.FINAL:
-            reasons += mixed_versions({name: member.version for name, member in members.items()})
+            versions = {name: member.version for name, member in members.items()}
+            reasons += contract.mixed_versions("NEO_VERSIONS_DIFFER", versions)
     # That nobody sees the outbox is found with each member.
     return Evaluation(tuple(dict.fromkeys(reasons)), observed, margin, progress)
 
@@ -227,14 +228,6 @@ def version_reasons(name: str, version: str, started: float | None, seen: bool, 
         elif started <= question.not_before:
             reasons.append(Reason("NEO_NOT_RESTARTED", FAIL, f"was started {question.not_before - started:.0f} s before the change", name))
     return reasons
-
-
-def mixed_versions(versions: t.Mapping[str, str]) -> list[Reason]:
-    told = sorted({version for version in versions.values() if version})
-    if len(told) < 2:
-        return []
-    text = "; ".join(f"{version!r} on {', '.join(name for name in sorted(versions) if versions[name] == version)}" for version in told)
-    return [Reason("NEO_VERSIONS_DIFFER", FAIL, f"the members run different versions: {text}", forceable=True)]
 
 
 def path_reasons(name: str, version: str, question: Question) -> list[Reason]:

@@ -10,6 +10,7 @@ import time
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.addresses import split
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import still_missing
 from ansible_collections.novacorrente.platform.plugins.module_utils._redis import fetch
 from ansible_collections.novacorrente.platform.plugins.module_utils._redis.gate import (
     MASTER,
@@ -218,14 +219,8 @@ class Failover:
 
     def wait(self, missing: t.Callable[[], str], seconds: float) -> None:
         """Until nothing is missing. Raises FailoverError with the last words."""
-        deadline = time.monotonic() + seconds
-        while True:
-            text = missing()
-            if not text:
-                return
-            if time.monotonic() >= deadline:
-                raise FailoverError(f"after {seconds:g} s {text}")
-            time.sleep(POLL)
+        if text := still_missing(missing, seconds, POLL):
+            raise FailoverError(f"after {seconds:g} s {text}")
 
 
 def attempt(failover: Failover, check: bool) -> dict[str, t.Any] | str | None:

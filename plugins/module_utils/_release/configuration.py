@@ -13,7 +13,7 @@ import os
 import shutil
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import sync_directory
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import set_link
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, tree_differences, tree_id, write_tree
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
@@ -54,12 +54,7 @@ class LoadedConfiguration:
 
     def load(self, release: str) -> None:
         write_tree(os.path.join(self.folder, release), self.files(release), ROOT)
-        temporary = self.link + ".new"
-        if os.path.lexists(temporary):
-            os.unlink(temporary)
-        os.symlink(release, temporary)
-        os.rename(temporary, self.link)
-        sync_directory(self.folder)
+        set_link(self.link, release, self.link + ".new")
 
     def prune(self) -> None:
         """Remove the copies that no server reads any more."""

@@ -16,7 +16,7 @@ import shutil
 import time
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import sync_directory
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import set_link, sync_directory
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
     ROOT,
     Owner,
@@ -221,12 +221,7 @@ class Releases:
             return ""
 
     def set_link(self, name: str, release: str) -> None:
-        temporary = os.path.join(self.base, f".{name}")
-        if os.path.lexists(temporary):
-            os.unlink(temporary)
-        os.symlink(os.path.join("releases", release), temporary)
-        os.rename(temporary, os.path.join(self.base, name))
-        sync_directory(self.base)
+        set_link(os.path.join(self.base, name), f"releases/{release}", os.path.join(self.base, f".{name}"))
 
     def here(self) -> Place:
         """What is current."""

@@ -18,6 +18,7 @@ import subprocess
 import tempfile
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import replaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError
 
 TIMEOUT = 1800
@@ -131,13 +132,5 @@ class Programs:
 
 
 def write_whole(file: pathlib.Path, content: bytes) -> None:
-    file.parent.mkdir(parents=True, exist_ok=True)
-    partial = file.with_name(f".{file.name}.{os.getpid()}")
-    try:
-        with partial.open("wb") as stream:
-            stream.write(content)
-            stream.flush()
-            os.fsync(stream.fileno())
-        partial.replace(file)
-    finally:
-        partial.unlink(missing_ok=True)
+    with replaced(file, tag=str(os.getpid())) as stream:
+        stream.write(content)

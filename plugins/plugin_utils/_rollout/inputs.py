@@ -17,7 +17,6 @@ from ...module_utils._host.converged import SERVICES
 from .._apps import relatives
 from .._apps.spec import SHAPING
 from .._base.addresses import addresses
-from .._base.inventory import left_out
 from .._base.values import plain
 from .._host import fingerprints
 from . import calls, members, plan, steps, tasks
@@ -66,10 +65,6 @@ class Inputs(Variables):
             renewals[tier] = [members.CERTIFICATE if entry["update"]["renewal"] == "restart" else "reload"]
         found = members.collected(self.tiers if self.run.facts else {}, self.run.facts, renewals)
         return members.within_limit(found, self.left_out)
-
-    @functools.cached_property
-    def left_out(self) -> set[str]:
-        return set(left_out(self.raw))
 
     @property
     def concerned(self) -> list[str]:

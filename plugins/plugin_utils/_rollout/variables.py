@@ -12,6 +12,7 @@ import typing as t
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from .._apps.load import catalog_of
+from .._base.inventory import left_out
 from .._catalog.catalog import Catalog, managed_hosts
 from . import calls, record
 from .model import Entry, Values
@@ -76,3 +77,7 @@ class Variables:
     @functools.cached_property
     def managed(self) -> list[str]:
         return [host for host in managed_hosts(self.catalog, self.groups) if host not in self.left_out]
+
+    @functools.cached_property
+    def left_out(self) -> set[str]:
+        return set(left_out(self.raw))

@@ -9,7 +9,7 @@ import json
 import typing as t
 
 from ....plugins.module_utils._base.web import basic
-from .transfer import Problem
+from ...backup_base.settings import Problem
 
 
 class Answer(t.NamedTuple):

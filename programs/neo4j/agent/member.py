@@ -15,8 +15,8 @@ import struct
 import typing as t
 
 from ....plugins.module_utils._base import docker
+from ...backup_base.settings import Problem
 from . import cypher
-from .transfer import Problem
 
 FILE = "/etc/platform-neo4j/settings.json"
 FLOCK = "hhqqi"  # struct flock: type, whence, start, length, pid

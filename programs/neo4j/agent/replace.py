@@ -13,8 +13,9 @@ import shutil
 import time
 
 from ....plugins.module_utils._base.files import sync_directory
+from ...backup_base.settings import Problem
 from .member import Member
-from .transfer import PARTS, Problem
+from .transfer import PARTS
 
 SEED = "neo4j.backup"  # the artifact of Enterprise
 ORDER, INCOMING, REPLACED, FAILED = "order", "incoming", "replaced", "failed"

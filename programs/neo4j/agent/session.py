@@ -12,9 +12,10 @@ import time
 import typing as t
 
 from ....plugins.module_utils._base.locks import locked
+from ...backup_base.settings import Json, Problem
 from . import replace, snapshot
 from .member import Member
-from .transfer import Json, Problem, Stream, hear, receive, say, send
+from .transfer import Stream, hear, receive, say, send
 
 GREETING, SILENCE = 10.0, 600.0  # seconds for the handshake, and for any later read or write
 

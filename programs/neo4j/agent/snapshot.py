@@ -16,7 +16,8 @@ import signal
 import time
 import typing as t
 
-from .transfer import PARTS, Problem, demand_room, files, listing, remove_others
+from ...backup_base.settings import Problem
+from .transfer import PARTS, demand_room, files, listing, remove_others
 
 ROUNDS = 10  # most rounds of copying before the pause, so that a checkpoint can end meanwhile
 # A file's time is set before a write ends, and has a coarse clock. Only a time this many nanoseconds old tells that the content is final.

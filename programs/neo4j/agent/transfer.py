@@ -12,22 +12,14 @@ import stat
 import typing as t
 
 from ...backup_base import settings
+from ...backup_base.settings import Json, Problem, message_in
 
-Json = dict[str, t.Any]
 Listing = dict[str, list[int]]  # by relative path: bytes, and a time in nanoseconds that tells one content from another
 Stream = io.BufferedIOBase
 
 # The directories of the graph below a server's data directory. The database `system` has the users, which come from the inventory.
 PARTS = ("databases/neo4j", "transactions/neo4j")
 LONGEST = 64 << 20  # bytes of a message
-
-
-class Problem(Exception):
-    """`code` names the cause in one word. It reaches the other side as it is."""
-
-    def __init__(self, code: str, message: str) -> None:
-        super().__init__(f"{code}: {message}")
-        self.code, self.message = code, message
 
 
 def say(stream: Stream, message: Json) -> None:
@@ -40,10 +32,7 @@ def hear(stream: Stream) -> Json:
     line = stream.readline(LONGEST)
     if not line.endswith(b"\n"):
         raise Problem("GONE", "The connection ended without an answer.")
-    message: Json = json.loads(line)
-    if "problem" in message:
-        raise Problem(message["problem"], message["message"])
-    return message
+    return message_in(line)
 
 
 def files(folder: pathlib.Path) -> t.Iterator[tuple[str, os.stat_result]]:

@@ -9,8 +9,8 @@ import subprocess
 import typing as t
 
 from ....plugins.module_utils._base.docker import command as docker_command
+from ...backup_base.settings import Json, Problem
 from .host import Volume, run
-from .wire import Json, Problem
 
 BUSYBOX = "/.platform/busybox"
 LABEL = "novacorrente.app"

@@ -13,9 +13,9 @@ import time
 import typing as t
 
 from ....plugins.module_utils._base.locks import locked
+from ...backup_base.settings import Problem
 from . import containers
 from .host import Host, Volume, demand_space, flush, remove, run
-from .wire import Problem
 
 MIRROR = ("rsync", "--archive", "--hard-links", "--acls", "--xattrs", "--sparse", "--numeric-ids", "--ignore-times")
 

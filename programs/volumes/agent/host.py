@@ -12,8 +12,7 @@ import shutil
 import subprocess
 
 from ....plugins.module_utils._host import applications
-from ...backup_base.settings import usable
-from .wire import Json, Problem
+from ...backup_base.settings import Json, Problem, usable
 
 FILE = "/etc/platform-volumes/settings.json"
 NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")

@@ -15,9 +15,9 @@ import time
 import typing as t
 
 from ....plugins.module_utils._base.locks import locked
+from ...backup_base.settings import Json, Problem
 from . import containers, exchange, sqlite_copies, wire
 from .host import HELD, Host, Volume, remove
-from .wire import Json, Problem
 
 GREETING = 15.0  # seconds for the handshake and the request
 ABANDONED = 86400  # seconds after which the copy of a killed restore or drill is removed

@@ -16,9 +16,10 @@ import stat
 import time
 import typing as t
 
+from ...backup_base.settings import Problem
 from . import sqlite_worker
 from .host import Volume, demand_space, flush, remove
-from .wire import SQLITE_LOGS, Problem
+from .wire import SQLITE_LOGS
 
 HEADER = b"SQLite format 3\0"
 SMALLEST_PAGE = 512

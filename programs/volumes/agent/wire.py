@@ -7,21 +7,13 @@ import json
 import select
 import socket
 import ssl
-import typing as t
 
-Json = dict[str, t.Any]
+from ...backup_base.settings import Json, Problem, message_in
+
 LONGEST = 16 << 20  # bytes of a message
 BLOCK = 1 << 18
 MODULE = "volume"  # rsync's name for the one directory of a connection
 SQLITE_LOGS = ("-wal", "-journal")
-
-
-class Problem(Exception):
-    """`code` names the cause in one word."""
-
-    def __init__(self, code: str, message: str) -> None:
-        super().__init__(f"{code}: {message}")
-        self.code, self.message = code, message
 
 
 def send(connection: ssl.SSLSocket, message: Json) -> None:
@@ -36,10 +28,7 @@ def receive(connection: ssl.SSLSocket) -> Json:
         if not piece or len(line) > LONGEST:
             raise Problem("GONE", "The connection ended without a whole message.")
         line += piece
-    message: Json = json.loads(line)
-    if "problem" in message:
-        raise Problem(message["problem"], message["message"])
-    return message
+    return message_in(line)
 
 
 def keep_alive(connection: socket.socket) -> None:

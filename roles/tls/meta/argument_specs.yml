@@ -58,33 +58,33 @@ argument_specs:
         type: dict
         default: {}
         description: Further tiers, in the form of O(tls_tiers); an entry replaces one of the same name.
-      tls_acme_directory:
+      tls_acme_directory: &acme_directory
         type: str
         default: ""
         description: URL of the ACME server's directory that gives the edge a public certificate. Empty leaves the edge with the private CA.
-      tls_acme_email:
+      tls_acme_email: &acme_email
         type: str
         default: ""
         description: Address that the ACME server may write to.
-      tls_acme_names:
+      tls_acme_names: &acme_names
         type: list
         elements: str
         description:
           - Names that get a public certificate, one each. By default C(platform_domain) and the host names of all routes.
           - A name must lead to the edge's port 80. A wildcard such as V(*.example.org) needs C(tls_acme_dns_provider) instead.
-      tls_acme_renew_days:
+      tls_acme_renew_days: &acme_renew_days
         type: float
         default: 30
         description: A public certificate is renewed when it has fewer days left. If that is more than half of its lifetime, it is renewed in the last third.
-      tls_acme_terms_agreed:
+      tls_acme_terms_agreed: &acme_terms_agreed
         type: bool
         default: false
         description: Whether you agree to the ACME server's terms of service. No certificate is obtained without.
-      tls_acme_validate_certs:
+      tls_acme_validate_certs: &acme_validate_certs
         type: bool
         default: true
         description: Whether the ACME server's own certificate is checked.
-      tls_acme_ca_path:
+      tls_acme_ca_path: &acme_ca_path
         type: str
         default: ""
         description: File on the controller with the certificates that the ACME server's own is checked with. Empty takes the system's.
@@ -120,36 +120,13 @@ argument_specs:
       - Nova Corrente platform team
     version_added: 0.1.0
     options:
-      tls_acme_directory:
-        type: str
-        default: ""
-        description: URL of the ACME server's directory that gives the edge a public certificate. Empty leaves the edge with the private CA.
-      tls_acme_email:
-        type: str
-        default: ""
-        description: Address that the ACME server may write to.
-      tls_acme_names:
-        type: list
-        elements: str
-        description:
-          - Names that get a public certificate, one each. By default C(platform_domain) and the host names of all routes.
-          - A name must lead to the edge's port 80. A wildcard such as V(*.example.org) needs C(tls_acme_dns_provider) instead.
-      tls_acme_renew_days:
-        type: float
-        default: 30
-        description: A public certificate is renewed when it has fewer days left. If that is more than half of its lifetime, it is renewed in the last third.
-      tls_acme_terms_agreed:
-        type: bool
-        default: false
-        description: Whether you agree to the ACME server's terms of service. No certificate is obtained without.
-      tls_acme_validate_certs:
-        type: bool
-        default: true
-        description: Whether the ACME server's own certificate is checked.
-      tls_acme_ca_path:
-        type: str
-        default: ""
-        description: File on the controller with the certificates that the ACME server's own is checked with. Empty takes the system's.
+      tls_acme_directory: *acme_directory
+      tls_acme_email: *acme_email
+      tls_acme_names: *acme_names
+      tls_acme_renew_days: *acme_renew_days
+      tls_acme_terms_agreed: *acme_terms_agreed
+      tls_acme_validate_certs: *acme_validate_certs
+      tls_acme_ca_path: *acme_ca_path
   rotate:
     short_description: Take the replacement of the private CA a phase on
     description:
