@@ -18,7 +18,7 @@ import time
 import typing as t
 import urllib.parse
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.addresses import AddressError, split
+from .addresses import AddressError, split
 
 # What kept an answer from being seen. Which of them is a fact about the other side, and which is only darkness, is for the gate to say.
 REFUSED = "refused"  # the host answers, nothing listens

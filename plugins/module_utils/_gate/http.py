@@ -17,11 +17,11 @@ import ssl
 import threading
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import https
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.availability import required, too_few
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL, UNKNOWN, WAIT, Evaluation, Question, Reason
+from .._base import https
+from .._base.parallel import together
+from . import contract
+from .availability import required, too_few
+from .contract import FAIL, UNKNOWN, WAIT, Evaluation, Question, Reason
 
 # A service that answers so is up and says that it is busy, starting or short of something (RFC 9110, 15.5.9 and 15.6; RFC 6585, 4; RFC 8470, 5.2).
 PASSING_STATUS = frozenset((408, 425, 429))

@@ -15,9 +15,9 @@ import socket
 import time
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import sync_directory
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, read_file, write_file
+from .._base.files import sync_directory
+from .._base.journal import Journal
+from .._base.tree import ROOT, TreeFile, read_file, write_file
 
 SOCKET = "edge/run/haproxy/admin.sock"
 # Stored beside the socket. HAProxy reads it when it starts (server-state-file).

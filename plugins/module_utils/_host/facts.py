@@ -14,8 +14,8 @@ import socket
 import sys
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import SOCKET, engine_answer
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import text_of
+from .._base.docker import SOCKET, engine_answer
+from .._base.files import text_of
 
 DAEMON = "/etc/docker/daemon.json"
 

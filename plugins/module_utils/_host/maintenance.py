@@ -13,8 +13,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import text_of
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, write_file
+from .._base.files import text_of
+from .._base.tree import TreeFile, write_file
 
 PREFERENCES = "/etc/apt/preferences.d"
 # Written by the role docker: names the engine's packages, and holds them.

@@ -14,10 +14,10 @@ import platform
 import sys
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import CONTAINERD_CONFIG, engine_answer, engine_directories
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import text_of
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.processors import processors
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import (
+from .._base.docker import CONTAINERD_CONFIG, engine_answer, engine_directories
+from .._base.files import text_of
+from .._base.processors import processors
+from .checks import (
     SUPPORTED,
     Finding,
     check_address,
@@ -36,7 +36,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks
     check_size,
     check_user,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.facts import (
+from .facts import (
     ask_engine,
     find_holders,
     foreign_engine,

@@ -10,12 +10,12 @@ import threading
 import time
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import still_missing
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import PASS
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import fetch
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.gate import Limits, Scene, primaries_of
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.server import PRIMARY, SECONDARY, brief
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.snapshot import REFUSED, UNREACHED
+from .._base.times import still_missing
+from .._gate.contract import PASS
+from . import fetch
+from .gate import Limits, Scene, primaries_of
+from .server import PRIMARY, SECONDARY, brief
+from .snapshot import REFUSED, UNREACHED
 
 if not fetch.PYMONGO_ERROR:
     import pymongo

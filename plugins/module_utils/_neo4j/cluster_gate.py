@@ -13,11 +13,11 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.availability import too_few
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL, UNKNOWN, WAIT, Evaluation, Question, Reason
-from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j import gate
-from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j.gate import Database, Fault, Limits
+from .._gate import contract
+from .._gate.availability import too_few
+from .._gate.contract import FAIL, UNKNOWN, WAIT, Evaluation, Question, Reason
+from . import gate
+from .gate import Database, Fault, Limits
 
 # What a member can be in a status check and still take part in replication, so that it counts for fault tolerance.
 TAKES_PART = ("APPLYING", "REPLICATING")

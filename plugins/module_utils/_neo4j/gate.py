@@ -13,9 +13,9 @@ import dataclasses
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.availability import required, too_few
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL, UNKNOWN, WAIT, Evaluation, Question, Reason
+from .._gate import contract
+from .._gate.availability import required, too_few
+from .._gate.contract import FAIL, UNKNOWN, WAIT, Evaluation, Question, Reason
 
 # What kept a member from being seen: the code and verdict of each. What says nothing about the member itself is unknown.
 FAULTS = {

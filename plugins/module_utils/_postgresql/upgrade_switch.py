@@ -20,11 +20,11 @@ import subprocess
 import time
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
-from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import poolers
-from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import Cluster, ClusterError, Json, Session, wait_until
-from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.upgrade_databases import connected
+from .._base import docker
+from .._base.parallel import together
+from . import poolers
+from .cluster import Cluster, ClusterError, Json, Session, wait_until
+from .upgrade_databases import connected
 
 STEPS = "python3 -B /etc/platform/upgrade_steps.py"
 # Below the server's volume.

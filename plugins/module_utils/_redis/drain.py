@@ -9,20 +9,10 @@ import contextlib
 import time
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.addresses import split
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import still_missing
-from ansible_collections.novacorrente.platform.plugins.module_utils._redis import fetch
-from ansible_collections.novacorrente.platform.plugins.module_utils._redis.gate import (
-    MASTER,
-    Known,
-    Limits,
-    Snapshot,
-    View,
-    is_candidate,
-    is_fit,
-    trouble,
-    view_of,
-)
+from .._base.addresses import split
+from .._base.times import still_missing
+from . import fetch
+from .gate import MASTER, Known, Limits, Snapshot, View, is_candidate, is_fit, trouble, view_of
 
 if not fetch.REDIS_ERROR:
     from redis.exceptions import RedisError, ResponseError

@@ -13,9 +13,9 @@ import os
 import shutil
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import set_link
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, tree_differences, tree_id, write_tree
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
+from .._base.files import set_link
+from .._base.tree import ROOT, TreeFile, tree_differences, tree_id, write_tree
+from .on_disk import Releases
 
 CONFIG = "config"
 

@@ -16,12 +16,12 @@ import tarfile
 import tempfile
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, Owner, TreeError, TreeFile, read_file, write_file
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.assets import Store
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.engine import Engine
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import FROM_IMAGE, Releases
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.volumes import NewVolume
+from .._base import docker
+from .._base.tree import ROOT, Owner, TreeError, TreeFile, read_file, write_file
+from .assets import Store
+from .engine import Engine
+from .on_disk import FROM_IMAGE, Releases
+from .volumes import NewVolume
 
 USER_NAMES = ("app", "platform-app")
 # How `docker cp` says that there is no such path. It has no exit code for that.

@@ -16,8 +16,8 @@ import shutil
 import time
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import set_link, sync_directory
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
+from .._base.files import set_link, sync_directory
+from .._base.tree import (
     ROOT,
     Owner,
     TreeError,
@@ -32,15 +32,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
     write_file,
     write_tree,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
-    KNOWN_GOOD_KEPT,
-    SLOTS,
-    Place,
-    current_project,
-    project_of,
-    releases_to_remove,
-    slot_of,
-)
+from .model import KNOWN_GOOD_KEPT, SLOTS, Place, current_project, project_of, releases_to_remove, slot_of
 
 PARTIAL = ".partial-"
 # Seconds after which an unfinished release directory is what a killed run left.

@@ -13,8 +13,8 @@ import posixpath
 import shutil
 import tarfile
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import sync_directory
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import Owner
+from .._base.files import sync_directory
+from .._base.tree import Owner
 
 # Whatever user an image has, it is in the owner's group.
 MODE = 0o2770

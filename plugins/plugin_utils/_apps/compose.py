@@ -19,13 +19,13 @@ import typing as t
 
 import yaml
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.assets import image_id
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_APP, LABEL_RELEASE, LABEL_TIER
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import FROM_IMAGE, MOUNTED
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, references, services, volumes
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import PROXY_MEMORY_MIB
+from ...module_utils._release.assets import image_id
+from ...module_utils._release.model import LABEL_APP, LABEL_RELEASE, LABEL_TIER
+from ...module_utils._release.on_disk import FROM_IMAGE, MOUNTED
+from . import external, references, services, volumes
+from .image import ImageConfig
+from .spec import App
+from .tier import PROXY_MEMORY_MIB
 
 # Runs the proxy, and an image whose own user is root. Its group may read the release's secrets and write the volumes.
 UID = 10100

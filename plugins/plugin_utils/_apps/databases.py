@@ -12,9 +12,9 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, services, spec
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
+from .._catalog.sources import own_sources
+from . import external, services, spec
+from .inventory import Applications
 
 WITH_DUMPS, WITH_SHELL = ("dumps",), ("dumps", "shell")
 

@@ -16,8 +16,8 @@ from ansible.errors import AnsibleActionFail
 from ansible.module_utils.common.text.converters import to_bytes, to_text
 from ansible.template import trust_as_template
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, encode_payload, is_secret
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import typed_variables
+from ...module_utils._base.tree import TreeFile, encode_payload, is_secret
+from .options import typed_variables
 
 if t.TYPE_CHECKING:
     from ansible.plugins.action import ActionBase

@@ -12,7 +12,7 @@ import typing as t
 
 import yaml
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.sizes import MIB, in_bytes
+from .sizes import MIB, in_bytes
 
 Values = t.Mapping[str, t.Any]
 Hosts = t.Mapping[str, Values]

@@ -14,10 +14,10 @@ import typing as t
 import yaml
 from ansible import constants as C
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import read_yaml
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import problems
+from .._base.problem import Problem
+from .._base.roles import read_yaml
+from .catalog import Source
+from .descriptor import problems
 
 COLLECTION = "novacorrente.platform"
 ROLES = os.path.normpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "..", "roles"))

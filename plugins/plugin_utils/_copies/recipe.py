@@ -9,8 +9,8 @@ import dataclasses
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, references, services
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App
+from .._apps import compose, references, services
+from .._apps.spec import App
 
 # A shorter value of the vault may be in a text by chance.
 SHORTEST_SECRET = 8

@@ -13,15 +13,15 @@ import os
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SERVICES, SURROUNDINGS, SYSTEM
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import image_name
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import leftovers
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE as APP_ROLE
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render import list_tree
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Groups, on_host, rolled
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import COLLECTION, ROLES
+from ...module_utils._host.converged import SERVICES, SURROUNDINGS, SYSTEM
+from ...module_utils._release.model import CURRENT
+from .._apps.build import image_name
+from .._apps.leftovers import leftovers
+from .._apps.tier import ROLE as APP_ROLE
+from .._base.render import list_tree
+from .._base.values import number
+from .._catalog.catalog import Catalog, Groups, on_host, rolled
+from .._catalog.sources import COLLECTION, ROLES
 
 # These only steer a run, name paths on the controller, or have a check of their own.
 IGNORED = re.compile(

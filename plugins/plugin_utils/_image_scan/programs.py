@@ -18,8 +18,8 @@ import subprocess
 import tempfile
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import replaced
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError
+from ...module_utils._base.files import replaced
+from .._apps.image import Access, ImageError
 
 TIMEOUT = 1800
 # OSV-Scanner's exit codes. 127 follows any logged error, but 1 (vulnerabilities) hides it, so neither tells much.

@@ -10,10 +10,10 @@ import typing as t
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import LOST, CachedModuleAction
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import COLLECTION, ROLES, role_variables
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
+from .._base.module_cache import LOST, CachedModuleAction
+from .._catalog.sources import COLLECTION, ROLES, role_variables
+from .calls import Call
+from .inputs import Inputs
 
 Result = dict[str, t.Any]
 # The roles whose defaults these actions have without an include, which takes longer than most of them.

@@ -10,9 +10,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import watched_routes
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
+from .._base.values import plain
+from . import watched_routes
+from .inputs import Inputs
 
 
 def plan_of(inputs: Inputs) -> dict[str, t.Any]:

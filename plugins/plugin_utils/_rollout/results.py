@@ -10,11 +10,11 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import outcome, steps
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Task, Values
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
+from ...module_utils._gate.contract import FAIL
+from . import outcome, steps
+from .calls import Call
+from .model import Task, Values
+from .record import Record
 
 
 def perform(task: Task, calls: t.Iterable[Call]) -> t.Generator[Call, Values, Values]:

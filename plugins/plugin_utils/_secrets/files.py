@@ -20,8 +20,8 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret, is_encrypted
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain, yaml_quoted
+from ...module_utils._base.tree import TreeFile, read_file, write_file
+from .._base.values import plain, yaml_quoted
 
 VAULT_FILE, SOPS_FILE = "group_vars/all/vault.yml", "group_vars/all/secrets.sops.yml"
 VAULT_ID = "platform"

@@ -11,22 +11,22 @@ from __future__ import annotations
 import datetime
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, ownership, records, references, services, sharing, spec
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.cautions import cautions
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of, resolve
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, clusters_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import source_for
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import previews
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import api_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import kubernetes
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images_fetch import RegistryAccess, registry_presence
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
+from ...module_utils._base.parallel import together
+from .._apps import image, ownership, records, references, services, sharing, spec
+from .._apps.cautions import cautions
+from .._apps.inventory import REGISTRY_VARIABLES, access_of, resolve
+from .._apps.load import Inventory, clusters_of
+from .._base.images import source_for
+from .._base.inventory import run_directory
+from .._base.problem import Problem
+from .._base.values import plain
+from .._catalog.catalog import Catalog
+from .._copies import previews
+from .._kubernetes.releases import api_of
+from . import kubernetes
+from .findings import Findings
+from .images_fetch import RegistryAccess, registry_presence
+from .wording import show
 
 # The variables of a host, with the defaults that the role app has.
 View = t.Callable[[str], Inventory]

@@ -18,13 +18,13 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.https import tls_context
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.web import basic
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import Image, parse_image, registry_logins, source_for
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Presence, check_images, check_presence, digests_of_index
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
+from ...module_utils._base.https import tls_context
+from ...module_utils._base.parallel import together
+from ...module_utils._base.web import basic
+from .._base.images import Image, parse_image, registry_logins, source_for
+from .findings import Findings
+from .images import Presence, check_images, check_presence, digests_of_index
+from .tier import Tiers
 
 MANIFEST_TYPES = (
     "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, "

@@ -16,58 +16,51 @@ import typing as t
 
 from ansible.errors import AnsibleActionFail
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tunnel import divert
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import image_name
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import pinned
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, survey
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ssh
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import inventory_files, run_directory, unparsed_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.local_files import is_time_zone
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbook_options import names_in
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain, texts
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts, rolled, unplaced
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import with_agents
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import extra_sources, own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import fingerprints
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.addresses import check_addresses
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.app_files import check_app_files
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.apps import (
-    check_app_clusters,
-    check_apps,
-    check_data,
-    check_same_apps,
-)
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.architecture import Offered, built_for
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.backup import check_backup_place
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca_files
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.clusters import check_clusters, check_groups, check_unused_groups
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.controller_setup import check_agent_keys, check_host_keys, check_packages
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.edge import check_edge_certificate
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.extra_tiers import check_extra_tiers, check_same_tiers, invalid_tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Finding, Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.host_variables import VariableChecks
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.host_views import Resolver, host_summary, registered_names
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images_fetch import (
-    check_image_sources,
-)
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.mail import check_mail
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.minio import check_access_keys
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.names import check_names
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets, required_variables
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.notices import check_missing_images, check_protections
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.people import check_people
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import with_preflight
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.prometheus import check_monitored_names
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import count_levels, report, summary
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.resources import check_ports
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import accept_risks, check_risks
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secrets import SECRET_NAME
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.sources import check_host_names, check_sources, locate
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tiers import tiers_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.timeouts import check_timeouts
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import scrub
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import check_zones
+from ...module_utils._base.tunnel import divert
+from .._apps.build import image_name
+from .._apps.image import pinned
+from .._apps.load import Inventory, survey
+from .._base import ssh
+from .._base.inventory import inventory_files, run_directory, unparsed_sources
+from .._base.local_files import is_time_zone
+from .._base.playbook_options import names_in
+from .._base.problem import Problem
+from .._base.values import plain, texts
+from .._catalog.catalog import managed_hosts, rolled, unplaced
+from .._catalog.ports import with_agents
+from .._catalog.sources import extra_sources, own_sources
+from .._host import fingerprints
+from .addresses import check_addresses
+from .app_files import check_app_files
+from .apps import check_app_clusters, check_apps, check_data, check_same_apps
+from .architecture import Offered, built_for
+from .backup import check_backup_place
+from .ca import check_ca_files
+from .clusters import check_clusters, check_groups, check_unused_groups
+from .controller_setup import check_agent_keys, check_host_keys, check_packages
+from .edge import check_edge_certificate
+from .extra_tiers import check_extra_tiers, check_same_tiers, invalid_tier
+from .findings import Finding, Findings
+from .host_variables import VariableChecks
+from .host_views import Resolver, host_summary, registered_names
+from .images_fetch import check_image_sources
+from .mail import check_mail
+from .minio import check_access_keys
+from .names import check_names
+from .needs import all_roles, all_secrets, required_variables
+from .notices import check_missing_images, check_protections
+from .people import check_people
+from .preflight import with_preflight
+from .prometheus import check_monitored_names
+from .report import count_levels, report, summary
+from .resources import check_ports
+from .risks import accept_risks, check_risks
+from .secrets import SECRET_NAME
+from .sources import check_host_names, check_sources, locate
+from .tiers import tiers_of
+from .timeouts import check_timeouts
+from .wording import scrub
+from .zones import check_zones
 
 
 class Validation:
