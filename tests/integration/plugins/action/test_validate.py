@@ -44,7 +44,8 @@ def test_three_hosts_run_everything_with_two_risks(complete: Inventory, tmp_path
     # Of the user's own roles: the inventory has no such tiers.
     (inventory.path / "group_vars/all/own.yml").write_text("postgresql_global_config_options: []\n")
     code, output = inventory.validate()
-    assert code == 0 and found(output) == {"MINIO_TOO_FEW_NODES", "NEO4J_SINGLE", "BACKUP_SAME_HOST"}, output
+    assert code == 0 and found(output) == {"NEO4J_SINGLE", "BACKUP_SAME_HOST"}, output
+    assert "Accepted risks: MINIO_TOO_FEW_NODES\n" in output
     assert "Validation: 0 errors and 3 warnings." in output
 
 
