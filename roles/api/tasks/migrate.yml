@@ -1,5 +1,5 @@
 ---
-# Runs a phase of the migrations that the API's release brings (examples/pipeline/source/api/app/migrations), once for the platform: to be included for one member.
+# Runs a phase of the migrations that the API's release brings (app/migrations), once for the platform: to be included for one member.
 # `migrate_phase`:
 #   plan     changes nothing; refuses a release that cannot work with the data as it is
 #   expand   before the first member is started with the release, also in a first installation
