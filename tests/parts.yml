@@ -74,7 +74,9 @@ last-resorts: pytest tests/e2e/manual/test_last_resorts.py
 postgresql: pytest tests/e2e/postgresql/test_postgresql.py
 postgresql-availability: pytest tests/e2e/postgresql/test_availability.py
 postgresql-upgrade: pytest tests/e2e/postgresql/test_major_upgrade.py
-kubernetes: pytest tests/e2e/kubernetes
+kubernetes: pytest tests/e2e/kubernetes/test_{deploy,objects,verbs}.py
+kubernetes-access: pytest tests/e2e/kubernetes/test_{access,gateway,situations,scaling}.py
+kubernetes-services: pytest tests/e2e/kubernetes/test_{services,example}.py
 upgrade-monitoring: pytest tests/e2e/upgrade/test_monitoring_history.py
 upgrade-project: pytest tests/e2e/upgrade/test_released_project.py
 

@@ -20,6 +20,8 @@ minor_changes:
   - >-
     tier descriptors - ``offers.after_migration`` is a command for each member after an application's migration. The
     hook ``client_migrated`` keeps working. If it fails, the run now fails at its end, and the release goes on.
+  - >-
+    corrente - it keeps the collection's compiled templates in ``~/.cache/corrente/precompiled``.
 bugfixes:
   - >-
     rollback - if it was interrupted during a switch, running it again led to the release that it was to remove.
