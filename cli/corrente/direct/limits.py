@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE
@@ -26,6 +27,8 @@ def check_settings(site: Site) -> None:
             raise Unsuited(reason)
     if site.value("probe_host", "localhost") != "localhost":
         raise Unsuited("the probe runs on probe_host")
+    if (python := site.value("probe_python")) and not shutil.which(python):
+        raise Unsuited(f"probe_python is {python!r}, which is no program")
 
 
 def check_tiers(site: Site, tiers: t.Iterable[str]) -> None:
