@@ -18,6 +18,7 @@ plugin_routing:
   modules:
     app_command: {action_plugin: novacorrente.platform.cached}
     app_gate: {action_plugin: novacorrente.platform.cached}
+    cleanup: {action_plugin: novacorrente.platform.cached}
     container_gate: {action_plugin: novacorrente.platform.cached}
     converged: {action_plugin: novacorrente.platform.cached}
     diagnostics: {action_plugin: novacorrente.platform.cached}

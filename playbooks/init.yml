@@ -47,5 +47,10 @@
       ansible.builtin.import_role:
         name: novacorrente.platform.init
         tasks_from: ask_backup.yml
+
+    - name: Ask where to send alerts
+      ansible.builtin.import_role:
+        name: novacorrente.platform.init
+        tasks_from: ask_alerts.yml
   roles:
     - role: novacorrente.platform.init

@@ -7,6 +7,7 @@
 # Options:
 # - `tier`: a tier or an application. Default: the whole platform.
 #   `rollback_tier` is an alias.
+# - `rollback_to`: a release set that is kept, its last four characters, or the tag of its image. `corrente releases` lists them.
 # - `rollback_failed_only`: with `true`, roll back only if a failed rollout has left a member on a release that has not passed its final gate.
 # - `rollback_reminder`: `false` leaves out the reminder to change the inventory. `corrente rollback` changes it itself.
 #

@@ -6,6 +6,7 @@
 # Options:
 # - `tier` (required): a tier or an application.
 # - `platform_restart`: restart the members of this tier, even if nothing has changed.
+# - `deploy_overwrite`: `true` deploys this checkout although it lacks what was deployed last.
 # - `test_release_skip`: `true` deploys a release without the test that its application requires.
 #
 # The `rollout_*` variables of the role rollout apply, such as `rollout_policy` and `rollout_probe`.

@@ -2,6 +2,7 @@
 # Converge the whole platform. Safe to run at any time: what is as it should be is left alone.
 # Options:
 # - `deploy_app`: other applications keep their releases. The plan says why if one cannot.
+# - `deploy_overwrite`: `true` deploys this checkout although it lacks what was deployed last.
 # - `leave_data`: applications that may go on without data that they have now, separated by commas. Nothing is deleted.
 # - `forget_data`: former applications whose data you have removed. They leave `status.yml` and the backups.
 # - `resume_apps`: applications to start although a restore of their data has not ended, or `all`.
@@ -17,7 +18,10 @@
 
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml
-  vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one"}
+  vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one", rollout_deploys: true}
+
+- name: Follow a change of address
+  import_playbook: internal/address.yml
 
 - name: Record the data that lose their application
   import_playbook: internal/former.yml

@@ -7,7 +7,7 @@
 
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml
-  vars: {options_needed: [tier], rollout_only: "{{ tier | default('') }}"}
+  vars: {options_needed: [tier], rollout_deploys: true, rollout_only: "{{ tier | default('') }}"}
 
 - name: Prepare the members and plan the rollout
   import_playbook: internal/prepare.yml

@@ -47,6 +47,9 @@ deprecated: pytest tests/e2e/deprecated
 one-host: pytest tests/e2e/rollout/test_one_host.py
 drivers: pytest tests/e2e/rollout/test_drivers.py -k one_host
 drivers-three-hosts: pytest tests/e2e/rollout/test_drivers.py -k three_hosts
+move: pytest tests/e2e/second_year/test_move.py
+team: pytest tests/e2e/second_year/test_team.py
+disk-and-loss: pytest tests/e2e/second_year/test_disk_and_loss.py
 small-host: pytest tests/e2e/hosts/test_small_host.py
 alerts: pytest tests/e2e/hosts/test_alerts_of_one_host.py
 programs: pytest tests/e2e/apps/test_unchanged_programs.py

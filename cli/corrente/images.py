@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import re
+import typing as t
 
 import yaml
 
@@ -51,18 +52,23 @@ def lock_image(inventory: Inventory, name: str, image: str) -> None:
     if "tag" in locked[name]:
         locked[name]["tag"] = wanted.tag or ""
     destination = images.Destination(inventory.value("platform_registry", ""), inventory.value("registry_push_to", ""))
-    text = images.text_of(images.variables_of(locked, destination))
+    text = images.text_of(locked, destination)
     write_file(str(path.resolve()), TreeFile(path.name, text.encode(), "0644"), None)
 
 
-def lock(inventory: Inventory, update: list[str], app: str) -> bool:
+def lock(inventory: Inventory, update: list[str], app: str, lost: list[str], before_work: t.Callable[[], None]) -> bool:
     """Does what playbooks/images.yml does. Returns whether the lock file has changed."""
     view = inventory.view("", "registry")
     arguments = {name: plain(view.value(f"registry_{name}", "")) for name in ("sources", "push_to", "architecture")}
-    arguments.update(inventory=str(inventory.project.directory), update=update, application=app)
+    arguments.update(inventory=str(inventory.project.directory), update=update, application=app, lost=lost)
     arguments["registry"] = inventory.value("platform_registry", "") if inventory.groups.get("registry") else ""
     try:
         with Progress() as progress:
-            return bool(lock_images(view, arguments, show=progress.show)["changed"])
+
+            def show(work: str, line: str) -> None:
+                before_work()
+                progress.show(work, line)
+
+            return bool(lock_images(view, arguments, show=show)["changed"])
     except (ImageError, OSError, Problem) as error:
         raise Failure(str(error), "Nothing was deployed.", 2) from None

@@ -46,6 +46,9 @@ class Layout:
             raise Failure(f"There is no application {name!r}.", f"platform_apps has: {', '.join(names) or 'none'}.")
         return self.tiers[name]
 
+    def used_hosts(self) -> list[str]:
+        return [name for name in self.hosts if any(name in tier.hosts for tier in self.tiers.values())]
+
     def members(self, name: str, only: str | None = None) -> list[Host]:
         hosts = self.tier(name).hosts
         if only and only not in hosts:

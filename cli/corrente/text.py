@@ -46,3 +46,8 @@ def table(rows: t.Sequence[t.Sequence[object]]) -> str:
     for row in rows:
         lines.append("  ".join(str(cell).ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip())
     return "\n".join(lines)
+
+
+def short_image(image: str) -> str:
+    name, _sign, digest = image.rpartition("/")[2].partition("@sha256:")
+    return name if ":" in name or not digest else f"{name}@{digest[:8]}"

@@ -18,6 +18,14 @@
       ansible.builtin.include_role: {name: novacorrente.platform.backup, tasks_from: records.yml, rolespec_validate: false}
       when: lookup('novacorrente.platform.rollout', 'escrows')
 
+- name: Keep the disks level
+  hosts: "{{ lookup('novacorrente.platform.rollout', 'cleaning') }}"
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Remove the images that no release needs
+      novacorrente.platform.rollout_run: {do: clean}
+
 - name: Close the rollout
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false

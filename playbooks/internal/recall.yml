@@ -1,15 +1,7 @@
 ---
 # Plans a rollout of releases that the members have already. `rollout_wants` is rollback or restarts.
 - name: Read the releases of the members
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
-  gather_facts: false
-  become: true
-  strategy: ansible.builtin.free
-  tasks:
-    - name: Read the releases of the member
-      ansible.builtin.include_role: {name: "{{ lookup('novacorrente.platform.rollout', 'recall') }}", tasks_from: recall.yml}
-      loop: "{{ lookup('novacorrente.platform.rollout', 'mine') | map(attribute='tier') }}"
-      loop_control: {loop_var: rollout_tier}
+  import_playbook: releases.yml
 
 - name: Choose the releases
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"

@@ -45,11 +45,6 @@ def backup_keys(answers: Answers) -> dict[str, str]:
     return {"backup_s3_access_key": answers.backup_access_key, "backup_s3_secret_key": answers.backup_secret_key}
 
 
-def password_file(answers: Answers) -> str:
-    """The same as in the project's tools/vault-password. Outside the project, so that no commit and no image can have it."""
-    return os.environ.get("PLATFORM_VAULT_PASSWORD_FILE") or os.path.expanduser(f"~/.config/novacorrente/{answers.name}/vault-password")
-
-
 def unknown_answers(variables: t.Iterable[str]) -> list[str]:
     known = options_of(os.path.join(ROLES, "init"))
     problems = []
@@ -95,7 +90,7 @@ class ActionModule(ActionBase):
             result.update(self._write(answers, inventory, entries, secrets))
         except OSError as error:
             raise AnsibleActionFail(f"{error.filename or self._root} cannot be written: {error.strerror}. Fix that, and run this again.") from None
-        result.update(inventory=inventory, password_file=password_file(answers) if answers.secret_store == "vault" else "")
+        result.update(inventory=inventory, password_file=files.password_file(answers.name) if answers.secret_store == "vault" else "")
         result["notes"] = notes.notes_of(answers, is_new, bool(hosts)) + result["notes"]
         if args["lock_images"] and is_new and not self._task.check_mode:
             needed = [choice for entry in catalog.values() for choice in entry["images"]]
@@ -163,9 +158,11 @@ class ActionModule(ActionBase):
         if any(os.path.lexists(os.path.join(self._root, inventory, name)) for name in (secret_files.VAULT_FILE, secret_files.SOPS_FILE)):
             return []
         values = {**new_secrets(), **backup_keys(answers)}
+        if answers.alert_chat:
+            values["vault_team_chat_url"] = answers.alert_chat
         if answers.secret_store == "sops":
             return [TreeFile(f"{inventory}/{secret_files.SOPS_FILE}", secret_files.new_sops(values, answers.age_recipient), "0600")]
-        path = os.path.abspath(password_file(answers))
+        path = os.path.abspath(files.password_file(answers.name))
         there = read_file(path)
         password = secret_files.random_secret().encode() if there is None else there.strip()
         if len(password) < SHORTEST_PASSWORD:

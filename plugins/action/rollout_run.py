@@ -5,13 +5,15 @@
 from __future__ import annotations
 
 import json
+import os
 import pathlib
 import time
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.reports import remove_old_runs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import playbook_options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import notifications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, outcome, record, results, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import aftermath, calls, outcome, record, results, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.reports import archive_of
@@ -43,15 +45,33 @@ class ActionModule(RolloutAction):
     def do_open(self) -> Result:
         """On the lock host. Returns the variable `rollout`."""
         keeper, root = self._task.delegate_to, self.root_of(self._task.delegate_to)
-        answer = self.action("rollout_lock", root=root, heartbeat=self.variables.get("lock_heartbeat", 30))
+        options = {"heartbeat": self.variables.get("lock_heartbeat", 30), "arriving": self.inputs.flag("rollout_moves")}
+        answer = self.action("rollout_lock", root=root, **options)
         if answer.get("failed"):
             return {"failed": True, "msg": results.without_lock(keeper, answer)}
         record.clear()
+        if self.inputs.flag("rollout_deploys") and (refusal := self.admit(answer, root)):
+            self.action("rollout_lock", state="released", root=root, run=answer["run"])
+            return {"failed": True, "msg": refusal}
         deployed = self.inputs.deployed
         known = {"former": deployed.former(), "to_resume": deployed.to_resume(), "narrowed": deployed.is_narrowed()}
         record.add(self.host, locked=time.time(), **known)
         named = {"run": answer["run"], "started": answer.get("since") or time.time()}
         return {**named, "keeper": keeper, "keeper_root": root, "taken_over": bool(answer.get("taken_over"))}
+
+    def admit(self, held: Result, root: str) -> str:
+        """Records this checkout, or returns why it may not be deployed. A dry run only warns."""
+        admitted = self.inputs.admission()(held.get("deployed", {}))
+        refusal = str(admitted.get("refusal", ""))
+        if self._task.check_mode:
+            if refusal:
+                self._display.warning(refusal)
+            return ""
+        record.add(self.host, admitted=admitted)
+        if "checkout" not in admitted:
+            return refusal
+        answer = self.action("rollout_lock", state="renewed", root=root, run=held["run"], checkout=admitted["checkout"])
+        return str(answer["msg"]) if answer.get("failed") else ""
 
     def do_repair(self) -> Result:
         """Undoes what a dead rollout left open. A host that does not answer is left to the plan."""
@@ -118,6 +138,7 @@ class ActionModule(RolloutAction):
                 answer = self.action("kubernetes_release", state="proven", tier=tier, set=call.arguments["set"])
             else:
                 answer = self.execute(call)
+                record.add(self.host, kept={tier: answer.get("release_images")})
             changed = changed or bool(answer.get("changed"))
             if answer.get("failed") and not answer.get("lost"):
                 self.do_record(results.not_recorded(tier, self.host, answer))
@@ -125,10 +146,23 @@ class ActionModule(RolloutAction):
             return {"changed": changed}
         return {"changed": changed, "stdout": self.execute(calls.read_journal(root)).get("stdout", "")}
 
+    def do_clean(self) -> Result:
+        """A failure says nothing against the release, so only clean.yml fails by it."""
+        if self.host not in aftermath.hosts_to_clean(self.inputs.run, self.inputs.groups):
+            return {}
+        answer, is_asked = self.execute(aftermath.cleaning(self.inputs, self.host)), self.inputs.flag("rollout_cleans")
+        if answer.get("failed"):
+            report = self.do_record if is_asked else self._display.warning
+            report(f"Unused images stay on {self.host}: {answer['msg']}")
+        elif is_asked:
+            self._display.display(f"Images removed from {self.host}: {len(answer['removed'])}.")
+        return {"changed": is_asked and bool(answer.get("changed"))}
+
     def do_unlock(self) -> Result:
         """On the lock host. People have to be notified above all if that is lost."""
         rollout, state = self.inputs.raw["rollout"], "left" if self.inputs.flag("rollout_outlived") else "released"
-        answer = self.action("rollout_lock", state=state, root=rollout["keeper_root"], run=rollout["run"])
+        records = aftermath.for_lock_host(self.inputs.run)
+        answer = self.action("rollout_lock", state=state, root=rollout["keeper_root"], run=rollout["run"], **records)
         if answer.get("lost"):
             self._display.warning(f"{rollout['keeper']} cannot be reached, so the lock is not released.")
         elif answer.get("failed"):
@@ -149,6 +183,8 @@ class ActionModule(RolloutAction):
         if host := self._task.delegate_to:
             reports, name = self.variables["rollout_reports"], self.inputs.raw["rollout"]["run"]
             self.action("state", step="report", reports=reports, run=name, root=self.root_of(host))
+        if not self._task.check_mode:
+            remove_old_runs(os.path.dirname(self.variables["rollout_reports"]))
         ending = run.ending(report)
         if ending["notifies"] and not self._task.check_mode:
             self.notify(ending["event"], ending["text"])

@@ -24,6 +24,7 @@ options:
       - V(changed) is like V(managed), but in C(site.yml) without the hosts whose system is unchanged. V(changed names) is their list.
       - V(clusters) matches the first managed host if the inventory has C(platform_kubernetes), and none with C(--limit).
       - V(controller) matches localhost, and needs no inventory.
+      - V(registry) is C(platform_registry), also outside a role. The lock file of images uses it.
       - V(unrecorded) matches the hosts that have to record the run.
       - V(tunnel) is the file that says how SSH reaches each host's services. V(tunnel environment) makes a task on the controller use it.
     type: list
@@ -55,6 +56,7 @@ from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.job_inventory import align_with_project
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import registry_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.extra_variables import normalize_run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import check_size, manager_of, with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
@@ -62,7 +64,21 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.tunnel
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.preload import preload, preload_cluster_client
 
-TERMS = ("names", "managed", "others", "changed", "changed names", "unrecorded", "clusters", "all", "none", "controller", "tunnel", "tunnel environment")
+TERMS = (
+    "names",
+    "managed",
+    "others",
+    "changed",
+    "changed names",
+    "unrecorded",
+    "clusters",
+    "all",
+    "none",
+    "controller",
+    "tunnel",
+    "tunnel environment",
+    "registry",
+)
 
 
 class LookupModule(LookupBase):
@@ -75,6 +91,8 @@ class LookupModule(LookupBase):
             normalize_run(self._loader)
             return ["localhost"]
         variables = variables or {}
+        if terms[0] == "registry":
+            return [registry_of(variables, self._templar, self._loader)]
         if "groups" not in variables:
             # A playbook is being read.
             return [[] if terms[0].endswith("names") else "all"]

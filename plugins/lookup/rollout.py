@@ -48,6 +48,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.invent
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import on_host
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import notifications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
+    aftermath,
     calls,
     maintenance,
     release,
@@ -126,6 +127,14 @@ class Questions(Inputs):
             return "nobody"
         witnesses = self.run.witnesses() if self.run.record.prober else []
         return self.with_standby({*self.concerned, *witnesses, *self.groups.get("backup", ())})
+
+    def ask_cleaning(self) -> str:
+        is_idle = not self.run.facts or self.run.catalog.keys() <= set(self.run.record.unchanged.tiers)
+        return self.ask_with_standby([] if is_idle else aftermath.hosts_to_clean(self.run, self.groups))
+
+    def ask_readdressed(self) -> str:
+        hosts = [host for host in self.managed if self.inspected(host).get("former_address")] if self.run.facts else []
+        return ",".join(hosts) or "nobody"
 
     def ask_preflight(self) -> Values:
         """By host, the steps whose answers the plan needs."""
@@ -235,9 +244,9 @@ class Questions(Inputs):
         return self.run.record.times
 
     def ask_rollback(self) -> dict[str, t.Any]:
-        failed_only = self.flag("rollback_failed_only", False)
-        named = {**self.variables["rollout"], "back_to": rollback.target(self.reported, failed_only).get("set", "")}
-        return {**rollback.rollback_facts(self.tiers, self.reported, self.host, failed_only), "rollout": named}
+        asked = self.flag("rollback_failed_only", False), str(self.variables.get("rollback_to") or "")
+        named = {**self.variables["rollout"], "back_to": rollback.target(self.reported, *asked).get("set", "")}
+        return {**rollback.rollback_facts(self.tiers, self.reported, self.host, *asked), "rollout": named}
 
     def ask_restarts(self) -> dict[str, Values]:
         return maintenance.restart_facts(self.run, self.host)

@@ -160,6 +160,7 @@ def main() -> None:
         module.exit_json(msg=text, changed=False, changes=[])
     settings = Settings(cluster, primary.name, module.check_mode)
     try:
+        settings.follow_addresses()
         settings.set_users(params["users"])
         if settings.configure(params["config"]) and waits:
             # Each Patroni reads it in its next cycle.

@@ -246,6 +246,10 @@ applications:
     - C(tiers) names the other tiers that have a release on the host.
   returned: where the host answered
   type: dict
+former_address:
+  description: The address with which the host was last configured, if it has O(address) in its place. Otherwise empty.
+  returned: where the host answered
+  type: str
 left_open:
   description: Names of temporary changes that hold on the host; M(novacorrente.platform.journal) undoes them.
   returned: where the host answered
@@ -269,7 +273,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import applications
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import address, applications
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import check_root
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import Converged, own_fact
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.preflight import Wanted, poll
@@ -350,7 +354,8 @@ def main() -> None:
     try:
         findings, facts = poll(wanted)
         left_open = [record["name"] for record in Journal(params["root"]).open()]
-        found = {"preflight": facts, "left_open": left_open, "applications": applications.report(params["root"])}
+        found: dict[str, t.Any] = {"preflight": facts, "left_open": left_open, "applications": applications.report(params["root"])}
+        found["former_address"] = address.lost(address.recorded(), params["address"], facts["addresses"])
         findings += root_findings(params["root"]) if params["address"] else []
     except Exception as error:  # a host that cannot be read is a finding, made by the action
         module.fail_json(msg=f"The host could not be read: {error}", exception=traceback.format_exc())

@@ -222,7 +222,7 @@ options:
     type: int
     default: 180
   keep_releases:
-    description: How many releases to keep beside the current and the previous one, and those of the last three last known good sets.
+    description: How many releases to keep beside the current and the previous one, and those of the five last known good sets. For V(active) and V(proven).
     type: int
     default: 3
   services:
@@ -359,9 +359,14 @@ only_scales:
   description: Whether the release of an application differs from the current one only in the number of its containers.
   returned: when O(state=staged)
   type: bool
-release_images:
-  description: The images of the current release and of those in RV(proven), by release.
+kept:
+  description: Like RV(proven), but the sets whose release is still on the host, with those that a rollback has left.
   returned: with O(state=reported), where the member has a release
+  type: list
+  elements: dict
+release_images:
+  description: The images of each release on the host.
+  returned: with O(state=staged), O(state=proven) and O(state=reported)
   type: dict
   version_added: 0.3.0
 restarted_since:
@@ -415,6 +420,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
     TreeError,
 )
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import disks
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.member import Release
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
     SLOTS,
@@ -500,6 +506,7 @@ def main() -> t.NoReturn:
     )
     member = Release(module)
     if not module.check_mode and module.params["state"] != "reported":
+        disks.use_reserves(module.params["root"])
         member.journal.claim()
     states = {
         "staged": member.stage,

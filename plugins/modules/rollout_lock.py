@@ -62,6 +62,16 @@ options:
     description: Name of a run that is known to be dead. Made by the action plugin.
     type: str
     default: ""
+  checkout:
+    description: The holder's checkout, which later runs get as RV(deployed). Private to this collection.
+    type: dict
+  summary:
+    description: What the holder has changed, for the history. Private to this collection.
+    type: dict
+  arriving:
+    description: For C(move.yml). Any other run is refused on a server to which the platform has not moved yet, or which it has left.
+    type: bool
+    default: false
 seealso:
   - module: novacorrente.platform.journal
 """
@@ -105,6 +115,10 @@ taken_over:
   returned: when O(state=taken)
   type: dict
   sample: {controller: laptop7, pid: 4711, renewed: 1797487100.5, run: 20261217T055000-77fe, since: 1797487000.1, user: ana}
+deployed:
+  description: The last O(checkout).
+  returned: when O(state=taken)
+  type: dict
 held_by:
   description: The living holder.
   returned: when the lock was refused or lost
@@ -112,6 +126,7 @@ held_by:
   sample: {}
 """
 
+import contextlib
 import json
 import os
 import time
@@ -122,23 +137,13 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import sync_directory
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import lock_path
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.locks import locked
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import disks, moves
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.deployments import Deployments
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.platform_lock import LEASE, MISSED, describe, read
 
 Record = t.Dict[str, t.Any]
 WHO = ("machine", "pid", "pid_started")
-MISSED = 10  # heartbeats after which a holder is dead
-
-
-def describe(holder: Record, now: float) -> str:
-    """Who holds the lock, for a person."""
-    return (
-        f"{holder['user']} on {holder['controller']} (process {holder['pid']}, run {holder['run']}), since {_clock(holder['since'])}, "
-        f"last heard of {now - holder['renewed']:.0f} s ago"
-    )
-
-
-def _clock(seconds: float) -> str:
-    return time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(seconds))
 
 
 def is_dead(holder: Record, params: Record, now: float) -> bool:
@@ -164,7 +169,7 @@ def taken(found: Record | None, params: Record, now: float) -> Record:
     if found and not is_dead(found, params, now):
         return {
             "changed": False, "refused": True, "run": me["run"], "held_by": found,
-            "msg": f"Another rollout works on this platform: {describe(found, now)}. Wait until it has ended. "
+            "msg": f"Another rollout works on this platform: {describe(found, now)}. Wait until it has ended, as `corrente deploy --wait` does. "
             f"If you know that it is dead: ansible-playbook playbooks/repair.yml -e repair_lock={found['run']}",
         }  # fmt: skip
     msg = f"Took over the lock of a dead rollout: {describe(found, now)}." if found else ""
@@ -188,14 +193,29 @@ def left(found: Record | None, params: Record, now: float) -> Record:
     return {**answer, "record": {**found, "machine": "", "computer": "", "heartbeat": 0}} if found and answer["changed"] else answer
 
 
+def note(deployments: Deployments, holder: Record, params: Record) -> None:
+    """A full disk must not keep the lock from being released."""
+    with contextlib.suppress(*([] if params["state"] == "renewed" else [OSError])):
+        if params["checkout"] is not None:
+            deployments.set_checkout(params["checkout"])
+        if params["summary"]:
+            deployments.add(holder, params["summary"])
+
+
 def act(path: str, params: Record, check: bool) -> Record:
     """Answer to who asks, and write what follows from it."""
-    content = read_file(path)
-    found = {**json.loads(content), "renewed": os.stat(path).st_mtime} if content else None
+    found, deployments = read(path), Deployments(params["root"])
     answer = {"taken": taken, "renewed": renewed, "released": released, "left": left}[params["state"]](found, params, round(time.time(), 3))
     record = answer.pop("record", None)
+    if params["state"] == "taken":
+        answer["deployed"] = deployments.checkout()
     if check:
         return answer
+    if found and found["run"] == params["run"]:
+        note(deployments, found, params)
+    elif found and answer.get("taken_over"):
+        with contextlib.suppress(OSError):
+            deployments.add(found, {"outcome": "interrupted"})
     if record and params["state"] == "renewed":
         # It has to work on a full disk too.
         os.utime(path)
@@ -214,10 +234,13 @@ def main() -> None:
             "state": {"type": "str", "choices": ["taken", "renewed", "released", "left"], "default": "taken"},
             "run": {"type": "str"},
             "heartbeat": {"type": "float", "default": 0},
-            "lease": {"type": "int", "default": 14400},
+            "lease": {"type": "int", "default": LEASE},
             "root": {"type": "path", "default": "/srv/platform"},
             "holder": {"type": "dict", "default": {}},
             "dead": {"type": "str", "default": ""},
+            "checkout": {"type": "dict"},
+            "summary": {"type": "dict"},
+            "arriving": {"type": "bool", "default": False},
         },
         required_if=[("state", "renewed", ["run"]), ("state", "released", ["run"]), ("state", "left", ["run"])],
         supports_check_mode=True,
@@ -226,11 +249,15 @@ def main() -> None:
     path = lock_path(params["root"])
     folder = os.path.dirname(path)
     if not module.check_mode:
+        disks.use_reserves(params["root"])
         os.makedirs(folder, 0o755, exist_ok=True)
     elif not os.path.isdir(folder):
         module.exit_json(changed=params["state"] == "taken", run=params["run"], taken_over={})
     # Two who ask at once come one after the other. The kernel ends this lock with the process, whatever becomes of it.
     with locked(folder):
+        is_exempt = params["state"] != "taken" or (params["arriving"] and moves.is_awaited())
+        if not is_exempt and (objection := moves.objection()):
+            module.fail_json(msg=f"Nothing was changed. {objection}")
         answer = act(path, params, module.check_mode)
     module.exit_json(**answer)
 

@@ -66,6 +66,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.locks import locked
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.reports import remove_old_runs
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
 
 
@@ -86,6 +87,7 @@ def replace(path: str, content: str, replaces: str) -> bool:
 
 def store_reports(folder: str, files: dict[str, str]) -> None:
     os.makedirs(folder, 0o700, exist_ok=True)
+    remove_old_runs(os.path.join(folder, "reports"))
     for name, content in files.items():
         path = os.path.join(folder, "reports", name)
         os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)

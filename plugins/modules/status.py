@@ -116,6 +116,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import conditions
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import former
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import recorded_problems
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_TIER
@@ -142,6 +143,7 @@ def main() -> t.NoReturn:
     if tiers:
         # The report has a row for each member and none for the host.
         list(tiers.values())[-1]["faults"] += recorded_problems(time.time())
+        list(tiers.values())[-1]["faults"] += [each.text for each in conditions.of_host(module.params["root"], 0)]
     directory = module.params["backups"]
     problems = backup_problems(directory, module.params["backup_tiers"])
     module.exit_json(changed=False, tiers=tiers, backups=backups(directory), backup_problems=problems, former=former())

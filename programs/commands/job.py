@@ -18,6 +18,7 @@ import typing as t
 import zoneinfo
 
 from ...plugins.module_utils._base import docker, files
+from ...plugins.module_utils._host import moves
 from ...plugins.module_utils._host.applications import HELD
 
 SETTINGS = "/etc/platform-jobs"
@@ -78,6 +79,9 @@ class Job:
             self.record_next(last_start_timestamp_seconds=time.time())
         if os.path.exists(os.path.join(HELD, self.name)):
             print("This run is left out, because the job's data are being restored.")
+            return 0
+        if objection := moves.objection():
+            print(f"This run is left out. {objection}")
             return 0
         self.clear()
         # Not through the link: a rollout may move it while the job runs.

@@ -9,6 +9,7 @@ import json
 import os
 import sys
 
+from ...plugins.module_utils._host import moves
 from ..ops_base.session import Refusal, end_with_connection
 
 # The module of each verb, which is a function there. It returns an exit status, or an answer that is printed as JSON.
@@ -16,8 +17,10 @@ from ..ops_base.session import Refusal, end_with_connection
 VIEW = {
     "blocked": "blocked",
     "former": "members",
+    "history": "overview",
     "logs": "logs",
     "members": "members",
+    "problems": "overview",
 }
 RUN = {
     "release": "releases",
@@ -39,6 +42,8 @@ def main(verbs: dict[str, str]) -> int:
         if len(sys.argv) != 3 or sys.argv[1] not in verbs:
             raise Refusal("The host does not know this command. Run `corrente deploy` to update it.")
         verb, request = sys.argv[1], json.loads(base64.b64decode(sys.argv[2]))
+        if verb in RUN and (objection := moves.objection()):
+            raise Refusal(objection)
         os.chdir("/")
         end_with_connection()
         answer = getattr(importlib.import_module(f".{verbs[verb]}", __package__), verb)(**request)

@@ -64,7 +64,10 @@ def major_in(directory: pathlib.Path) -> int:
 def image_for(major: int, config: Json, manifest: Json) -> str:
     """The tier's image, or after a major upgrade the one that the backup was made with."""
     problem = ""
-    for image in dict.fromkeys([config["image"], manifest["image"]]):
+    # The platform's registry may have had another address then.
+    readdressed = f"{config['image'].partition('/')[0]}/{manifest['image'].partition('/')[2]}"
+    moved = [readdressed] if "@" in readdressed else []
+    for image in dict.fromkeys([config["image"], *moved, manifest["image"]]):
         if not re.fullmatch(r"[\w\[][\w.:/@\]-]*", image):
             raise Failure("FORGED", f"The manifest names the image {image!r}.")
         try:

@@ -253,16 +253,19 @@ class World:
         self.migrated.add(release)
         return {}
 
-    def on_rollout_lock(self, _host, _dry, state, run="", **_):
+    def on_rollout_lock(self, _host, _dry, state, run="", checkout=None, **_):
         """Whoever held it before a new run is dead."""
         if state == "taken":
             self.runs += 1
             self.holder = run = f"run-{self.runs:04}"
-        self.checks = self.checks + (run == self.holder) if state == "renewed" else 0
+        self.checks = self.checks + (run == self.holder) if state == "renewed" and checkout is None else 0
         if run != self.holder:
             return {} if state == "released" else {"refused": True, "msg": "This rollout has lost the lock."}
         self.holder = "" if state == "released" else run
         return {"run": run, "since": 0}
+
+    def on_checkout(self, _host, _dry, deployed):
+        return {"checkout": {"run": self.holder}, "replaces": deployed}
 
     def on_diagnostics(self, _host, _dry, **_):
         return {"log": ["Traceback"]}

@@ -7,36 +7,13 @@ import typing as t
 
 import click
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
-from corrente import changes, images, installation, playbooks, summary
+from corrente import builds, changes, images, installation, playbooks
 from corrente.cache import layout_of
+from corrente.direct import lock
 from corrente.edits import Entries
 from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.project import Project, pass_project
-
-
-def lock_images(inventory: Inventory, app: str | None, rebuild: bool) -> Inventory:
-    """Builds and locks the images that have changed. Returns the inventory as it is then."""
-    project = inventory.project
-    # An inventory may name all images itself.
-    if inventory.value("platform_images") and not (project.directory / LOCK_FILE).exists():
-        return inventory
-    built, update = {}, []
-    for name in [app] if app else inventory.applications():
-        if inventory.application(name, "build"):
-            built[name] = inventory.application(name, "image").get("image")
-            update += [name] if rebuild else []
-        elif str(inventory.value("registry_sources", {}).get(name)).startswith("build:"):
-            # As earlier releases of `init` wrote it. The lock file does not tell whether its files have changed.
-            update.append(name)
-    if images.lock(inventory, update, app or ""):
-        inventory = Inventory(project)
-    for name, before in built.items():
-        image = inventory.application(name, "image")["image"]
-        said = "stays at {}; no file has changed since the last build" if image == before else "built {}"
-        click.echo(f"{name}: {said.format(summary.version_of(image))}")
-    return inventory
 
 
 @click.command()
@@ -44,6 +21,8 @@ def lock_images(inventory: Inventory, app: str | None, rebuild: bool) -> Invento
 @click.option("--tag", metavar="TAG", help="Write this tag of the application's image into the inventory first.")
 @click.option("--rebuild", is_flag=True, help="Build even if no file has changed.")
 @click.option("--full", is_flag=True, help="Run site.yml even if only applications have changed.")
+@click.option("--wait", is_flag=True, help="Wait until another rollout has ended.")
+@click.option("--overwrite", is_flag=True, help="Deploy although this checkout lacks what was deployed last.")
 @click.option("--skip-test", is_flag=True, help="Deploy without the release test that an application requires.")
 @click.option("--leave-data", metavar="APPS", help="Let these go on without data that they have. Nothing is deleted.")
 @click.option("--forget-data", metavar="NAMES", help="No longer list and back up the data of removed applications.")
@@ -61,10 +40,14 @@ def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: 
     if app:
         inventory.application(app)
     given["test_release_skip"], full = given.pop("skip_test"), given.pop("full")
+    overwrite = given["deploy_overwrite"] = given.pop("overwrite")
+    if given.pop("wait"):
+        click.get_current_context().with_resource(lock.awaited(inventory))
     options = {name: value for name, value in given.items() if value}
     if tag is None:
         advice = f"Fix it, and run {project.command('deploy')} again."
-        deployment = changes.Deployment(lock_images(inventory, app, rebuild), advice, deploy_app=app or "", **options)
+        inventory = builds.lock_images(inventory, app, rebuild, overwrite)
+        deployment = changes.Deployment(inventory, advice, deploy_app=app or "", **options)
         if full or not deployment.directly():
             deployment.by_playbook()
         return

@@ -13,6 +13,7 @@ import click
 from ansible.errors import AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import requirements
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.git import git
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.certificates import route_hosts
 from corrente import installation, playbooks
 from corrente.cache import layout_of
@@ -99,10 +100,22 @@ def dns(inventory: Inventory) -> t.Iterator[Check]:
             yield dns_check(name, addresses_of(name.replace("*", "any")), edge)
 
 
+def pushed(project: Project) -> Check:
+    """A recovery begins with a clone."""
+    folder = str(project.directory)
+    is_local = git(folder, "status", "--porcelain", ".") or git(
+        folder, "rev-list", "-1", "HEAD", "--not", "--remotes", "--", "."
+    )
+    if is_local or not git(folder, "ls-files", "."):
+        return Check(WARNING, "Only this machine has the inventory as it is", "Commit it, and push it to a Git server.")
+    return Check(OK, "The inventory is pushed")
+
+
 def platform(project: Project) -> t.Iterator[Check]:
     layout = layout_of(project)
     if any(tier.cluster for tier in layout.tiers.values()):
         yield program("kubectl", "reads logs and runs commands on Kubernetes", WARNING)
+    yield pushed(project)
     yield from dns(Inventory(project, secrets=False))
     with concurrent.futures.ThreadPoolExecutor(32) as pool:
         logins = list(pool.map(login, [Remote(project, host) for host in layout.hosts.values()]))

@@ -11,12 +11,13 @@ import typing as t
 import click
 import yaml
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, typed
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, files, typed
 from corrente import installation, playbooks
 from corrente.errors import Failure
 from corrente.project import common_options, find_root, option
 
 Answers = dict[str, t.Any]
+LATER = "later"
 # Accepted answers that stand in for those not given yet, so that the playbook's checks can run after each question.
 SAMPLES = {"domain": "example.org", "image": "nginx", "backup_access_key": "a", "backup_secret_key": "a"}
 
@@ -69,6 +70,24 @@ def ask_missing(given: Answers, folder: pathlib.Path) -> None:
     for key in answers.BACKUP_KEYS if "/" in str(given["backup_url"]) else ():
         if not os.environ.get(f"PLATFORM_{key.upper()}"):
             ask(key, key.replace("_", " ").capitalize(), "", given, hidden=True)
+    if not os.environ.get("PLATFORM_ALERT_CHAT"):
+        ask("alert_chat", "Incoming webhook of the chat that gets alerts (blank for none)", "", given, hidden=True)
+
+
+def ask_for_stored(password: pathlib.Path) -> None:
+    """The password is never shown, so it comes from the user's own copy."""
+    click.echo(f"\nOnly this machine has {password}. Without it you cannot recover the site.")
+    while True:
+        answer = click.prompt(
+            f"Store it in a password manager, and paste it from there (or type {LATER})", hide_input=True
+        )
+        if answer.strip() == password.read_text(encoding="utf-8").strip():
+            click.echo("Your copy is correct.")
+            return
+        if answer.strip() == LATER:
+            click.echo(f"Not checked. Store {password} before the site has data.", err=True)
+            return
+        click.echo("That is not the password.", err=True)
 
 
 @click.command()
@@ -103,14 +122,19 @@ def init_command(file: pathlib.Path | None, **options: str | None) -> None:
     blank = dict.fromkeys(("hosts", "vip", "domain", "image", "services"), "")
     given = {**blank, "port": 8080, **(suggestions(folder) if "image" not in given else {}), **given}
     environment = {**os.environ, "ANSIBLE_STDOUT_CALLBACK": "novacorrente.platform.summary"}
-    for key in answers.BACKUP_KEYS:
+    password = pathlib.Path(files.password_file(str(given.get("name", "platform"))))
+    had_password = password.exists()
+    for key in answers.SECRETS:
         if key in given:
             environment[f"PLATFORM_{key.upper()}"] = str(given.pop(key))
     variables = {f"init_{key}": value for key, value in given.items()}
     variables["__init_by_command"] = True
     click.echo("Asking the hosts, writing the project and building its images. The first build takes some minutes.")
     environment.update(ANSIBLE_LOCALHOST_WARNING="false", ANSIBLE_INVENTORY_UNPARSED_WARNING="false")
-    if status := playbooks.start("init", [], variables, cwd=folder, env=environment):
+    status = playbooks.start("init", [], variables, cwd=folder, env=environment)
+    if os.isatty(0) and password.exists() and not had_password:
+        ask_for_stored(password)
+    if status:
         raise Failure(
             "The project is not complete. The cause is above.", "Fix it, and run `corrente init` again.", status
         )

@@ -7,7 +7,7 @@ import click
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
 from corrente import changes
-from corrente.commands.deploy import lock_images
+from corrente.builds import lock_images
 from corrente.edits import Entries
 from corrente.errors import Failure
 from corrente.inventory import Inventory

@@ -18,6 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
 from corrente import images, playbooks
 from corrente.cache import layout_of
+from corrente.direct import lock
 from corrente.direct.children import Children
 from corrente.errors import Failure, Unsuited
 from corrente.inventory import Inventory
@@ -114,14 +115,14 @@ def check_inventory(children: Children, name: str) -> None:
         raise Failure(cause, f"Undo that in the inventory or its secrets, until {project.command('plan')} is empty.", 3)
 
 
-def by_playbook(project: Project, name: str) -> list[t.Any]:
+def by_playbook(project: Project, name: str, to: str) -> list[t.Any]:
     """Returns an application's release before the rollback and after it, or nothing."""
     found = []
     is_application = layout_of(project).tier(name).is_application
     # Nothing that only the inventory's edit needs may hold up a rollback. The plan shows what is left to do.
     with contextlib.suppress(Failure):
         found = [release_of(project, name)] if is_application else []
-    playbooks.play(project, "rollback", tier=name, rollback_reminder=False)
+    playbooks.play(project, "rollback", tier=name, rollback_reminder=False, rollback_to=to)
     try:
         return [*found, release_of(project, name)] if found else []
     except Failure as failure:
@@ -131,8 +132,10 @@ def by_playbook(project: Project, name: str) -> list[t.Any]:
 
 @click.command()
 @click.argument("name", metavar="APP")
+@click.option("--to", metavar="RELEASE", help="A release that `corrente releases` lists as kept, or its image's tag.")
+@click.option("--wait", is_flag=True, help="Wait until another rollout has ended.")
 @pass_project
-def rollback_command(project: Project, name: str) -> None:
+def rollback_command(project: Project, name: str, to: str | None, wait: bool) -> None:
     """Return an application or a tier to its last known good release.
 
     An application's image, variables, replicas and limits are written to the inventory. If anything else still
@@ -140,15 +143,20 @@ def rollback_command(project: Project, name: str) -> None:
 
     \b
       corrente rollback shop
+      corrente rollback shop --to 3f9a
     """
+    if to == "":
+        raise Failure("--to is empty.", f"Accepted is a release that {project.command('releases')} lists as kept.")
+    if wait:
+        click.get_current_context().with_resource(lock.awaited(Inventory(project)))
     children = click.get_current_context().with_resource(Children(Inventory(project)))
     children.start_early(name)
     from corrente.direct import rollback
 
     try:
-        settings = rollback.roll_back(children, name)
+        settings = rollback.roll_back(children, name, to or "")
     except Unsuited:
-        settings = by_playbook(project, name)
+        settings = by_playbook(project, name, to or "")
     try:
         if settings:
             write_back(Store(Inventory(project)), name, differences(*settings))

@@ -14,7 +14,7 @@ import typing as t
 
 import click
 
-from corrente import playbooks, text
+from corrente import conditions, playbooks, text
 from corrente.cache import layout_of
 from corrente.errors import Failure
 from corrente.layout import Layout, Tier
@@ -88,16 +88,11 @@ def unowned(project: Project, layout: Layout) -> list[str]:
     return list(dict.fromkeys(item["what"] for record in former.values() for item in record["data"]))
 
 
-def short(image: str) -> str:
-    name, _sign, digest = image.rpartition("/")[2].partition("@sha256:")
-    return name if ":" in name or not digest else f"{name}@{digest[:8]}"
-
-
 def row_of(member: Member) -> list[object]:
     up = ""
     if member.state == HEALTHY and member.started:
         up = text.age(time.time() - datetime.datetime.fromisoformat(member.started).timestamp())
-    images = ", ".join(map(short, member.images))
+    images = ", ".join(map(text.short_image, member.images))
     return [member.tier, member.host, member.state, member.containers, up, member.restarts, images]
 
 
@@ -117,7 +112,9 @@ def show_full(project: Project, as_json: bool) -> None:
 @click.option("--full", is_flag=True, help="Run status.yml, which also checks clusters, certificates and backups.")
 @pass_project
 def status_command(project: Project, name: str | None, as_json: bool, full: bool) -> None:
-    """Show the containers of each member. The exit status is 0 only if all are healthy.
+    """Show the containers of each member, and full disks, failing backups and interrupted rollouts.
+
+    The exit status is 0 only if all members are healthy and there is no such problem.
 
     \b
       corrente status
@@ -132,19 +129,26 @@ def status_command(project: Project, name: str | None, as_json: bool, full: bool
     tiers = [tier for tier in tiers if tier.is_application or not tier.units]
     if not tiers:
         raise Failure(f"{name or 'The platform'} has no containers.", f"Run {project.command('status --full')}.")
-    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+    with concurrent.futures.ThreadPoolExecutor(2) as pool:
+        asked = pool.submit(conditions.ask, project, layout)
         listed = pool.submit(unowned, project, layout)
         members, problems = survey(project, layout, tiers)
     faulty = list(dict.fromkeys(member.tier for member in members if member.state != HEALTHY))
+    faults, notes = conditions.evaluate(project, asked.result(), tiers if name else None)
     if as_json:
-        report = {"ok": not faulty, "members": list(map(dataclasses.asdict, members)), "problems": problems}
+        report = {"ok": not faulty and not faults, "members": list(map(dataclasses.asdict, members))}
+        report["problems"] = [*problems, *faults]
         click.echo(json.dumps({**report, "unowned": listed.result()}, indent=2))
     else:
         heading = ["NAME", "HOST", "STATE", "CONTAINERS", "UP", "RESTARTS", "IMAGE"]
         click.echo(text.table([heading, *map(row_of, members)]))
+        for line in notes:
+            click.echo(line)
         for line in listed.result():
             click.echo(f"No application has {line} any more. {project.command('status --full')} says what to do.")
     if faulty:
         advice = f"Read {project.command(f'logs {faulty[0]}')}. {project.command('deploy')} starts what is missing."
-        raise Failure(f"Not healthy: {', '.join(faulty)}.", "\n".join(problems) or advice)
+        raise Failure(f"Not healthy: {', '.join(faulty)}.", "\n".join([*problems, *faults]) or advice)
+    if faults:
+        raise Failure("\n".join(faults))
     return None

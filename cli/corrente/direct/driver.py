@@ -7,7 +7,6 @@ import concurrent.futures
 import contextlib
 import functools
 import json
-import os
 import threading
 import time
 import typing as t
@@ -24,6 +23,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.eng
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.reports import save_diagnostics
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.strands import Due, Strand, advance
+from corrente.direct import lock
 from corrente.direct.display import Display
 from corrente.direct.probe import Probe
 from corrente.direct.session import Answer, Session
@@ -32,8 +32,8 @@ from corrente.installation import STARTED
 
 Returned = t.TypeVar("Returned")
 
-# Seconds between two renewals of the lock, and between two lines about a call that takes long.
-HEARTBEAT, SILENCE = 30, 15
+# Seconds between two lines about a call that takes long.
+SILENCE = 15
 AUDIT = "logger --tag platform-audit --priority authpriv.notice --size 8192"
 
 
@@ -113,6 +113,8 @@ class Driver:
             return self.probe.stopper(probe_events=self.display.events, probe_journals=self.engine.journals)
         if call.module == "alert_silence":
             return functools.partial(silences.ask, {**arguments, **plain(silences.login_of(self.variables))})
+        if call.module == "checkout":
+            return functools.partial(self.site.context().admission(), arguments["deployed"])
         session = self.site.session(call.host)
         if call.command:
             return functools.partial(session.command, call.command)
@@ -129,23 +131,13 @@ class Driver:
         return self.site.context().variables
 
     def take_lock(self, session: Session, arguments: dict[str, t.Any]) -> Answer:
-        ask = functools.partial(session.module, "rollout_lock")
-        own = {"holder": holder.described(os.getpid()), "run": holder.new_run(), "heartbeat": HEARTBEAT}
-        answer = holder.ask_for_lock(ask, {**arguments, **own})
+        answer = lock.take(session, arguments["root"], self.ended)
         if "since" not in answer:
             return answer
-        renewal = {**arguments, "state": "renewed", "run": answer["run"]}
-        threading.Thread(target=self.keep_lock, args=(session, renewal), daemon=True).start()
         if "logstore" in self.site.inventory.catalog:
             line = {"event": "playbook", "run": answer["run"], **holder.person(), "limit": ""}
             session.command(AUDIT, json.dumps({**line, "playbooks": [f"corrente {self.verb}"]}))
         return {**answer, "said": [answer["msg"]] if answer["taken_over"] else []}
-
-    def keep_lock(self, session: Session, renewal: Values) -> None:
-        """A gate may wait for longer than the lock lasts."""
-        while not self.ended.wait(HEARTBEAT):
-            if session.module("rollout_lock", renewal).get("refused"):
-                return
 
     def notify(self, event: str, text: str) -> None:
         if failure := notifications.send(self.variables, self.site.run.record.rollout["run"], event, text):

@@ -12,6 +12,7 @@ import typing as t
 
 import click
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.reports import remove_old_runs
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SURROUNDINGS
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
@@ -53,6 +54,7 @@ def publish(driver: Driver, ending: Values) -> None:
     """Keeps the report on a host, notifies people, and adds the rollout to the overview page."""
     site, rollout = driver.site, driver.site.run.record.rollout
     directory = site.of_run().variables["rollout_reports"]
+    remove_old_runs(os.path.dirname(directory))
     if files := report_files(directory, rollout["run"]):
         for host in site.value("platform_state_hosts", [])[:1]:
             site.session(host).module("state_copy", {"root": site.value("platform_root", host=host), "reports": files})
@@ -161,6 +163,10 @@ def end(driver: Driver, advice: str) -> None:
     ending = site.run.ending({} if report.get("failed") else report)
     if not site.run.record.rollout:
         raise Failure("\n".join(ending["findings"]), "", 2)
+    if refusal := site.run.record.admitted.get("refusal"):
+        raise Failure("\n".join(map(printable, refusal.splitlines())), "", 2)
+    for warning in driver.engine.warnings:
+        driver.display.warn(warning)
     publish(driver, ending)
     if ending["findings"]:
         raise failure(driver, ending["findings"], advice)

@@ -53,7 +53,8 @@ def validate(site: Site) -> list[Finding]:
     checked = validation.of_inventory()
     # Validation has asked the registry with this CA.
     check_authority(site, authority)
-    if checked["error_count"]:
+    # A missing image may be due to a change of address, which only the hosts can tell.
+    if checked["error_count"] > sum(each["code"] == "IMAGE_NOT_FOUND" for each in checked["findings"]):
         raise Invalid(checked)
 
     wanted = {}

@@ -61,7 +61,7 @@ def settings_of(site: Site, app: str) -> list[dict[str, t.Any]]:
     return []
 
 
-def roll_back(children: Children, app: str) -> list[dict[str, t.Any]]:
+def roll_back(children: Children, app: str, to: str) -> list[dict[str, t.Any]]:
     """Returns what settings_of does."""
     with driver_for(children, app) as driver:
         site = driver.site
@@ -69,7 +69,7 @@ def roll_back(children: Children, app: str) -> list[dict[str, t.Any]]:
             site.use_tunnel()
             limits.check_authority(site, limits.ask_authority(site))
             limits.check_sessions(site)
-            driver.run(driver.engine.roll_back())
+            driver.run(driver.engine.roll_back(to))
         ending.end(driver, "")
         return settings_of(site, app)
 

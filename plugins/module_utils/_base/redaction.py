@@ -15,7 +15,7 @@ import stat
 import typing as t
 import urllib.parse
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import list_files, read_file
+from .tree import list_files, read_file
 
 ESCAPES = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
 REMOVED = "<secret>"

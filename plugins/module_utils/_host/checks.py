@@ -99,7 +99,7 @@ def check_disk(spaces: t.Iterable[Space], minimum_gib: float, minimum_inodes: in
         space = items[0]
         taken = "docker system df shows what images and containers take"
         if images and images.device == space.device:
-            taken += f"; {images.path} has the images of all releases, see docs/runbooks.md"
+            taken += f"; {images.path} has the registry, from which playbooks/clean.yml removes unused images"
         fix = f"Free space on {space.mount} ({taken}), give it a larger disk, or set platform_root to another one."
         if space.free_gib < minimum_gib:
             findings.append(

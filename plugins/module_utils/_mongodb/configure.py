@@ -6,20 +6,17 @@
 from __future__ import annotations
 
 import contextlib
-import functools
 import time
 import traceback
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.steps import SettingsError, diff
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import replica_set
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import settings as core
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.connections import COMMAND_TIMEOUT, Document, Servers
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.server import (
-    AUTHENTICATION_FAILED,
-    DOWN,
     PRIMARY,
     SECONDARY,
     STARTUP,
@@ -30,22 +27,15 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.ser
 
 try:
     from bson.son import SON
-    from pymongo import MongoClient
     from pymongo.errors import ConfigurationError, ConnectionFailure, NotPrimaryError, OperationFailure, PyMongoError
 
     PYMONGO_ERROR: str | None = None
 except ImportError:
     PYMONGO_ERROR = traceback.format_exc()
 
-Document = t.Dict[str, t.Any]
-
-CONNECT_TIMEOUT = 5.0
-COMMAND_TIMEOUT = 60.0
 POLL = 0.5
 # https://www.mongodb.com/docs/manual/reference/error-codes/
 NAMESPACE_NOT_FOUND = 26
-NOT_YET_INITIALIZED = 94
-INVALID_CONFIG = 93
 # A primary that is none any more, or is busy with another configuration: another look tells.
 NOT_NOW = (10107, 13435, 11602, 189, 91, 109, 308)
 # Seconds that a primary may wait for another to catch up, and that it is not elected again.
@@ -56,110 +46,6 @@ MAJORITY = {"w": "majority", "wtimeout": int(COMMAND_TIMEOUT * 1000)}
 
 class LateError(SettingsError):
     """Members are not there yet, as they may still copy their data. That is no fault of a release."""
-
-
-class Servers:
-    """Direct connections to single servers, as the user that they are among themselves."""
-
-    def __init__(self, ca_file: str, keys: t.Sequence[str]) -> None:
-        self.ca_file = ca_file
-        self.keys = keys
-        self.clients: dict[str, t.Any] = {}
-
-    def connect(self, host: str, user: str, password: str, database: str, wait_timeout: float = COMMAND_TIMEOUT) -> t.Any:
-        """A client that has logged in, and waits for an answer so many seconds. Raises OperationFailure (code 18) where the password is wrong."""
-        client: t.Any = MongoClient(
-            host,
-            directConnection=True,
-            username=user,
-            password=password,
-            authSource=database,
-            authMechanism="SCRAM-SHA-256",
-            tls=True,
-            tlsCAFile=self.ca_file,
-            serverSelectionTimeoutMS=int(CONNECT_TIMEOUT * 1000),
-            connectTimeoutMS=int(CONNECT_TIMEOUT * 1000),
-            socketTimeoutMS=int((wait_timeout + CONNECT_TIMEOUT) * 1000),
-            retryWrites=False,
-            appname="mongodb_settings",
-        )
-        try:
-            client.admin.command("ping")
-        except BaseException:
-            client.close()
-            raise
-        return client
-
-    def command(self, host: str, command: Document, database: str = "admin", wait_timeout: float = COMMAND_TIMEOUT) -> Document:
-        """Run a command on one server, which may take so many seconds. Raises PyMongoError."""
-        if wait_timeout > COMMAND_TIMEOUT:
-            with self.login(host, wait_timeout) as client:
-                return dict(client[database].command(SON(command)))
-        if host not in self.clients:
-            self.clients[host] = self.login(host)
-        return dict(self.clients[host][database].command(SON(command)))
-
-    def login(self, host: str, wait_timeout: float = COMMAND_TIMEOUT) -> t.Any:
-        for number, key in enumerate(self.keys, 1):
-            try:
-                return self.connect(host, "__system", key, "local", wait_timeout)
-            except OperationFailure as exc:
-                if exc.code != AUTHENTICATION_FAILED or number == len(self.keys):
-                    raise
-        raise SettingsError("key_file: there is no key in it.")
-
-    def opens(self, host: str, user: str, password: str, database: str) -> bool:
-        """Whether the server lets the user in with the password."""
-        try:
-            self.connect(host, user, password, database).close()
-        except OperationFailure as exc:
-            if exc.code == AUTHENTICATION_FAILED:
-                return False
-            raise
-        return True
-
-    def ask(self, host: str) -> replica_set.Node:
-        """What a server says about itself and its set. Raises nothing for a server that does not."""
-        known = host in self.clients
-        node = self.poll_member(host)
-        # A connection that was kept may be one to a server that was started again meanwhile.
-        return self.poll_member(host) if node.problem and known else node
-
-    def poll_member(self, host: str) -> replica_set.Node:
-        try:
-            hello = self.command(host, {"hello": 1})
-            config, initialised = None, False
-            try:
-                config = self.command(host, {"replSetGetConfig": 1})["config"]
-                status = self.command(host, {"replSetGetStatus": 1})
-                initialised = True
-            except OperationFailure as exc:
-                if exc.code not in (NOT_YET_INITIALIZED, INVALID_CONFIG):
-                    raise
-                # A member that was removed knows a configuration in which it has no place.
-                initialised, status = exc.code == INVALID_CONFIG, {}
-        except OperationFailure as exc:
-            if exc.code == AUTHENTICATION_FAILED:
-                return replica_set.Node(host, problem="runs with another key file: it refuses the key of this one")
-            return replica_set.Node(host, problem=f"answers: {exc}")
-        except PyMongoError as exc:
-            return replica_set.Node(host, problem=f"does not answer: {brief(exc)}")
-        states = {item["name"]: int(item["state"]) if item.get("health") else DOWN for item in status.get("members", [])}
-        return replica_set.Node(
-            host,
-            initialised=initialised,
-            config=config,
-            writable=bool(hello.get("isWritablePrimary")),
-            term=int(status.get("term", -1)),
-            states=states,
-        )
-
-    def ask_all(self, hosts: t.Iterable[str]) -> dict[str, replica_set.Node]:
-        return together({host: functools.partial(self.ask, host) for host in hosts})
-
-    def close(self) -> None:
-        for client in self.clients.values():
-            client.close()
 
 
 class MongodbSettings:
@@ -246,6 +132,10 @@ class MongodbSettings:
         changed = False
         while True:
             nodes = self.poll()
+            first_host = self.members[0].host
+            if len(self.members) == 1 and not self.module.check_mode and self.servers.readdress(nodes[first_host]):
+                self.done.append(core.Step(core.CHANGE_MEMBER, first_host, "another address", first_host))
+                nodes = self.wait_for_primary()
             config = replica_set.the_set(self.params["set_name"], (member.host for member in self.members), nodes)
             if config is None:
                 first = replica_set.first_config(self.params["set_name"], self.members, self.params["settings"])

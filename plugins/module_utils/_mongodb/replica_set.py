@@ -8,8 +8,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.server import ARBITER, PRIMARY, SECONDARY
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.settings import (
+from .server import ARBITER, PRIMARY, SECONDARY
+from .settings import (
     ADD_MEMBER,
     CHANGE_MEMBER,
     CHANGE_SETTINGS,
@@ -142,6 +142,14 @@ def the_set(name: str, wanted: t.Iterable[str], nodes: t.Mapping[str, Node]) -> 
 def first_config(name: str, members: t.Sequence[Member], settings: Document) -> dict[str, t.Any]:
     """What replSetInitiate gets."""
     return {"_id": name, "version": 1, "members": [document_of(member, number) for number, member in enumerate(members)], "settings": dict(settings)}
+
+
+def readdressed(config: Document, host: str) -> dict[str, t.Any] | None:
+    """The configuration with this address for its only member. None if it has that, or other members that may be newer."""
+    if len(config["members"]) != 1 or config["members"][0]["host"] == host:
+        return None
+    kept = {key: value for key, value in config.items() if key != "term"}
+    return {**kept, "members": [{**config["members"][0], "host": host}]}
 
 
 def primary_of(nodes: t.Iterable[Node]) -> Node | None:

@@ -12,7 +12,7 @@ import dataclasses
 import json
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import steps as _steps
+from .._base import steps as _steps
 
 INITIATE = "initiate"
 ADD_MEMBER = "add_member"

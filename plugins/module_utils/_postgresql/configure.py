@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+import urllib.parse
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import fetch, gate, outdated, poolers, settings
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import (
@@ -106,6 +107,20 @@ class Settings:
         for each in self.cluster.call(self.primary, "etcd", "POST", "/v3/cluster/member/list", {})["members"] if former else ():
             if each.get("name") in former:
                 self.change(f"etcd: {each['name']} removed", self.cluster.call, self.primary, "etcd", "POST", "/v3/cluster/member/remove", {"ID": each["ID"]})
+
+    def follow_addresses(self) -> None:
+        """etcd keeps the address with which a member has joined, and gives it to those that join later."""
+        try:
+            listed = self.cluster.call(self.primary, "etcd", "POST", "/v3/cluster/member/list", {})["members"]
+        except ClusterError:
+            # The gate reports an etcd that is down.
+            return
+        for each in listed:
+            known = urllib.parse.urlsplit(each["peerURLs"][0])
+            address = self.cluster.members.get(each.get("name"), [known.hostname])[0]
+            if address != known.hostname:
+                update = "/v3/cluster/member/update", {"ID": each["ID"], "peerURLs": [f"https://{address}:{known.port}"]}
+                self.change(f"etcd: {each['name']} at {address}", self.cluster.call, self.primary, "etcd", "POST", *update)
 
     def restart_pending(self, snapshot: gate.Snapshot) -> None:
         """The primary first, and only while every member is healthy."""

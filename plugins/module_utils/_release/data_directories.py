@@ -12,7 +12,7 @@ import json
 import os
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
+from .._base.tree import (
     ROOT,
     Owner,
     TreeError,

@@ -16,12 +16,12 @@ import signal
 import time
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import Answer
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import advice, excerpt, shown
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError, devices_of
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import starts
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
+from .._base import docker
+from .._base.docker import Answer
+from .._base.redaction import advice, excerpt, shown
+from .._base.tree import TreeError, devices_of
+from . import starts
+from .model import (
     LABEL_TIER,
     PROXY,
     SLOTS,
@@ -32,7 +32,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
     project_of,
     repo_digest,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
+from .on_disk import Releases
 
 PULL_TRIES = 3
 LOG_LINES = 30

@@ -127,6 +127,7 @@ class Release:
             "version": version_in(images, there),
             "current_version": self.version_of(current, there),
             "pulled": missing,
+            "release_images": self.releases.images(),
             "diff": diff,
             **self.facts(self.params["slots"]),
             # Whether a member could return matters where it leaves, or has left without having been proven since.
@@ -240,12 +241,14 @@ class Release:
         if changed and not self.module.check_mode:
             self.releases.set_known_good(known_good)
             self.journal.note("proven", tier=self.tier, release=release, set=self.params["set"])
-        return {**self.answer(CURRENT, changed, [], release), "proven": known_good}
+            mounted = [c.release for c in self.engine.containers()]
+            self.engine.remove_images(self.releases.prune(self.params["keep_releases"], mounted))
+        return {**self.answer(CURRENT, changed, [], release), "proven": known_good, "release_images": self.releases.images()}
 
     def report(self) -> dict[str, t.Any]:
         release = self.releases.staged()
         if not release:
-            return self.answer(NEW, False, [], "")
+            return {**self.answer(NEW, False, [], ""), "release_images": self.releases.images()}
         record = self.releases.record(release)
         live_differs = self.live.differ(read_tree(self.live.staged), resolve_owner(record["owner"]))
         seen = self.seen(live_differs)
@@ -254,12 +257,14 @@ class Release:
         # An interrupted rollback counts as not begun, or the next one would lead to the release that it was to remove.
         left = seen.switched_from if self.last_switch.is_returning() else ""
         between = {} if seen.switched_from is None else {"current": left}
-        known_good, answer = self.versions(), self.answer(state, False, reasons, release)
-        images = {name: self.releases.recorded(name).get("images", []) for name in (answer["current"], *(each["release"] for each in known_good)) if name}
+        kept, answer = self.versions(self.releases.kept()), self.answer(state, False, reasons, release)
+        versions = {each["release"]: each["version"] for each in kept}
+        known_good = [{**each, "version": versions.get(each["release"], "")} for each in answer["proven"]]
         slots = {}
-        for name in (each["release"] for each in known_good):
+        for name in versions:
             slots[name] = slot_to_drain(Wanted(name, self.releases.recorded(name).get("services", [])), seen)
-        return {**answer, **between, "proven": known_good, "release_images": images, "slots_to_drain": slots}
+        releases = {"release_images": self.releases.images(), "slots_to_drain": slots}
+        return {**answer, **between, "proven": known_good, "kept": kept, **releases}
 
     def remove(self) -> dict[str, t.Any]:
         there = bool(self.engine.containers() or self.releases.own_paths())
@@ -294,9 +299,9 @@ class Release:
         images = self.releases.recorded(release).get("images", []) if release else []
         return version_in(images, known if all(image in known for image in images) else self.engine.images_there(images))
 
-    def versions(self) -> list[dict[str, str]]:
-        """The proven releases, each with the version of its server."""
-        known_good = self.releases.known_good()
+    def versions(self, sets: list[dict[str, str]] | None = None) -> list[dict[str, str]]:
+        """These releases, or the last known good ones, each with the version of its server."""
+        known_good = self.releases.known_good() if sets is None else sets
         images = {each["release"]: self.releases.recorded(each["release"]).get("images", []) for each in known_good}
         there = self.engine.images_there(sorted({image for needed in images.values() for image in needed}))
         return [{**each, "version": version_in(images[each["release"]], there)} for each in known_good]

@@ -41,9 +41,8 @@ REPLACES = re.compile(r"[0-9a-f]{12}_")
 
 # Slot a is the Compose project named as the tier; a tier without slots has this one only. Slot b is the project <tier>-b.
 SLOTS = ("a", "b")
-# How many proven release sets a member remembers, and of how many it keeps the releases.
+# Of how many last known good sets a member keeps the releases.
 KNOWN_GOOD_SETS = 5
-KNOWN_GOOD_KEPT = 3
 
 
 class Place(t.NamedTuple):
@@ -310,6 +309,13 @@ def add_known_good(
     if earlier and (earlier[0]["release"] == release or only_renewed(differs(earlier[0]["release"]))):
         return [{**earlier[0], "release": release}, *earlier[1:]]
     return [{"set": release_set, "release": release}, *earlier][:KNOWN_GOOD_SETS]
+
+
+def undone_sets(kept: t.Sequence[dict[str, str]], known_good: t.Sequence[t.Mapping[str, str]]) -> list[dict[str, str]]:
+    """Those of the sets ``kept`` so far that a rollback has dropped. They stay until newer ones need their places."""
+    names = {entry["set"] for entry in known_good}
+    dropped = [entry for entry in kept if names and entry["set"] > min(names) and entry["set"] not in names]
+    return dropped[: KNOWN_GOOD_SETS - len(known_good)]
 
 
 def releases_to_remove(releases: t.Mapping[str, float], kept: t.Collection[str], keep: int) -> list[str]:

@@ -32,7 +32,7 @@ from .._base.tree import (
     write_file,
     write_tree,
 )
-from .model import KNOWN_GOOD_KEPT, SLOTS, Place, current_project, project_of, releases_to_remove, slot_of
+from .model import SLOTS, Place, current_project, project_of, releases_to_remove, slot_of, undone_sets
 
 PARTIAL = ".partial-"
 # Seconds after which an unfinished release directory is what a killed run left.
@@ -124,6 +124,7 @@ class Releases:
         self.folder = os.path.join(self.base, "releases")
         self.staged_marker = os.path.join(self.base, "staged.json")
         self.known_good_list = os.path.join(self.base, "proven.json")
+        self.undone_list = os.path.join(self.base, "undone.json")
         self.switch = Switch(self.base)
 
     # One release
@@ -240,7 +241,20 @@ class Releases:
         """Release sets that passed their final gate, and the release that the member had in each, newest first."""
         return list(json.loads(read_file(self.known_good_list) or b"[]"))
 
+    def kept(self) -> list[dict[str, str]]:
+        """The sets whose release is here, also those that a rollback has left. The newest first."""
+        sets = {entry["set"]: entry for entry in [*json.loads(read_file(self.undone_list) or b"[]"), *self.known_good()]}
+        return [sets[name] for name in sorted(sets, reverse=True) if os.path.isdir(self.path(sets[name]["release"]))]
+
+    def images(self) -> dict[str, list[str]]:
+        """Those of each release that is here."""
+        names = os.listdir(self.folder) if os.path.isdir(self.folder) else []
+        return {name: self.recorded(name).get("images", []) for name in names if not name.startswith(".")}
+
     def set_known_good(self, known_good: list[dict[str, str]]) -> None:
+        undone = undone_sets(self.kept(), known_good)
+        if undone != json.loads(read_file(self.undone_list) or b"[]"):
+            write_file(self.undone_list, TreeFile("undone.json", json_bytes(undone), "0644"), ROOT)
         write_file(self.known_good_list, TreeFile("proven.json", json_bytes(known_good), "0644"), ROOT)
 
     def prune(self, keep: int, mounted: t.Iterable[str] = ()) -> list[str]:
@@ -252,7 +266,7 @@ class Releases:
                 shutil.rmtree(self.path(name), ignore_errors=True)
         back = self.switch.rollback_target()
         in_use = {self.link("current"), self.link("previous"), self.staged(), back.release if back else "", *mounted}
-        in_use |= {entry["release"] for entry in self.known_good()[:KNOWN_GOOD_KEPT]}
+        in_use |= {entry["release"] for entry in self.kept()}
         unused: set[str] = set()
         for name in releases_to_remove(ages, in_use, keep):
             unused |= set(self.recorded(name).get("images", []))

@@ -17,7 +17,7 @@ import typing as t
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory, with_hostvars
 
 NAME = re.compile(r"(?=.{1,253}$)(?:[A-Za-z0-9_-]{1,63}\.)*[A-Za-z][A-Za-z0-9_-]{0,62}\.?")
 
@@ -56,6 +56,26 @@ def addresses(hosts: t.Any, hostvars: t.Any) -> list[str]:
         name = next((name for name in ("platform_address", "ansible_host") if name in variables), "")
         result.append(ipv4(str(variables[name] if name else host)))
     return result
+
+
+@functools.lru_cache(maxsize=4)
+def hostvars_of(loader: t.Any, sources: tuple[str, ...]) -> t.Any:
+    return with_hostvars({"ansible_inventory_sources": list(sources)}, loader)["hostvars"]
+
+
+def registry_of(variables: t.Mapping[str, t.Any], templar: t.Any, loader: t.Any) -> str:
+    """platform_registry. A variable that is read through `hostvars` has neither that default nor `hostvars` itself."""
+    hosts = list(variables["groups"].get("registry", ()))[:1]
+    if "platform_registry" not in variables and hosts == [variables.get("inventory_hostname")]:
+        own = {name: templar.template(variables[name]) for name in ("platform_address", "ansible_host") if name in variables}
+        return f"{addresses(hosts, {hosts[0]: own})[0]}:5000"
+    if "hostvars" not in variables:
+        sources = variables.get("ansible_inventory_sources") or [variables["inventory_dir"]]
+        variables = {**variables, "hostvars": hostvars_of(loader, tuple(sources))}
+        templar = templar.copy_with_new_env(available_variables=variables)
+    if "platform_registry" in variables:
+        return str(templar.template(variables["platform_registry"]))
+    return "".join(f"{address}:5000" for address in addresses(hosts, variables["hostvars"]))
 
 
 # The virtual address of a single edge host that has no spare one. Only that host uses it.

@@ -16,11 +16,16 @@ import pwd  # noqa: E402
 
 # Another controller may still use an older copy.
 KEEP_SECONDS = 86400
+NEEDED_BYTES = 32 * 2**20
 
 
 def cache_directory() -> str:
     """Raises OSError if somebody else could write there."""
-    folder = os.path.join(pwd.getpwuid(os.geteuid()).pw_dir, ".ansible", "novacorrente")
+    home = pwd.getpwuid(os.geteuid()).pw_dir
+    folder, disk = os.path.join(home, ".ansible", "novacorrente"), os.statvfs(home)
+    if os.geteuid() == 0 and disk.f_bavail * disk.f_frsize < NEEDED_BYTES:
+        # A rollback has to work on a full disk.
+        folder = "/run/novacorrente-modules"
     os.makedirs(folder, 0o700, exist_ok=True)
     for path in (folder, os.path.dirname(folder)):
         status = os.stat(path)

@@ -13,6 +13,7 @@ import re
 import typing as t
 
 HIDDEN = ".platform"
+LOCK_FILE = "group_vars/all/images.lock.yml"
 # File names by term. Earlier releases wrote these into the inventory's directory itself.
 NAMES = {"pki": "pki", "reports": "reports", "verified_backup": "verified_backup.json"}
 

@@ -44,6 +44,7 @@ PROGRAMS = {
     "certificates": Program({"lib/platform/platform-certificates": "commands.certificates"}),
     "halt": Program({"lib/platform/docker-halt": "commands.docker_halt"}),
     "job": Program({"lib/platform/platform-job": "commands.job"}),
+    "move": Program({"sbin/platform-move": "commands.move"}, ["*/moved.py"]),
     "neo4j": Program({"sbin/platform-neo4j": "commands.neo4j"}),
     "ops": Program(
         {"lib/platform/platform-run": "commands.run", "lib/platform/platform-view": "commands.view"},

@@ -50,6 +50,14 @@ Result = dict[str, t.Any]
 EMPTY: Object = {"current": "", "previous": "", "switching": False, "proven": [], "before_deploy": "", "uses": []}
 
 
+def images_in(value: t.Any) -> list[str]:
+    """Those of all containers in a release, the application's first."""
+    if isinstance(value, dict) and isinstance(value.get("containers"), list):
+        return [each["image"] for each in [*value["containers"], *value.get("initContainers", ())]]
+    parts = value.values() if isinstance(value, dict) else value if isinstance(value, list) else ()
+    return list(dict.fromkeys(image for part in parts for image in images_in(part)))
+
+
 @dataclasses.dataclass(frozen=True)
 class Wanted:
     """What the inventory asks for."""
@@ -137,6 +145,11 @@ class Member:
         found = there.get(("Secret", f"{self.name}-release-{release}"))
         return json.loads(gzip.decompress(base64.b64decode(found["data"]["release.json.gz"]))) if found else None
 
+    def images(self, there: t.Mapping[tuple[str, str], Object]) -> dict[str, list[str]]:
+        """Those of each release that a rollback can lead to."""
+        kept = {self.state["current"], self.state["previous"], *(each["release"] for each in self.state["proven"])}
+        return {release: images_in(self.recorded(release, there)) for release in kept if release}
+
     def full(self, release: Object, there: t.Mapping[tuple[str, str], Object], live: t.Sequence[Object], restarted: str = "") -> list[Object]:
         tls = {**there, **{key_of(item): item for item in live}}.get(("Secret", f"{self.name}-tls"), {})
         scaled = any(item["kind"] in gate.AUTOSCALERS for item in release["objects"])
@@ -194,6 +207,7 @@ class Member:
         renews = any(before and key_of(before)[1] == f"{self.name}-tls" for before, _after in live)
         return {
             **self.answer(state, wanted.id, reasons),
+            "release_images": {**self.images(there), wanted.id: images_in(wanted.release)},
             "renews": renews,
             "unrestricted": wanted.unrestricted,
             "diff": [changes.diff(change) for change in found],
@@ -280,6 +294,7 @@ class Member:
     def report(self) -> Result:
         own = self.state
         found = self.answer(CHANGED if own["switching"] else CURRENT if own["current"] else NEW, own["current"])
+        found["release_images"] = self.images(self.objects()) if own["current"] else {}
         # What runs after an interrupted switch is no release as a whole: any good one differs from it.
         return {**found, "current": ""} if own["switching"] else found
 

@@ -35,6 +35,7 @@ TEXTS = {
     "acme_email": (r"([\w.+-]+@[\w.-]+)?", "an e-mail address, or nothing"),
     "acme_ca_path": (r"(/[\w@+./ -]+)?", "the absolute path of a file with certificates, or nothing"),
     "inspect_hosts": (r"(?i)(auto|true|false|yes|no)?", "true, false or auto"),
+    "alert_chat": (r"(https://[!-z|~]+)?", "the https URL of a chat's incoming webhook, or nothing"),
     "backup_region": (r"[\w-]*", "a region, such as eu-central-1, or nothing"),
 }
 READERS: dict[str, t.Callable[[t.Any], t.Any]] = {
@@ -47,6 +48,8 @@ READERS: dict[str, t.Callable[[t.Any], t.Any]] = {
     "backup_url": typed.bucket_url,
 }
 BACKUP_KEYS = ("backup_access_key", "backup_secret_key")
+# `corrente init` passes these on as PLATFORM_<KEY> in the environment.
+SECRETS = (*BACKUP_KEYS, "alert_chat")
 LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory"
 # No public authority issues for these: RFC 2606, 6761, 6762 and 8375.
 PRIVATE_DOMAIN = re.compile(r"(^|\.)(test|example|invalid|localhost|local|internal|home\.arpa|example\.(com|net|org))$")
@@ -86,6 +89,7 @@ class Answers:
     backup_region: str
     backup_access_key: str = dataclasses.field(repr=False)
     backup_secret_key: str = dataclasses.field(repr=False)
+    alert_chat: str = dataclasses.field(repr=False)
     # Not answers: they follow from the size of the hosts.
     with_backups: bool = True
     with_monitoring: bool = True
@@ -117,7 +121,7 @@ class Reading:
     def demand(self, holds: object, key: str, accepted: str) -> None:
         if not holds:
             value = self.given.get(key, "")
-            hidden = key in ("collection_url", *BACKUP_KEYS) or str(value).upper().startswith("AGE-SECRET")
+            hidden = key in ("collection_url", *SECRETS) or str(value).upper().startswith("AGE-SECRET")
             # A URL can have keys before its host or in its query.
             hidden = hidden or (key == "backup_url" and bool(re.search("[@?]", str(value))))
             self.problems.append(f"init_{key} is {'not accepted' if hidden else repr(value)}. Accepted is {accepted}.")

@@ -79,6 +79,11 @@ def optional_images(answers: Answers) -> list[str]:
     return found
 
 
+def password_file(name: str) -> str:
+    """The same as in the project's tools/vault-password. Outside the project, so that no commit and no image can have it."""
+    return os.environ.get("PLATFORM_VAULT_PASSWORD_FILE") or os.path.expanduser(f"~/.config/novacorrente/{name}/vault-password")
+
+
 def wrapper(playbook: str) -> bytes:
     name = playbook.removesuffix(".yml")
     return f"---\n- name: Run the platform's playbook {name}\n  import_playbook: novacorrente.platform.{name}\n".encode()

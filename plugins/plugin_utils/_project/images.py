@@ -16,9 +16,10 @@ import yaml
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError, image_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 
-LOCK_FILE = "group_vars/all/images.lock.yml"
+LOCK_FILE = places.LOCK_FILE
 # Below the inventory's directory: the images that were built, as OCI layouts.
 STORE = ".platform/images"
 # The series that the tests run. `build:` without a directory is the collection's own images/<name>.
@@ -38,6 +39,8 @@ DEFAULT_SOURCES = {
 SOURCE_FORMS = "an image such as ghcr.io/team/shop:1.0, build:<directory with a Dockerfile>, or oci:<directory>:<tag>"
 LOCAL = re.compile(r"build:[\w@+./ -]*|oci:[\w@+./ -]+(:[\w.-]+)?")
 PUSH_TO = re.compile(r"[a-z0-9-]+[.:][a-z0-9.:-]+(/[a-z0-9][a-z0-9._-]*)*")
+# In the lock file, so that only hosts.yml has the address.
+OWN_REGISTRY = '{{ lookup("novacorrente.platform.hosts", "registry") }}'
 HEADER = "# Written by the playbook novacorrente.platform.images. Commit it, and do not edit it.\n"
 # The keys of a locked image that are no input. Only an application's `build` has a tag and a content.
 RESULTS = ("digest", "tag", "content")
@@ -138,16 +141,18 @@ def variables_of(locked: Locked, destination: Destination) -> dict[str, t.Any]:
     return {"platform_images": references, "registry_images": copied, "registry_locked": {name: dict(entry) for name, entry in locked.items()}}
 
 
-def text_of(variables: t.Mapping[str, t.Any]) -> str:
-    return f"---\n{HEADER}{yaml.safe_dump(dict(variables), sort_keys=False, width=1000, allow_unicode=True)}"
+def text_of(locked: Locked, destination: Destination) -> str:
+    variables = variables_of(locked, dataclasses.replace(destination, registry=OWN_REGISTRY))
+    return f"---\n{HEADER}{yaml.safe_dump(variables, sort_keys=False, width=1000, allow_unicode=True)}"
 
 
-def locked_in(text: str, path: str) -> tuple[Locked, t.Any]:
+def locked_in(text: str, path: str, registry: str = "") -> tuple[Locked, t.Any]:
     """The entries of a lock file, and its platform_images. Raises ImageError."""
     try:
         content = yaml.safe_load(text) or {"registry_locked": {}, "platform_images": {}}
         if all(is_source(entry["source"]) and re.fullmatch("sha256:[0-9a-f]{64}", entry["digest"]) for entry in content["registry_locked"].values()):
-            return content["registry_locked"], content["platform_images"]
+            references = {name: image.replace(OWN_REGISTRY, registry) for name, image in content["platform_images"].items()}
+            return content["registry_locked"], references
     except (yaml.YAMLError, KeyError, TypeError, AttributeError):
         pass
     raise ImageError(f"{path} is not a lock file. Restore it from version control, or delete it to resolve all images again.")

@@ -15,9 +15,11 @@ import json
 import os
 import pathlib
 import secrets
+import shutil
 import subprocess
 import tempfile
 import threading
+import time
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
@@ -29,8 +31,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.rev
 
 DOCKERFILES = os.path.join(os.path.dirname(ROLES), "images")
 TIMEOUT = 3600
-# Of each application. They fill a registry that was lost, also after a rollback.
+# Of each image. They fill a registry that was lost, also after a rollback.
 EARLIER_BUILDS = 3
+# Another branch may still have an image that this lock file lacks.
+ABANDONED_SECONDS = 30 * 86400
 # Below the inventory's directory: the last build of each application by `corrente test-release`.
 TESTED = f"{images.STORE}/tested"
 
@@ -168,11 +172,21 @@ def as_equal(source: Source, content: str, others: images.Locked, inventory: str
     return source
 
 
-def remove_old_builds(inventory: str, name: str, digest: str) -> None:
-    store = pathlib.Path(inventory, images.STORE)
-    earlier = set(store.glob(f"{name}-{'[0-9a-f]' * 16}")) - {store / images.layout_name(name, digest)}
-    for layout in sorted(earlier, key=os.path.getmtime)[:-EARLIER_BUILDS]:
-        remove_whole(layout)
+def remove_old_builds(inventory: str, locked: images.Locked) -> None:
+    """Also those of images that the project no longer has, and what killed runs have left."""
+    store, earlier = pathlib.Path(inventory, images.STORE), collections.defaultdict(list)
+    current = {images.layout_name(name, entry["digest"]) for name, entry in locked.items()}
+    for layout in sorted(store.glob(f"*-{'[0-9a-f]' * 16}"), key=os.path.getmtime):
+        if layout.name not in current:
+            earlier[layout.name.rpartition("-")[0]].append(layout)
+    for name, layouts in earlier.items():
+        for layout in layouts:
+            is_abandoned = name not in locked and time.time() - layout.stat().st_mtime > ABANDONED_SECONDS
+            if is_abandoned or layout not in layouts[-EARLIER_BUILDS:]:
+                remove_whole(layout)
+    for folder in (*store.glob(".new-*"), *store.glob(".old-*")):
+        if time.time() - folder.stat().st_mtime > 4 * TIMEOUT:
+            shutil.rmtree(folder, ignore_errors=True)
 
 
 def lock(
@@ -194,7 +208,7 @@ def lock(
     """
     path = os.path.join(inventory, images.LOCK_FILE)
     before = (read_file(path) or b"").decode(errors="replace")
-    locked, references = images.locked_in(before, path)
+    locked, references = images.locked_in(before, path, destination.registry)
     if in_use and in_use != references:
         raise ImageError("The inventory sets platform_images outside the lock file. Move its entries to registry_sources, and remove it and registry_images.")
     due = images.stale(sources, locked, destination, update)
@@ -222,11 +236,12 @@ def lock(
         digest = digest_of(source, inventory, base, destination, access)
         entries[name] = {**images.inputs_of(sources[name], destination), **revision, "digest": digest}
     variables = images.variables_of(entries, destination)
-    text = images.text_of(variables)
+    text = images.text_of(entries, destination)
     if text != before and not dry_run:
         os.makedirs(os.path.dirname(path), exist_ok=True)
         write_file(path, TreeFile(os.path.basename(path), text.encode(), "0644"), None)
+    if due:
+        remove_old_builds(inventory, entries)
     for name in builds.keys() & due:
-        remove_old_builds(inventory, name, entries[name]["digest"])
         remove_tested(inventory, name)
     return {"changed": text != before, "resolved": due, "images": variables["platform_images"]}

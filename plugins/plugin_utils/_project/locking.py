@@ -62,5 +62,6 @@ def lock_images(
     update = [image_name(name) if image_name(name) in builds else name for name in words(args["update"])]
     choices = images.choices_of(catalog, in_use, [*update, *args["sources"]])
     sources = images.wanted(choices, {**args["sources"], **images.sources_of(builds)}, destination)
+    update += [name for name in args.get("lost", ()) if name in sources]
     given = (sources, destination, access, update, in_use, dry, builds, only, show)
     return images_fetch.lock(args["inventory"], os.getcwd(), *given)

@@ -76,15 +76,19 @@ def architecture_of(answers: Answers, hosts: t.Sequence[Facts]) -> str:
 
 
 def variables_of(answers: Answers, hosts: t.Sequence[Facts]) -> list[dict[str, str | int]]:
+    return entries_of(answers.hosts, hosts, answers.vip)
+
+
+def entries_of(logins: t.Sequence[typed.Login], hosts: t.Sequence[Facts], vip: str) -> list[dict[str, str | int]]:
     """Each host's entry in hosts.yml. ``hosts`` is empty if they were not contacted. Raises InitError."""
-    entries: list[dict[str, str | int]] = [{"ansible_host": login.host, **({"ansible_port": login.port} if login.port else {})} for login in answers.hosts]
+    entries: list[dict[str, str | int]] = [{"ansible_host": login.host, **({"ansible_port": login.port} if login.port else {})} for login in logins]
     if not hosts:
         return entries
-    for login, host in zip(answers.hosts, hosts, strict=True):
+    for login, host in zip(logins, hosts, strict=True):
         if not host.addresses:
             raise InitError(f"{login.host} has no usable address. Accepted is a host with an IPv4 address outside {typed.CONTAINER_POOL}.")
-    addresses = platform_addresses(hosts, answers.vip)
-    if len({*addresses, answers.vip}) <= len(hosts):
+    addresses = platform_addresses(hosts, vip)
+    if len({*addresses, vip}) <= len(hosts):
         raise InitError(f"The hosts have the addresses {', '.join(addresses)}. Accepted are different ones, and an init_vip that none of them has.")
     for entry, host, address in zip(entries, hosts, addresses, strict=True):
         if address != entry["ansible_host"]:

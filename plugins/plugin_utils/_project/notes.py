@@ -26,7 +26,9 @@ def notes_of(answers: Answers, is_new: bool, inspected: bool) -> list[str]:
         notes.append("site.yml orders certificates from Let's Encrypt, and so agrees to its terms. To decline, remove tls_acme_directory from main.yml.")
     elif not answers.acme_directory:
         notes.append(f"No public certificate is ordered for {answers.domain}. Browsers need inventories/{answers.environment}/.platform/pki/ca.crt.")
-    if answers.with_monitoring:
+    if answers.with_monitoring and answers.alert_chat:
+        notes.append("Alerts go to your chat. Test that with playbooks/alert_test.yml after site.yml.")
+    elif answers.with_monitoring:
         notes.append("Alerts reach nobody until you set prometheus_channels in main.yml.")
     else:
         notes.append("The host is too small for monitoring. main.yml shows how to turn it on with 2 GiB.")
@@ -36,4 +38,6 @@ def notes_of(answers: Answers, is_new: bool, inspected: bool) -> list[str]:
         notes.append("The host is too small for backups. Before you use volumes, give it 2 GiB and add the group backup.")
     else:
         notes.append("Backups stay on one host and are lost with it. main.yml shows how to add a copy in S3.")
+    key = "the vault's password" if answers.secret_store == "vault" else "your age key"
+    notes.append(f"Push the project to a Git server. `corrente recover` needs a clone, {key} and the bucket.")
     return notes

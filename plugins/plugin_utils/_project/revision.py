@@ -9,11 +9,11 @@ import dataclasses
 import hashlib
 import json
 import os
-import subprocess
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.git import git
 
 # The lock file is there, so each build would change its own input.
 INVENTORIES = "inventories"
@@ -25,15 +25,6 @@ class Revision(t.NamedTuple):
 
     tag: str
     content: str
-
-
-def git(folder: str, *words: str) -> str:
-    """Empty without Git, and outside a repository."""
-    try:
-        done = subprocess.run(["git", "-C", folder, *words], stdin=subprocess.DEVNULL, capture_output=True, check=True)
-    except (OSError, subprocess.CalledProcessError):
-        return ""
-    return os.fsdecode(done.stdout)
 
 
 def files_in(folder: str) -> list[str]:

@@ -125,9 +125,9 @@ def other_slot(slot: str) -> str:
     return SLOTS[1 - SLOTS.index(slot)]
 
 
-def lock(run: Run, state: str) -> Call:
+def lock(run: Run, state: str, **more: t.Any) -> Call:
     rollout = run.record.rollout
-    arguments = {"state": state, "root": rollout["keeper_root"], "run": rollout["run"]}
+    arguments = {"state": state, "root": rollout["keeper_root"], "run": rollout["run"], **more}
     return Call("rollout_lock", arguments, host=rollout["keeper"])
 
 
@@ -142,7 +142,7 @@ def repair(root: str) -> Call:
 
 def record_as_good(run: Run, tier: str, root: str) -> Call:
     name = run.back_to or run.record.rollout["run"]
-    return Call("release", {"state": "proven", "tier": tier, "set": name, "root": root})
+    return Call("release", {"state": "proven", "tier": tier, "set": name, "root": root, "keep_releases": 0})
 
 
 def read_journal(root: str) -> Call:

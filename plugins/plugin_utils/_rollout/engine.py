@@ -15,6 +15,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
+    aftermath,
     calls,
     members,
     results,
@@ -86,6 +87,7 @@ class Engine:
     # For the report: the end of each host's journal, and what the probe has measured.
     journals: dict[str, str] = dataclasses.field(default_factory=dict)
     report: Values = dataclasses.field(default_factory=dict)
+    warnings: list[str] = dataclasses.field(default_factory=list)
 
     @property
     def run(self) -> Run:
@@ -95,11 +97,11 @@ class Engine:
 
     def deploy(self) -> Flow[None]:
         """Brings the members to what the inventory describes."""
-        yield from self.with_lock(self.stage())
+        yield from self.with_lock(self.stage(), deploys=True)
 
-    def roll_back(self) -> Flow[None]:
-        """Brings them to the last known good releases that differ from what runs."""
-        yield from self.with_lock(self.recall())
+    def roll_back(self, to: str = "") -> Flow[None]:
+        """Brings them to a kept release set, by default the last known good one that differs from what runs."""
+        yield from self.with_lock(self.recall(to))
 
     def compare(self) -> Flow[Plan]:
         """The plan of a deployment, in a dry run."""
@@ -114,22 +116,24 @@ class Engine:
         held = yield calls.lock(self.run, "renewed")
         if "since" in held:
             yield Together([self.repair(host, at_once=True) for host in self.hosts])
-            yield from self.unlock()
+            yield from self.unlock(summary={"outcome": "interrupted"})
 
     # The phases
 
-    def with_lock(self, read: Flow[None]) -> Flow[None]:
+    def with_lock(self, read: Flow[None], deploys: bool = False) -> Flow[None]:
         """``read`` finds out which release each member is to run."""
-        if not (yield from self.lock()):
+        if "since" not in (held := (yield from self.lock())):
             return
-        yield Together([self.repair(host) for host in self.hosts])
+        admission = [self.admit(held.get("deployed", {}))] if deploys else []
+        yield Together([*admission, *(self.repair(host) for host in self.hosts)])
         if self.run.succeeded():
             has_work = any(tier not in self.run.record.unchanged.tiers for tier in self.tiers)
             probing = [self.start_probe()] if self.probes and has_work else []
             yield Together([self.prepare(read), *probing])
             yield from self.roll()
             yield Together([self.finish(host) for host in self.hosts])
-        yield from self.unlock()
+            yield from self.clean()
+        yield from self.unlock(**aftermath.for_lock_host(self.run))
         if self.run.record.prober:
             self.report = yield Call("probe_program", {"do": "stop"})
             if self.report.get("failed"):
@@ -141,13 +145,22 @@ class Engine:
         if not self.run.record.problems:
             yield Planned((yield from self.decide()))
 
-    def lock(self) -> Flow[bool]:
+    def lock(self) -> Flow[Values]:
         answer = yield Call("rollout_lock", {"state": "taken", "root": self.root_of(self.keeper)}, host=self.keeper)
         if "since" in answer:
             self.note_lock(answer)
         else:
             self.problem(results.without_lock(self.keeper, answer))
-        return "since" in answer
+        return answer
+
+    def admit(self, deployed: Values) -> Flow[None]:
+        """The checkout is recorded before any change, since a killed run may leave some of it deployed."""
+        answer = yield Call("checkout", {"deployed": deployed})
+        self.run.record.admitted.update(answer)
+        if "checkout" in answer:
+            answer = yield calls.lock(self.run, "renewed", checkout=answer["checkout"])
+        if answer.get("refusal") or answer.get("failed") or answer.get("refused"):
+            self.problem(answer.get("refusal") or answer["msg"])
 
     def note_lock(self, answer: Values) -> None:
         keeper = {"keeper": self.keeper, "keeper_root": self.root_of(self.keeper)}
@@ -170,15 +183,15 @@ class Engine:
         tiers = [tier for tier in self.tiers if tier not in self.run.record.unchanged.tiers]
         yield Together([self.read_members(host, tiers, staging) for host in self.hosts])
 
-    def recall(self) -> Flow[None]:
+    def recall(self, to: str) -> Flow[None]:
         def reading(tier: str, host: str) -> Call:
             return Call("release", {"state": "reported", "tier": tier, "root": self.root_of(host)})
 
         yield Together([self.read_members(host, list(self.tiers), reading) for host in self.hosts])
         reported = members.collected(self.tiers, self.run.facts)
-        self.run.record.rollout["back_to"] = rollback.target(reported).get("set", "")
+        self.run.record.rollout["back_to"] = rollback.target(reported, to=to).get("set", "")
         for host in self.hosts:
-            self.facts_of(host).update(rollback.rollback_facts(self.tiers, reported, host))
+            self.facts_of(host).update(rollback.rollback_facts(self.tiers, reported, host, to=to))
 
     def read_members(self, host: str, tiers: t.Iterable[str], call_of: t.Callable[[str, str], Call]) -> Flow[None]:
         """A member without an answer has no state, so the plan refuses."""
@@ -265,14 +278,27 @@ class Engine:
         """Records the releases that passed, which a rollback leads to."""
         for tier in self.run.passed(host):
             answer = yield on(host, calls.record_as_good(self.run, tier, self.root_of(host)))
+            self.run.record.kept[tier, host] = answer.get("release_images")
             if answer.get("failed") and not answer.get("lost"):
                 self.problem(results.not_recorded(tier, host, answer))
         if self.run.record.prober and host in self.run.witnesses():
             answer = yield on(host, calls.read_journal(self.root_of(host)))
             self.journals[host] = answer.get("stdout", "")
 
-    def unlock(self) -> Flow[None]:
-        answer = yield calls.lock(self.run, "released")
+    def clean(self) -> Flow[None]:
+        """A failure says nothing against the release."""
+
+        def on_host(host: str) -> Flow[None]:
+            answer = yield aftermath.cleaning(self.platform.context(host), host)
+            if answer.get("failed"):
+                self.warnings.append(f"Unused images stay on {host}: {answer['msg']}")
+
+        groups = self.platform.context(self.keeper).variables.get("groups", {})
+        if hosts := aftermath.hosts_to_clean(self.run, groups):
+            yield Together([on_host(host) for host in hosts])
+
+    def unlock(self, **records: t.Any) -> Flow[None]:
+        answer = yield calls.lock(self.run, "released", **records)
         if answer.get("failed"):
             self.problem(f"The lock on {self.keeper} is not released: {answer['msg']}")
 

@@ -16,6 +16,10 @@ import secrets
 import time
 import typing as t
 
+from .._base.git import git
+
+# The process that has waited for the lock, and holds it for the playbooks that it starts.
+HELD_BY = "PLATFORM_LOCK_HELD_BY"
 PROC = pathlib.Path("/proc")
 MACHINE_ID = pathlib.Path("/etc/machine-id")
 
@@ -61,9 +65,17 @@ def person() -> dict[str, str]:
     return {"user": os.environ.get("SUDO_USER") or getpass.getuser(), "controller": platform.node()}
 
 
-def described(pid: int) -> dict[str, t.Any]:
+def name(variables: t.Mapping[str, t.Any]) -> str:
+    """Logins such as `deploy` and `runner` are shared, so the name in AWX, GitHub or Git comes first."""
+    given = variables.get("awx_user_name") or os.environ.get("GITHUB_TRIGGERING_ACTOR")
+    return str(given or git(".", "config", "user.name").strip() or person()["user"])
+
+
+def described(pid: int, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """The option `holder` of the module rollout_lock."""
-    return {**person(), "machine": machine(), "computer": computer(), "pid": pid, "pid_started": started(pid)}
+    pid = int(os.environ.get(HELD_BY) or pid)
+    process = {"machine": machine(), "computer": computer(), "pid": pid, "pid_started": started(pid)}
+    return {**person(), "person": name(variables), **process}
 
 
 def new_run() -> str:

@@ -15,11 +15,12 @@ from ansible.errors import AnsibleError
 
 from ...module_utils._host.converged import SERVICES
 from .._apps import relatives
+from .._apps.records import data_names_of
 from .._apps.spec import SHAPING
 from .._base.addresses import addresses
 from .._base.values import plain
 from .._host import fingerprints
-from . import calls, members, plan, steps, tasks
+from . import calls, checkout, holder, members, plan, steps, tasks
 from .deployed import Deployed
 from .model import Plan, Task, Turn, Values, outside_turns
 from .state import concerned
@@ -47,6 +48,13 @@ class Inputs(Variables):
     @functools.cached_property
     def deployed(self) -> Deployed:
         return Deployed(self)
+
+    def admission(self) -> t.Callable[[Values], dict[str, t.Any]]:
+        """checkout.admit for this run. It reads no more variables, so any thread can call it."""
+        inventory = str(self.variables.get("platform_inventory_source") or self.variables.get("inventory_dir") or "")
+        applications, overwrites = list(data_names_of(self.catalog)), self.flag("deploy_overwrite")
+        job = {"awx_user_name": self.variables.get("awx_user_name")}
+        return lambda deployed: checkout.admit(inventory, applications, holder.name(job), overwrites, deployed)
 
     def inspected(self, host: str) -> Values:
         """What validation has found on a host. A result has no templates."""

@@ -97,6 +97,7 @@ class Staged(t.TypedDict, total=False):
     reasons: list[str]
     version: str
     proven: list[KnownGood]
+    release_images: dict[str, list[str]]
     slot: str
     starts_first: bool
     slot_to_drain: str
@@ -111,6 +112,7 @@ class PlannedMember(t.TypedDict):
     leader: bool
     why: str
     stays: str
+    broken: t.NotRequired[bool]
 
 
 class PlannedTier(t.TypedDict):

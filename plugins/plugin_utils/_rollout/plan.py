@@ -123,7 +123,13 @@ def planned_tier(tier: Tier, zones: Values, further: int) -> PlannedTier:
         "unavailable": is_unavailable(tier),
         "baseline": sorted({reason["key"] for result in tier.gates.values() for reason in result.get("reasons") or ()}),
         "members": {
-            member.host: {"state": member.state, "leader": bool(member.leads or member.holds), "why": member.why, "stays": member.stays}
+            member.host: {
+                "state": member.state,
+                "leader": bool(member.leads or member.holds),
+                "why": member.why,
+                "stays": member.stays,
+                "broken": member.broken,
+            }
             for member in tier.members
         },
     }

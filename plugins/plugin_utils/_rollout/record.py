@@ -51,10 +51,17 @@ class Record:
     former: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     to_resume: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     narrowed: bool = False
+    # The answer of checkout.admit.
+    admitted: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    # By tier and host, the images of the releases that are left after the last known good one was recorded.
+    kept: dict[tuple[str, str], dict[str, list[str]] | None] = dataclasses.field(default_factory=dict)
 
     def apply(self, host: str, event: t.Mapping[str, t.Any]) -> None:
         for name in ("rollout", "prober", "locked", "relatives", "orders", "former", "to_resume", "narrowed"):
             setattr(self, name, event.get(name, getattr(self, name)))
+        self.admitted.update(event.get("admitted", {}))
+        for tier, images in event.get("kept", {}).items():
+            self.kept[tier, host] = images
         self.tests.update(event.get("tests", {}))
         if "unchanged" in event:
             self.unchanged = Unchanged(**event["unchanged"])

@@ -64,9 +64,41 @@ def has_unproven(reported: Reported) -> bool:
     return any(member["current"] not in [each["release"] for each in member["proven"]] for member in members)
 
 
-def target(reported: Reported, failed_only: bool = False) -> dict[str, t.Any]:
+def kept_by(told: Values) -> t.Sequence[Values]:
+    """The sets that a member can be given, the newest first. That includes those which a rollback has left."""
+    return told.get("kept", told.get("proven")) or ()
+
+
+def kept_sets(reported: Reported) -> dict[str, set[str]]:
+    """Each with the tags of its images, the newest first."""
+    found: dict[str, set[str]] = {}
+    for told in (told for members in reported.values() for told in members.values() if told):
+        for each in kept_by(told):
+            images = told.get("release_images", {}).get(each["release"], [])[:1]
+            found.setdefault(each["set"], set()).update(image_name(image).split()[0].partition(":")[2] for image in images)
+    return dict(sorted(found.items(), reverse=True))
+
+
+def named_set(reported: Reported, to: str) -> dict[str, t.Any]:
+    """``to`` is a set, the end of its name, or a tag, which stands for the newest set that has it."""
+    sets = kept_sets(reported)
+    names = [name for name in sets if to in (name, name.rpartition("-")[2])] or [name for name in sets if to in sets[name]]
+    members = [(tier, host, told) for tier, hosts in reported.items() for host, told in hosts.items() if told]
+    if not names or is_recorded_in_part(members, names[0]):
+        return {}
+    wanted: dict[str, dict[str, str]] = {}
+    for tier, host, told in members:
+        release = next((each["release"] for each in kept_by(told) if each["set"] <= names[0]), None)
+        if release not in (None, told.get("current")):
+            wanted.setdefault(tier, {})[host] = str(release)
+    return {"set": names[0], "tiers": wanted}
+
+
+def target(reported: Reported, failed_only: bool = False, to: str = "") -> dict[str, t.Any]:
     """With ``failed_only`` there is no set where a rollout changed nothing or rolled itself back: the next one would be older than the last known good."""
-    return {} if failed_only and not has_unproven(reported) else rollback_set(reported)
+    if failed_only and not has_unproven(reported):
+        return {}
+    return named_set(reported, to) if to else rollback_set(reported)
 
 
 def image_changes(told: Values, release: str) -> list[str]:
@@ -85,7 +117,7 @@ def wanted_release(entry: Values, told: Values, release: str, name: str) -> dict
     if not release:
         return {**told, "state": CURRENT, "release": told.get("current", "")}
     # Only a gate that knows which older servers can open the data is asked about the version. Another one would refuse each older version.
-    known_good = told.get("proven") or () if entry["update"]["downgrade"] == "compatible" else ()
+    known_good = kept_by(told) if entry["update"]["downgrade"] == "compatible" else ()
     version = next((each.get("version", "") for each in known_good if each["release"] == release), "")
     reasons = [f"back to release set {name}", *image_changes(told, release)]
     if told["state"] == CURRENT and release != told["current"] and same_containers(release, told["current"]):
@@ -95,9 +127,9 @@ def wanted_release(entry: Values, told: Values, release: str, name: str) -> dict
     return {**told, "state": NEW if told["state"] == NEW else CHANGED, "release": release, "version": version, "reasons": reasons}
 
 
-def rollback_facts(catalog: t.Mapping[str, Values], reported: Reported, host: str, failed_only: bool = False) -> dict[str, t.Any]:
+def rollback_facts(catalog: t.Mapping[str, Values], reported: Reported, host: str, failed_only: bool = False, to: str = "") -> dict[str, t.Any]:
     """The facts that make a rollout of `host` a rollback. ``rollout_younger`` has its members that were added or recreated after the set."""
-    chosen = target(reported, failed_only)
+    chosen = target(reported, failed_only, to)
     name = chosen.get("set", "")
     mine = {tier: told for tier, members in reported.items() if (told := members.get(host))}
     younger = [
@@ -114,6 +146,9 @@ def rollback_facts(catalog: t.Mapping[str, Values], reported: Reported, host: st
     ]
     if not chosen and failed_only:
         problems = ["Nothing was rolled back: no member was left on a release that has not passed its final gate."]
+    elif not chosen and to:
+        kept = ", ".join(kept_sets(reported)) or "none"
+        problems = [f"Nothing was changed. rollback_to (--to) is {to!r}. Accepted is a release that is kept: {kept}."]
     elif not chosen:
         problems = [f"No release set of {', '.join(catalog)} that passed its final gate differs from what runs."]
     return {**releases, "rollout_younger": younger, "rollout_problems": problems}

@@ -88,12 +88,17 @@ def canary_of(planned: PlannedTier, host: str) -> str:
     return release.PEERS if planned["compared"] else release.LOCAL
 
 
+def is_down(planned: PlannedTier) -> bool:
+    """Whether the only member serves nobody. A gate before its change would wait for what only that can repair."""
+    return [member.get("broken") for member in planned["members"].values()] == [True]
+
+
 def member_turns(run: Run, tier: str, staged: Members, way: str, together: bool) -> list[Turn]:
     """One turn a member, or one for all that go together and have equal steps."""
     entry, planned = run.catalog[tier], run.plan["tiers"][tier]
     groups: list[tuple[list[Step], dict[str, Staged]]] = []
     for host, told in staged.items():
-        taken = release.member_steps(entry, told, way, together, canary_of(planned, host))
+        taken = release.member_steps(entry, told, way, together or is_down(planned), canary_of(planned, host))
         if together and groups and groups[-1][0] == taken:
             groups[-1][1][host] = told
         else:
@@ -281,7 +286,7 @@ def questions(catalog: t.Mapping[str, Entry], reported: Reported) -> dict[str, l
 
 def tries_drain(run: Run, tier: str, host: str) -> bool:
     planned = run.plan["tiers"][tier]
-    if run.staged(tier, host)["state"] == RELOAD or planned["together"]:
+    if run.staged(tier, host)["state"] == RELOAD or planned["together"] or is_down(planned):
         return False
     if not planned["starts_first"]:
         return True

@@ -32,7 +32,7 @@ def check_backup(findings: Findings, name: str, tier: Tier, members: t.Sequence[
         if not values.get("backup_escrow_recipient"):
             findings.add(
                 "BACKUP_NO_ESCROW",
-                "Nothing is in escrow: with the controller and all hosts backup_encryption_password would be lost, which alone opens the backups.",
+                "Nothing is in escrow, so a recovery needs a clone of the project and the vault's password.",
                 host,
                 variable="backup_escrow_recipient",
                 value="none",

@@ -99,9 +99,13 @@ def wanted_of(variables: t.Mapping[str, t.Any], value: t.Callable[[str, t.Any], 
 
 def with_preflight(checked: dict[str, t.Any], preflight: dict[str, t.Any]) -> tuple[Findings, dict[str, t.Any]]:
     findings = Findings()
-    for finding in checked.get("findings", ()):
-        findings.add_dict(finding)
     hosts = checked.get("hosts", {})
+    readdressed = [hosts[host]["address"] for host in hosts if (preflight.get(host) or {}).get("former_address")]
+    for finding in checked.get("findings", ()):
+        # A registry answers at a new address only after the run has configured it.
+        is_early = any(f"{address}:" in str(finding.get("value")) for address in readdressed)
+        if not (finding["code"] == "IMAGE_NOT_FOUND" and is_early):
+            findings.add_dict(finding)
     for host, answer in preflight.items():
         if host in hosts:
             check_preflight_result(findings, host, hosts[host].get("connection", {}), answer)

@@ -53,6 +53,11 @@ argument_specs:
         type: str
         default: ""
         description: Becomes C(backup_s3_region).
+      init_alert_chat:
+        description: The incoming webhook of the chat that gets alerts. It is stored with the secrets. Default is E(PLATFORM_ALERT_CHAT).
+        type: str
+        default: ""
+        no_log: true
       init_vip:
         type: str
         default: ""

@@ -14,6 +14,7 @@
       backup_access_key: "{{ init_backup_access_key or lookup('ansible.builtin.env', 'PLATFORM_BACKUP_ACCESS_KEY') }}"
       backup_secret_key: "{{ init_backup_secret_key or lookup('ansible.builtin.env', 'PLATFORM_BACKUP_SECRET_KEY') }}"
       backup_region: "{{ init_backup_region }}"
+      alert_chat: "{{ init_alert_chat or lookup('ansible.builtin.env', 'PLATFORM_ALERT_CHAT') }}"
       vip: "{{ init_vip }}"
       operations_networks: "{{ init_operations_networks }}"
       user: "{{ init_user }}"
@@ -44,7 +45,7 @@
       These files were there with other content, and are unchanged: {{ __init_project.kept | join(', ') }}.
       {% endif %}
       {% if __init_project.password_file %}
-      Keep a copy of {{ __init_project.password_file }}. Without it the secrets cannot be read.
+      Keep a copy of {{ __init_project.password_file }}. Without it neither the secrets nor the backups can be read.
       {% endif %}
       {% for note in __init_project.notes %}
       {{ note }}

@@ -18,6 +18,10 @@ argument_specs:
         type: str
         default: 1G
         description: Memory that the service may take, with a suffix K, M or G. The default is less on a small host.
+      registry_clean:
+        description: Whether rollouts remove the images from a lock file that no kept release needs. Turn it off if another inventory uses them.
+        type: bool
+        default: true
       registry_images:
         type: list
         elements: dict

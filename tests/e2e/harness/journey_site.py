@@ -64,10 +64,11 @@ class Journey(Installed):
         self.machine.commit(self.directory)
         return version
 
-    def init(self):
+    def init(self, **answers):
         """The only answer that a user would not give is where the lab has its images."""
         self.commit()
-        write_files(self.machine.home, {"answers.yml": {"init_sources": user_project.sources(*SERVICES)}})
+        answers["init_sources"] = user_project.sources(*SERVICES)
+        write_files(self.machine.home, {"answers.yml": answers})
         where = (f"--hosts=operator@{self.site.address}", f"--domain={user_project.DOMAIN}")
         self.corrente("init", *where, f"--services={','.join(SERVICES)}", f"--answers={self.machine.home}/answers.yml")
         apps = self.project.inventory() / "group_vars/all/apps.yml"

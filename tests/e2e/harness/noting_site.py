@@ -2,8 +2,11 @@
 """The journey's site with a task that needs a schema: it writes a row, a Redis key and a file for each note."""
 
 import contextlib
+import copy
+import dataclasses
 import json
 import secrets
+import shutil
 
 import yaml
 from plays import write_files
@@ -38,6 +41,9 @@ if __name__ == "__main__":
     sql("{migration}")
 """
 STORED = """
+import copy
+import dataclasses
+import shutil
 import json, os, psycopg2, redis
 cursor = psycopg2.connect(os.environ["DATABASE_URL"]).cursor()
 cursor.execute("SELECT name FROM notes")
@@ -80,9 +86,9 @@ http.server.ThreadingHTTPServer(("", 8000), Counter).serve_forever()
 class Notes(journey_site.Journey):
     """``acknowledged`` has the names of all notes that the worker has reported as done."""
 
-    def __init__(self, project):
+    def __init__(self, project, hosts=HOSTS):
         super().__init__(project)
-        self.site = Site(project, HOSTS, project.addresses[0])
+        self.site = Site(project, hosts, project.addresses[0])
 
     def commit(self, fails=False):
         """Each version writes to a column that only its own migration adds."""
@@ -91,8 +97,8 @@ class Notes(journey_site.Journey):
         write_files(self.directory, {"notes.py": TASKS.format(column=column, migration=migration)})
         return super().commit("COPY notes.py /app/", """RUN echo 'imports = ["notes"]' >> celeryconfig.py""")
 
-    def init(self):
-        super().init()
+    def init(self, **answers):
+        super().init(**answers)
 
         def describe(apps):
             apps["web"].update(before_deploy="python notes.py", volumes={"files": "/files"})
@@ -112,6 +118,22 @@ class Notes(journey_site.Journey):
 
     def count(self, _number):
         return self.site.visit("/other/")
+
+    def clone(self, person):
+        """The same site from another machine, which has only the repository and the vault's password."""
+        home = self.machine.home / person
+        shutil.rmtree(home, ignore_errors=True)
+        shutil.copytree(self.machine.home / ".config/novacorrente", home / ".config/novacorrente")
+        other, project = copy.copy(self), copy.copy(self.project)
+        other.machine = project.machine = dataclasses.replace(self.machine, home=home)
+        other.project, other.directory = project, other.machine.project
+        other.site = Site(project, self.site.hosts, self.site.address)
+        other.variables = {**self.variables, "HOME": str(home)}
+        other.machine.succeed("git", "clone", f"--config=user.name={person}", self.directory, ".")
+        return other
+
+    def releases(self, app):
+        return json.loads(self.corrente("releases", app, "--json").stdout)
 
     def ownerless(self):
         return [line for line in self.corrente("status").stdout.decode().splitlines() if "No application has" in line]

@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides which images a deployment has to build, and builds them."""
+
+from __future__ import annotations
+
+import functools
+import shlex
+
+import click
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import (
+    LOCK_FILE,
+    STORE,
+    is_local,
+    layout_name,
+)
+from corrente import images, summary
+from corrente.direct import lock
+from corrente.direct.children import Children
+from corrente.errors import Unsuited
+from corrente.inventory import Inventory
+
+
+def lost_images(children: Children) -> list[str]:
+    """Those of the lock file that another machine has built and never pushed, or that were lost with the registry.
+
+    The registry's files are asked, since a new clone has no CA yet.
+    """
+    inventory, absent = children.inventory, {}
+    for name, entry in inventory.value("registry_locked", {}).items():
+        layout = inventory.project.directory / STORE / layout_name(name, entry["digest"])
+        if is_local(entry["source"]) and "pushed_to" not in entry and not layout.is_dir():
+            absent[name] = f"{name}/_manifests/revisions/{entry['digest'].replace(':', '/')}/link"
+    if not absent or not inventory.groups.get("registry"):
+        return []
+    host = inventory.groups["registry"][0]
+    folder = f"{inventory.value('registry_directory', host=host, role='registry')}/docker/registry/v2/repositories"
+    tests = [f"test -e {shlex.quote(f'{folder}/{link}')} || echo {shlex.quote(name)}" for name, link in absent.items()]
+    try:
+        return list(children.session(host).command("\n".join(tests)).get("stdout", "").split())
+    except Unsuited:
+        return []
+
+
+def lock_images(inventory: Inventory, app: str | None, rebuild: bool, overwrite: bool = False) -> Inventory:
+    """Builds and locks the images that have changed. Returns the inventory as it is then."""
+    project = inventory.project
+    # An inventory may name all images itself.
+    if inventory.value("platform_images") and not (project.directory / LOCK_FILE).exists():
+        return inventory
+    built, update = {}, []
+    for name in [app] if app else inventory.applications():
+        if inventory.application(name, "build"):
+            built[name] = inventory.application(name, "image").get("image")
+            update += [name] if rebuild else []
+        elif str(inventory.value("registry_sources", {}).get(name)).startswith("build:"):
+            # As earlier releases of `init` wrote it. The lock file does not tell whether its files have changed.
+            update.append(name)
+    with Children(inventory) as children:
+        lost = lost_images(children)
+
+        @functools.cache
+        def before_work() -> None:
+            if not overwrite:
+                lock.check_checkout(children)
+            if lost:
+                click.echo(f"Neither the registry nor this machine has {', '.join(lost)}. Building from this checkout.")
+
+        has_changed = images.lock(inventory, update, app or "", lost, before_work)
+    if has_changed:
+        inventory = Inventory(project)
+    for name, before in built.items():
+        image = inventory.application(name, "image")["image"]
+        said = "stays at {}; no file has changed since the last build" if image == before else "built {}"
+        click.echo(f"{name}: {said.format(summary.version_of(image))}")
+    return inventory

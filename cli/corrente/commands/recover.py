@@ -1,0 +1,89 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verb recover."""
+
+from __future__ import annotations
+
+import shlex
+
+import click
+
+from corrente import builds, playbooks, recovery, summary
+from corrente.confirmation import confirm
+from corrente.direct.children import Children
+from corrente.errors import Failure, Unsuited
+from corrente.hosts_file import HostsFile, logins_in, place_of
+from corrente.inventory import Inventory
+from corrente.project import Project, pass_project
+
+
+def having(children: Children, tests: dict[str, str]) -> list[str]:
+    """The hosts that answer, and on which their shell command succeeds."""
+    try:
+        sessions = {host: children.session(host) for host in tests}
+    except Unsuited as reason:
+        raise Failure(f"This command does not work, because {reason}.", "Run the playbook disaster_recovery.") from None
+    return [host for host, session in sessions.items() if not session.command(tests[host]).get("failed")]
+
+
+def check_lost(file: HostsFile, may_go_on: bool) -> None:
+    """A recovery would replace the data of a site that runs, or write to its bucket. One that has begun may go on."""
+    inventory, command = file.inventory, file.inventory.project.command
+    first = inventory.groups["backup"][0]
+    record = f"{inventory.value('backup_directory', host=first, role='backup')}/recovery.json"
+    members = {
+        host: f"ls -d {shlex.quote(inventory.value('platform_root', host=host))}/*/current" for host in file.names
+    }
+    with Children(inventory) as children:
+        alive = having(children, members)
+        if not alive or (may_go_on and having(children, {first: f"test -e {shlex.quote(record)}"})):
+            return
+    servers = ", ".join(file.login_of(host).host for host in alive)
+    advice = (
+        f"{command('restore')} brings back data, and {command('move')} changes the server. To give it up, turn it off."
+    )
+    raise Failure(f"{servers} answers and has a platform, so nothing was restored.", advice)
+
+
+@click.command()
+@click.argument("servers", required=False)
+@click.option("--to", default="newest", metavar="TIME", help="A time in UTC. Default: newest.")
+@click.option("-y", "--yes", is_flag=True, help="Do not ask.")
+@pass_project
+def recover_command(project: Project, servers: str | None, to: str, yes: bool) -> None:
+    """Build a lost site on empty SERVERS, and restore its data. After an interruption, run it again.
+
+    It needs the project, the vault's password and the bucket with the backups. Images that were lost are built
+    again. SERVERS has one login for each host, separated by commas. Default: those in hosts.yml.
+
+    \b
+      corrente recover root@203.0.113.9
+    """
+    moment, file = recovery.moment_of(to), HostsFile(Inventory(project))
+    if not file.inventory.groups.get("backup"):
+        advice = f"Put the new server into hosts.yml, and run {project.command('deploy')}."
+        raise Failure(f"The inventory {project.environment} has no backups.", advice)
+    before = [file.login_of(name) for name in file.names]
+    logins = before if servers is None else logins_in(servers, "SERVERS", len(before))
+    places, platform = list(map(place_of, logins)), file.inventory.value("platform_name")
+    check_lost(file, may_go_on=places == list(map(place_of, before)))
+    if not yes:
+        source = "the newest backup" if moment == "newest" else f"the data of {moment}"
+        confirm(f"This builds the site on {', '.join(places)} from {source}. The lost servers must stay off.", platform)
+    if servers:
+        # A server that was installed again at the same address has another key.
+        for login in before:
+            file.forget_key(login)
+        file.write([{**entry, "move_from": None} for entry in file.prepare(logins)])
+        file = HostsFile(Inventory(project))
+        check_lost(file, may_go_on=True)
+    inventory = builds.lock_images(file.inventory, None, rebuild=False, overwrite=True)
+    had_authority, advice = inventory.has_authority(), "Fix it, and run the same command again."
+    playbooks.play(project, "disaster_recovery", advice=advice, restore_confirm=platform, restore_to=moment)
+    click.echo("\n".join(["Recovered.", *summary.deployed(inventory, "")]))
+    click.echo(
+        f"Commit and push the inventory, and point your DNS names at the edge. {project.command('doctor')} checks them."
+    )
+    if not had_authority:
+        click.echo(
+            f"The private CA is new. Other checkouts have to delete inventories/{project.environment}/.platform."
+        )

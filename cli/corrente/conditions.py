@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What `corrente status` reports beside the containers."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import typing as t
+
+from corrente import installation
+from corrente.errors import Failure
+from corrente.layout import Layout, Tier
+from corrente.project import Project
+from corrente.remote import VIEW, Remote
+from corrente.text import printable
+
+Answers = dict[str, t.Any]
+
+
+def ask(project: Project, layout: Layout) -> Answers:
+    """By host, its answer or its Failure."""
+    backups = layout.tiers["backup"].hosts if "backup" in layout.tiers else []
+
+    def of_host(name: str) -> t.Any:
+        place = backups.index(name) + 1 if name in backups else 0
+        try:
+            return Remote(project, layout.hosts[name]).ask(VIEW, "problems", backup_place=place)
+        except Failure as failure:
+            return failure
+
+    names = layout.used_hosts()
+    with concurrent.futures.ThreadPoolExecutor(32) as pool:
+        return dict(zip(names, pool.map(of_host, names), strict=True))
+
+
+def is_alive(holder: dict[str, t.Any]) -> bool:
+    installation.load_ansible()
+    from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.holder import is_gone
+
+    return not is_gone(holder)
+
+
+def evaluate(project: Project, answers: Answers, only: list[Tier] | None) -> tuple[list[str], list[str]]:
+    """Returns the faults, and notes. With ``only`` some tiers, backups and other members are left out."""
+    known = {host: answer for host, answer in answers.items() if not isinstance(answer, Failure)}
+    holders = [answer["holder"] for answer in known.values() if answer["holder"] and is_alive(answer["holder"])]
+    notes = [f"A rollout by {each.get('person') or each['user']} is under way." for each in holders]
+    for host in sorted(answers.keys() - known.keys()):
+        notes.append(f"The disks and backups of {host} were not checked. {answers[host].message.splitlines()[0]}")
+    advice = {"disk": f" {project.command('playbook clean')} removes unused images."}
+    faults = []
+    for host, answer in known.items():
+        for each in answer["conditions"]:
+            if only is None or each["kind"] != "backup":
+                faults.append(f"{host}: {each['text']}{advice.get(each['kind'], '')}")
+        for tier in () if holders else answer["switching"]:
+            if only is None or tier in (each.name for each in only):
+                ways = f"{project.command('deploy')} finishes it, and {project.command(f'rollback {tier}')} undoes it."
+                faults.append(
+                    f"{host}: A rollout has ended during the switch of {tier}, so two releases may run. {ways}"
+                )
+    return list(map(printable, faults)), list(map(printable, notes))

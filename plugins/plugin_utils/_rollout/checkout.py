@@ -1,0 +1,157 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether this checkout has all that was deployed last (docs/guides/work-in-a-team.md). Private to this collection."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import hashlib
+import os
+import time
+import typing as t
+
+import yaml
+
+from ...module_utils._base.files import text_of
+from ...module_utils._base.times import iso
+from .._base.git import git
+from .._base.places import LOCK_FILE
+from .._base.written import LOADER
+
+MOST_FILES = 200
+OVERWRITE = "To replace it with this checkout, run `corrente deploy --overwrite`, or add -e deploy_overwrite=true."
+
+
+@dataclasses.dataclass(frozen=True)
+class Checkout:
+    """``origin`` tells one working copy from another. ``files`` has Git's hash of each uncommitted one that counts."""
+
+    origin: str = ""
+    applications: list[str] = dataclasses.field(default_factory=list)
+    commit: str = ""
+    committed: int = 0
+    author: str = ""
+    subject: str = ""
+    files: dict[str, str] = dataclasses.field(default_factory=dict)
+    # Who has deployed it first, and when.
+    person: str = dataclasses.field(default="", compare=False)
+    email: str = dataclasses.field(default="", compare=False)
+    time: float = dataclasses.field(default=0, compare=False)
+
+    @classmethod
+    def of(cls, stored: t.Mapping[str, t.Any]) -> t.Self:
+        return cls(**{field.name: stored[field.name] for field in dataclasses.fields(cls) if field.name in stored})
+
+
+def locked_images(text: str, built: bool) -> dict[str, t.Any]:
+    """Those of a lock file that are ``built`` from an application's files, or the others."""
+    with contextlib.suppress(yaml.YAMLError, TypeError, KeyError, AttributeError):
+        entries = yaml.load(text, LOADER)["registry_locked"]
+        return {name: entry for name, entry in entries.items() if ("content" in entry) == built}
+    return {}
+
+
+class Repository:
+    """The one that has the directory ``inventory``. ``top`` is empty if there is none, or if it ignores the inventory."""
+
+    def __init__(self, inventory: str) -> None:
+        self.inventory = os.path.realpath(inventory)
+        found = git(self.inventory, "rev-parse", "--show-toplevel", "--is-shallow-repository", "HEAD").splitlines()
+        self.top = found[0] if found and not git(self.inventory, "check-ignore", self.inventory) else ""
+        self.is_shallow = found[1:2] == ["true"]
+
+    def git(self, *words: str) -> str:
+        return git(self.top, "--no-optional-locks", "--literal-pathspecs", "-c", "log.showSignature=false", *words)
+
+    def hashes(self, paths: t.Iterable[str]) -> dict[str, str]:
+        """Empty for a file that is missing."""
+        found = dict.fromkeys(paths, "")
+        if present := [path for path in found if os.path.isfile(os.path.join(self.top, path))]:
+            found.update(zip(present, self.git("hash-object", "--", *present).split(), strict=False))
+        return found
+
+    def uncommitted(self) -> list[str]:
+        """Those of the inventory, and the tracked ones that go into a build."""
+        lock = os.path.relpath(os.path.join(self.inventory, LOCK_FILE), self.top)
+        text = text_of(os.path.join(self.top, lock))
+        contexts = [os.path.realpath(entry["source"].removeprefix("build:")) for entry in locked_images(text, True).values()]
+        inside = [path for path in contexts if f"{path}/".startswith(f"{self.top}/")]
+        options = ("--porcelain", "-z", "--no-renames", "--untracked-files=all")
+        own, others = [], []
+        for line in filter(None, self.git("status", *options, "--", self.inventory, *inside).split("\0")):
+            path = os.path.join(self.top, line[3:])
+            if not path.startswith(f"{os.path.dirname(self.inventory)}/"):
+                others += [] if line.startswith("??") else [line[3:]]
+            elif not os.path.relpath(path, self.inventory).startswith((".", "pki/", "reports/", "verified_backup")):
+                own.append(line[3:])
+        # Each deployment writes its builds there, and any checkout with the same files makes them again.
+        if lock in own and locked_images(text, False) == locked_images(self.git("show", f"HEAD:{lock}"), False):
+            own.remove(lock)
+        return [*own, *others][:MOST_FILES]
+
+    def checkout(self, applications: t.Iterable[str], person: str) -> Checkout:
+        place = f"{self.inventory} {os.stat(self.inventory).st_ino}"
+        # Each job of AWX has a new copy of the project.
+        origin = "awx" if "AWX_PRIVATE_DATA_DIR" in os.environ else hashlib.sha256(os.fsencode(place)).hexdigest()[:16]
+        found = Checkout(origin, sorted(applications), person=person, time=time.time())
+        if not self.top:
+            return found
+        shown = self.git("log", "-1", "--format=%H%n%ct%n%an%n%s").encode(errors="replace").decode()
+        commit, committed, author, subject = shown.split("\n")[:4]
+        found = dataclasses.replace(found, commit=commit, committed=int(committed), author=author, subject=subject[:80])
+        files = self.hashes(filter(str.isprintable, self.uncommitted()))
+        return dataclasses.replace(found, files=files, email=self.git("config", "user.email").strip() if files else "")
+
+    def has_commit(self, deployed: Checkout, own: Checkout) -> bool:
+        """Also if it was amended, rebased or squashed. A shallow clone, as in CI, can only compare the dates."""
+        if deployed.commit == own.commit:
+            return True
+        if self.is_shallow:
+            return own.committed >= deployed.committed
+        tree = self.git("rev-parse", "--verify", "--end-of-options", f"{deployed.commit}^{{tree}}").strip()
+        if not tree:
+            return False
+        lacking = self.git("log", "--no-merges", "--format=%ae %at", f"HEAD..{deployed.commit}").splitlines()
+        instead = self.git("log", "--format=%ae %at%n%T", f"{deployed.commit}..HEAD").splitlines() if lacking else []
+        return tree in instead or set(lacking) <= set(instead)
+
+    def lacking_files(self, deployed: Checkout) -> list[str]:
+        """A file is there if it has, or has had, the deployed content, or if the same person has committed it since."""
+        found, here = [], self.hashes(deployed.files)
+        since = [f"--since=@{int(deployed.time)}", "-1", "--format=%H", "HEAD", "--ignore-missing", f"^{deployed.commit}"]
+        by_them = [] if self.is_shallow else ["--fixed-strings", f"--author=<{deployed.email}>"]
+        for path, content in deployed.files.items():
+            if here[path] == content or self.git("log", *since, *by_them, "--", path):
+                continue
+            if not (content and self.git("log", *since, f"--find-object={content}")):
+                found.append(path)
+        return found
+
+    def objection(self, deployed: Checkout, own: Checkout) -> str:
+        """Empty if ``own`` may replace what is deployed."""
+        did, is_theirs = f"{deployed.person} deployed", deployed.origin != own.origin
+        when = f"at {iso(deployed.time)}"
+        if deployed.commit and own.commit:
+            if not self.has_commit(deployed, own):
+                commit = f'{deployed.commit[:12]} ("{deployed.subject}" by {deployed.author}, {iso(deployed.committed)})'
+                return f"{did} the commit {commit} {when}, and this checkout lacks it.\nRun `git pull`."
+            if is_theirs and (paths := self.lacking_files(deployed)):
+                cause = f"{did} uncommitted changes of {', '.join(paths[:5])} {when}, and this checkout lacks them."
+                return f"{cause}\nPull them once they are committed and pushed."
+        elif is_theirs and (unknown := sorted(set(deployed.applications) - set(own.applications))):
+            return f"{did} {', '.join(unknown)} {when}, which this copy of the project would remove.\nGet the newest one."
+        return ""
+
+
+def admit(inventory: str, applications: t.Iterable[str], person: str, overwrites: bool, deployed: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Returns the `refusal`, or else the `commit` for the history, and the `checkout` to record if it is a new one."""
+    if not os.path.isdir(inventory):
+        return {}
+    repository, before = Repository(inventory), Checkout.of(deployed)
+    own = repository.checkout(applications, person)
+    if not overwrites and (objection := repository.objection(before, own)):
+        return {"refusal": f"Nothing was changed. {objection} {OVERWRITE}"}
+    found = {"commit": own.commit[:12] + ("-dirty" if own.files else "")}
+    return found if own == before else {**found, "checkout": dataclasses.asdict(own), "replaces": dict(deployed)}

@@ -1,0 +1,67 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The programs and the systemd units of a host."""
+
+from __future__ import annotations
+
+import subprocess
+import time
+import typing as t
+
+# These stay on both servers.
+UNTOUCHED = ("platform-move", "platform-firewall", "platform-integrity")
+
+
+class MoveError(Exception):
+    """The message is for the operator."""
+
+
+def run(*words: str, given: bytes = b"", timeout: float | None = None, accepted: t.Container[int] = (0,)) -> bytes:
+    try:
+        done = subprocess.run(words, input=given, capture_output=True, timeout=timeout, check=False)
+    except subprocess.TimeoutExpired:
+        raise MoveError(f"{words[0]} did not end in time.") from None
+    if done.returncode not in accepted:
+        cause = done.stderr.decode(errors="replace").strip()[-3000:]
+        raise MoveError(cause or f"{words[0]} has ended with the status {done.returncode}.")
+    return done.stdout
+
+
+def wait_until(holds: t.Callable[[], object], deadline: float, pause: float = 0.1) -> bool:
+    """``deadline`` is on the monotonic clock."""
+    while not holds():
+        if time.monotonic() > deadline:
+            return False
+        time.sleep(pause)
+    return True
+
+
+def units(patterns: t.Sequence[str], key: str, *values: str) -> list[str]:
+    """Those whose property has one of the values."""
+    shown = run("systemctl", "show", "--all", f"--property=Id,{key}", "--", *patterns).decode() if patterns else ""
+    found = set()
+    for block in filter(None, shown.split("\n\n")):
+        unit = dict(line.split("=", 1) for line in block.splitlines())
+        if unit[key] in values:
+            found.add(unit["Id"])
+    return sorted(found)
+
+
+def enabled(patterns: t.Sequence[str]) -> list[str]:
+    return [name for name in units(patterns, "UnitFileState", "enabled") if not name.startswith(UNTOUCHED)]
+
+
+def active(*patterns: str) -> list[str]:
+    return units(patterns, "ActiveState", "active", "activating", "deactivating")
+
+
+def turn_off(patterns: t.Sequence[str]) -> None:
+    """Also after a reboot. A scheduled job that runs is left to end."""
+    if names := enabled(patterns):
+        run("systemctl", "disable", "--now", *names)
+    if names := [name for name in active(*patterns) if not name.startswith((*UNTOUCHED, "platform-job-"))]:
+        run("systemctl", "stop", *names)
+
+
+def turn_on(names: t.Sequence[str]) -> None:
+    if present := units(names, "LoadState", "loaded"):
+        run("systemctl", "enable", "--now", "--no-block", *present)

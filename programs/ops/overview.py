@@ -1,0 +1,37 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The host's problems, and the history of its releases."""
+
+from __future__ import annotations
+
+import dataclasses
+import pathlib
+
+from ...plugins.module_utils._base import certificate_series
+from ...plugins.module_utils._base.files import Json, read_json
+from ...plugins.module_utils._host import conditions, platform_lock
+from ...plugins.module_utils._host.deployments import Deployments
+from ...plugins.module_utils._release.on_disk import Releases
+
+
+def root() -> str:
+    """A viewer may name no path."""
+    return str(read_json(f"{certificate_series.STATE}/settings.json", {}).get("root", "/srv/platform"))
+
+
+def problems(backup_place: int) -> Json:
+    return {
+        "conditions": list(map(dataclasses.asdict, conditions.of_host(root(), backup_place))),
+        "switching": sorted(file.parent.name for file in pathlib.Path(root()).glob("*/switching")),
+        "holder": platform_lock.live_holder(root()),
+    }
+
+
+def history() -> Json:
+    members = {}
+    for link in pathlib.Path(root()).glob("*/current"):
+        releases = Releases(root(), link.parent.name)
+        images, current = releases.images(), releases.link("current")
+        members[releases.tier] = [
+            {"set": each["set"], "images": images.get(each["release"], []), "current": each["release"] == current} for each in releases.kept()
+        ]
+    return {"runs": Deployments(root()).history(), "members": members}

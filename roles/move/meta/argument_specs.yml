@@ -1,0 +1,19 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+argument_specs:
+  main:
+    short_description: Move a one-host platform to another server
+    description:
+      - Installs the program that C(move.yml) runs on both servers.
+    author:
+      - Nova Corrente platform team
+    version_added: 0.3.0
+    options:
+      move_from:
+        description: The old server for SSH, as C(host) or C(host:port). The inventory's host is the new one.
+        type: str
+        default: ""
+      move_timeout:
+        description: Seconds for which requests may be held. After that the old server starts again.
+        type: int
+        default: 90
