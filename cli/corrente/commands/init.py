@@ -70,8 +70,6 @@ def ask_missing(given: Answers, folder: pathlib.Path) -> None:
     for key in answers.BACKUP_KEYS if "/" in str(given["backup_url"]) else ():
         if not os.environ.get(f"PLATFORM_{key.upper()}"):
             ask(key, key.replace("_", " ").capitalize(), "", given, hidden=True)
-    if not os.environ.get("PLATFORM_ALERT_CHAT"):
-        ask("alert_chat", "Incoming webhook of the chat that gets alerts (blank for none)", "", given, hidden=True)
 
 
 def ask_for_stored(password: pathlib.Path) -> None:
@@ -116,8 +114,13 @@ def init_command(file: pathlib.Path | None, **options: str | None) -> None:
     folder = find_root() or pathlib.Path.cwd()
     options.update(environment=option("environment") or None, user=option("user") or None)
     given = {**(read_file(file) if file else {}), **{key: value for key, value in options.items() if value is not None}}
+    count = len(given)
     if os.isatty(0):
         ask_missing(given, folder)
+    # A script that gives all those answers is asked nothing.
+    is_dialogue = len(given) > count
+    if is_dialogue and not os.environ.get("PLATFORM_ALERT_CHAT"):
+        ask("alert_chat", "Incoming webhook of the chat that gets alerts (blank for none)", "", given, hidden=True)
     # The playbook would ask for what is missing.
     blank = dict.fromkeys(("hosts", "vip", "domain", "image", "services"), "")
     given = {**blank, "port": 8080, **(suggestions(folder) if "image" not in given else {}), **given}
@@ -132,7 +135,7 @@ def init_command(file: pathlib.Path | None, **options: str | None) -> None:
     click.echo("Asking the hosts, writing the project and building its images. The first build takes some minutes.")
     environment.update(ANSIBLE_LOCALHOST_WARNING="false", ANSIBLE_INVENTORY_UNPARSED_WARNING="false")
     status = playbooks.start("init", [], variables, cwd=folder, env=environment)
-    if os.isatty(0) and password.exists() and not had_password:
+    if is_dialogue and password.exists() and not had_password:
         ask_for_stored(password)
     if status:
         raise Failure(

@@ -21,6 +21,8 @@ from .._base.places import LOCK_FILE
 from .._base.written import LOADER
 
 MOST_FILES = 200
+# The origin of all jobs of CI and AWX. Each has a new clone, and commits nothing that it writes there.
+JOB = "job"
 OVERWRITE = "To replace it with this checkout, run `corrente deploy --overwrite`, or add -e deploy_overwrite=true."
 
 
@@ -93,26 +95,26 @@ class Repository:
 
     def checkout(self, applications: t.Iterable[str], person: str) -> Checkout:
         place = f"{self.inventory} {os.stat(self.inventory).st_ino}"
-        # Each job of AWX has a new copy of the project.
-        origin = "awx" if "AWX_PRIVATE_DATA_DIR" in os.environ else hashlib.sha256(os.fsencode(place)).hexdigest()[:16]
+        is_job = os.environ.get("CI") or os.environ.get("AWX_PRIVATE_DATA_DIR")
+        origin = JOB if is_job else hashlib.sha256(os.fsencode(place)).hexdigest()[:16]
         found = Checkout(origin, sorted(applications), person=person, time=time.time())
         if not self.top:
             return found
         shown = self.git("log", "-1", "--format=%H%n%ct%n%an%n%s").encode(errors="replace").decode()
         commit, committed, author, subject = shown.split("\n")[:4]
         found = dataclasses.replace(found, commit=commit, committed=int(committed), author=author, subject=subject[:80])
-        files = self.hashes(filter(str.isprintable, self.uncommitted()))
+        files = {} if is_job else self.hashes(filter(str.isprintable, self.uncommitted()))
         return dataclasses.replace(found, files=files, email=self.git("config", "user.email").strip() if files else "")
 
     def has_commit(self, deployed: Checkout, own: Checkout) -> bool:
-        """Also if it was amended, rebased or squashed. A shallow clone, as in CI, can only compare the dates."""
+        """Also if it was amended, rebased or squashed."""
         if deployed.commit == own.commit:
             return True
-        if self.is_shallow:
-            return own.committed >= deployed.committed
         tree = self.git("rev-parse", "--verify", "--end-of-options", f"{deployed.commit}^{{tree}}").strip()
         if not tree:
-            return False
+            # A shallow clone lacks the commits before its first one.
+            first = self.git("log", "--max-parents=0", "--format=%ct").split() if self.is_shallow else []
+            return any(int(committed) > deployed.committed for committed in first)
         lacking = self.git("log", "--no-merges", "--format=%ae %at", f"HEAD..{deployed.commit}").splitlines()
         instead = self.git("log", "--format=%ae %at%n%T", f"{deployed.commit}..HEAD").splitlines() if lacking else []
         return tree in instead or set(lacking) <= set(instead)
@@ -131,6 +133,9 @@ class Repository:
 
     def objection(self, deployed: Checkout, own: Checkout) -> str:
         """Empty if ``own`` may replace what is deployed."""
+        # The workflows decide among themselves which run is the newest.
+        if deployed.origin == own.origin == JOB:
+            return ""
         did, is_theirs = f"{deployed.person} deployed", deployed.origin != own.origin
         when = f"at {iso(deployed.time)}"
         if deployed.commit and own.commit:

@@ -57,11 +57,13 @@ class Shop(Installed):
         dialogue += [("Free address", "")] * (len(addresses) > 1)
         dialogue += [("host name", "localhost"), ("Accepted is a fully qualified", user_project.DOMAIN)]
         dialogue += [("[build:.]", ""), ("[8000]", ""), ("Data services", "postgres, mongo"), ("S3 bucket", "")]
-        for question, answer in dialogue:
+        for question, answer in [*dialogue, ("gets alerts", "")]:
             child.expect_exact(question)
             child.sendline(answer)
-        child.expect(pexpect.EOF, timeout=user_project.SECONDS)
-        assert child.wait() == 0 and f"corrente -e {environment} deploy" in child.before, child.before
+        child.expect_exact(f"corrente -e {environment} deploy", timeout=user_project.SECONDS)
+        while child.expect([pexpect.EOF, "password manager"]):
+            child.sendline("later")
+        assert child.wait() == 0, child.before
         more = MORE if environment == "prod" else MORE.partition("  report:")[0]
         self.apps(environment).write_text(self.apps(environment).read_text() + more)
 

@@ -249,6 +249,7 @@ def test_registry_full(site):
     images = site.on_host(listing)
     site.on_host(f"fallocate --length 50M {REGISTRY}/old-images")
     assert REGISTRY in page.follow("Check")
+    assert "Images removed from" in page.follow("Action", "clean.yml")
     page.follow("Action", "systemctl")
     site.on_host(f"mv {REGISTRY} $(mktemp -d -p /var/tmp)")
     page.follow("Action", "site.yml")

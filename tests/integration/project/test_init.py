@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import pathlib
 import re
 import shutil
@@ -11,7 +12,6 @@ import typing as t
 
 import image_registry
 import pytest
-import yaml
 from plays import write_files
 from projects import Machine
 
@@ -45,7 +45,10 @@ def machine(tmp_path: pathlib.Path, tags: dict[str, str]) -> t.Iterator[Machine]
 
 
 def locked(machine: Machine) -> dict[str, str]:
-    return dict(yaml.safe_load((machine.project / "inventories/prod/group_vars/all/images.lock.yml").read_text())["platform_images"])
+    """Through `hostvars`, which has no defaults of roles."""
+    words = ["-i", "inventories/prod", "-m", "debug", "-a", "var=hostvars[inventory_hostname].platform_images"]
+    shown = machine.succeed("ansible", "all[0]", *words, ANSIBLE_CALLBACK_RESULT_FORMAT="json")
+    return json.loads(shown[shown.index("{") :]).popitem()[1]
 
 
 def contents(machine: Machine) -> dict[pathlib.Path, bytes]:

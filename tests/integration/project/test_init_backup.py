@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import io
 import json
 import os
 import pty
@@ -10,8 +11,10 @@ import select
 import subprocess
 import time
 
+import pexpect
 import pytest
 import yaml
+from plays import REPOSITORY
 from projects import Machine
 
 pytestmark = pytest.mark.servers
@@ -67,7 +70,7 @@ def check_copy(machine, shown):
 def test_typed_keys_reach_only_the_vault(tmp_path):
     machine = Machine(tmp_path)
     typed = {"SSH login": "192.0.2.5", "S3 bucket": URL, "Access key": ACCESS_KEY, "Secret key": SECRET_KEY}
-    check_copy(machine, at_a_terminal(machine, GIVEN, typed))
+    check_copy(machine, at_a_terminal(machine, GIVEN, {**typed, "gets alerts": ""}))
 
 
 def test_keys_from_the_environment_reach_only_the_vault(tmp_path):
@@ -84,3 +87,23 @@ def test_a_script_at_a_terminal_is_asked_nothing(tmp_path):
     machine = Machine(tmp_path)
     shown = at_a_terminal(machine, {**GIVEN, "init_hosts": "192.0.2.5"}, {})
     assert "Backups stay on one host" in shown and "backup_extra_repositories" not in settings(machine)
+
+
+def test_the_command_asks_for_a_channel_and_for_the_stored_password(tmp_path):
+    machine, chat = Machine(tmp_path), "https://chat.example.org/hooks/T0P-SECRET"
+    (tmp_path / "answers.yml").write_text(json.dumps({**GIVEN, "init_hosts": "192.0.2.5"}))
+    words, shown = ["init", f"--answers={tmp_path}/answers.yml"], io.StringIO()
+    options = {"cwd": machine.project, "env": machine.variables(), "encoding": "utf-8", "timeout": 300}
+    with pexpect.spawn(str(REPOSITORY / "tools/corrente"), words, **options) as child:
+        child.logfile_read = shown
+        for question, answer in [("S3 bucket", ""), ("alerts", "chat"), ("alerts", chat), ("manager", "wrong")]:
+            child.expect(question)
+            child.sendline(answer)
+        child.expect("not the password.*manager")
+        password = (tmp_path / ".config/novacorrente/platform/vault-password").read_text().strip()
+        child.sendline(password)
+        child.expect("Your copy is correct")
+        assert child.wait() == 0
+    assert "T0P" not in shown.getvalue() and password not in shown.getvalue()
+    assert settings(machine)["prometheus_channels"] == [{"name": "team", "chat": "{{ vault_team_chat_url }}"}]
+    assert chat in machine.succeed("ansible-vault", "view", "inventories/prod/group_vars/all/vault.yml")

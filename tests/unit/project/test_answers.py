@@ -175,7 +175,7 @@ def test_an_image_needs_a_source_and_a_built_one_a_registry() -> None:
 )
 def test_what_is_resolved_again(sources: dict[str, str], destination: images.Destination, update: list[str], due: list[str]) -> None:
     before = {"a": "nginx:1", "b": "build:"}
-    text = images.text_of(images.variables_of({name: {**images.inputs_of(source, OWN), "digest": DIGEST} for name, source in before.items()}, OWN))
+    text = images.text_of({name: {**images.inputs_of(source, OWN), "digest": DIGEST} for name, source in before.items()}, OWN)
     assert images.stale({**before, **sources}, images.locked_in(text, "lock")[0], destination, update) == due
 
 

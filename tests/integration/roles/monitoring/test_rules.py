@@ -36,6 +36,7 @@ def answers(metric, proxy):
 
 
 UP = 'uptime_probe_success{app="shop"}'
+DISK = {"node_filesystem_size_bytes": 40 * 2**30, "node_filesystem_files": 10**6, "node_filesystem_readonly": 0}
 HOST = {'up{job="hosts",member="h1"}': 1}
 # By alert, or by alert and severity, `for` or tier: minutes, the series that fire it, and those that do not. A number is a constant.
 CASES = {
@@ -60,6 +61,8 @@ CASES = {
     "CollectorFailing again": one('platform_collector_timestamp_seconds{member="h1"}', 0, NOW, beside=HOST),
     "ConnectionsExhausted": one("mongodb_connections", 91, 89, beside={"mongodb_connections_limit": 100}),
     "ContainerRestarting": one("platform_container_restarts_total", "0+1x30", "7x10 8x20"),
+    "DiskExhausted": one("node_filesystem_avail_bytes", 500 * 2**20, 520 * 2**20, 1, beside=DISK),
+    "DiskExhausted again": one("node_filesystem_files_free", 999, 1001, 1, beside=DISK),
     "DiskFull": one("node_filesystem_avail_bytes", 9, 11, beside={"node_filesystem_size_bytes": 100, "node_filesystem_readonly": 0}),
     "DiskUnmeasured": one('node_filesystem_device_error{device="/dev/sda"}', 1, 0),
     "EdgeUnmeasured": one('up{job="haproxy",member="h2"}', 0, 1, beside={'up{job="haproxy",member="h1"}': 0}),
@@ -77,6 +80,7 @@ CASES = {
     "LogsMissing": one('platform_logs_received_timestamp_seconds{source="h1",member="h2"}', 0, NOW, beside=HOST),
     "LogsMissing again": one('up{job="hosts",member="h1"}', 1, 0, beside={'platform_logs_received_timestamp_seconds{source="h1",member="h2"}': 0}),
     "MemberDown": one(probe("redis"), 0, "1x17 0x5"),
+    "MetricsNotStored": one("up", "1x16", 1),
     "MinIODriveOffline": one(probe("minio"), 1, 0, beside={'minio_cluster_drive_offline_total{tier="minio"}': 1}),
     "MongoDBLagging": one("mongodb_replication_lag_seconds", 61, 59),
     "MongoDBNoPrimary": one('mongodb_primary_known{member="h2"}', 0, 1, beside={'mongodb_primary_known{member="h1"}': 0}),

@@ -1,0 +1,154 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which checkout may replace a deployment, with real repositories."""
+
+import itertools
+import os
+import shutil
+import subprocess
+import time
+
+import pytest
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import checkout
+
+APPS, LOCK = "inventories/prod/apps.yml", "inventories/prod/group_vars/all/images.lock.yml"
+SECONDS = itertools.count(int(time.time()) + 86400)
+
+
+def lock(app="1", redis="1"):
+    return f"registry_locked:\n app-web: {{source: 'build:.', content: '{app}'}}\n redis: {{digest: '{redis}'}}\n"
+
+
+class Clone:
+    def __init__(self, path, host):
+        self.path, self.host = path, host
+
+    def git(self, *words):
+        dates = dict.fromkeys(("GIT_AUTHOR_DATE", "GIT_COMMITTER_DATE"), f"@{next(SECONDS)} +0000")
+        subprocess.run(["git", "-C", self.path, *words], check=True, capture_output=True, env=os.environ | dates)
+
+    def named(self):
+        self.git("config", "user.name", self.path.name)
+        self.git("config", "user.email", f"{self.path.name}@example.org")
+        return self
+
+    def write(self, name, text):
+        (self.path / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.path / name).write_text(text)
+
+    def commit(self, name, text, *options):
+        self.write(name, text)
+        self.git("add", "--all")
+        self.git("commit", f"--message=Change {name}", *options)
+
+    def clone(self, name, *options):
+        self.git("clone", *options, f"file://{self.path}", f"../{name}")
+        return Clone(self.path.with_name(name), self.host).named()
+
+    def deploy(self, apps=("web",), overwrites=False):
+        """Returns the refusal."""
+        os.chdir(self.path)
+        answer = checkout.admit("inventories/prod", apps, self.path.name, overwrites, self.host)
+        self.host.update(answer.get("checkout", {}))
+        return answer.get("refusal", "")
+
+
+@pytest.fixture
+def ana(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.delenv("CI", raising=False)
+    made = Clone(tmp_path / "ana", {})
+    for name, text in {APPS: "1", LOCK: lock(), "inventories/staging/apps.yml": "1"}.items():
+        made.write(name, text)
+    made.git("init", "--initial-branch=main")
+    made.named().commit("app.py", "1")
+    assert not made.deploy()
+    return made
+
+
+@pytest.mark.parametrize("options", [(), ("--depth=1",)])
+def test_a_clone_that_is_behind_is_refused_until_it_pulls(ana, options):
+    bea = ana.clone("bea", *options)
+    ana.commit("app.py", "2")
+    assert not ana.deploy()
+    assert '("Change app.py" by ana, 20' in bea.deploy()
+    bea.git("fetch")
+    assert "ana deployed the commit" in bea.deploy()
+    bea.git("pull")
+    assert not bea.deploy()
+
+
+@pytest.mark.parametrize("options", [(), ("--depth=1",)])
+def test_a_later_commit_on_an_old_base_is_refused_unless_it_is_asked_for(ana, options):
+    bea = ana.clone("bea", *options)
+    ana.commit("app.py", "2")
+    ana.deploy()
+    bea.commit("other.py", "1")
+    assert bea.deploy()
+    assert not bea.deploy(overwrites=True)
+    assert "bea deployed" in ana.deploy()
+
+
+def test_rewritten_commits_count_and_an_older_one_does_not(ana):
+    ana.commit("app.py", "2")
+    ana.deploy()
+    ana.commit("app.py", "3", "--amend")
+    assert not ana.deploy()
+    ana.git("reset", "--soft", "HEAD~")
+    ana.git("commit", "--message=Squashed")
+    assert not ana.deploy()
+    ana.git("reset", "--hard", "HEAD~")
+    assert ana.deploy()
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "counts"),
+    [
+        (APPS, "2", True),
+        ("inventories/prod/a new file é.yml", "2", True),
+        ("app.py", "2", True),
+        (LOCK, lock(redis="2"), True),
+        (LOCK, lock(app="2"), False),
+        ("notes.txt", "2", False),
+        ("inventories/prod/.known_hosts", "2", False),
+        ("inventories/staging/apps.yml", "2", False),
+    ],
+)
+def test_uncommitted_changes(ana, name, text, counts):
+    bea = ana.clone("bea")
+    ana.write(name, text)
+    assert not ana.deploy()
+    assert (f"uncommitted changes of {name}" in bea.deploy()) == counts
+    ana.commit(name, f"{text}\n# Edited again.")
+    bea.git("pull")
+    assert not bea.deploy()
+
+
+def test_an_own_commit_of_the_file_does_not_stand_for_theirs(ana):
+    bea = ana.clone("bea")
+    ana.write(APPS, "2")
+    ana.deploy()
+    bea.commit(APPS, "3")
+    assert bea.deploy()
+    ana.write(APPS, "1")
+    assert not ana.deploy()
+
+
+def test_jobs_are_compared_only_with_people(ana, monkeypatch):
+    older = ana.clone("older", "--depth=1")
+    ana.commit("app.py", "2")
+    ana.deploy()
+    ana.commit("app.py", "3")
+    monkeypatch.setenv("CI", "true")
+    assert older.deploy()
+    assert not ana.clone("newer", "--depth=1").deploy()
+    assert not older.deploy()
+
+
+def test_without_git_only_the_copy_that_has_deployed_an_application_removes_it(ana):
+    bea = ana.clone("bea")
+    for each in (ana, bea):
+        shutil.rmtree(each.path / ".git")
+    assert not ana.deploy(["web", "api"])
+    assert "ana deployed api at" in bea.deploy()
+    assert not ana.deploy()
