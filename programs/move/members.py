@@ -25,6 +25,8 @@ from ...plugins.module_utils._release.on_disk import Releases
 from .records import Platform
 from .system import MoveError, wait_until
 
+BASE_SECONDS = 15
+
 
 def waves(uses: t.Mapping[str, t.Sequence[str]]) -> list[list[str]]:
     """Each tier comes after those that it uses. Tiers that use each other come last, together."""
@@ -98,7 +100,7 @@ class Members:
 
     def stop_member(self, name: str) -> None:
         """The services that the others need until their end stop last."""
-        engine, last = self.engines[name], getattr(self.driver_of(name), "STOPS_LAST", (PROXY,))
+        engine, last = self.engines[name], getattr(self.driver_of(name), "BASE", (PROXY,))
         containers = engine.containers()
         for is_last in (False, True):
             if now := [each for each in containers if (each.service in last) == is_last]:
@@ -126,6 +128,10 @@ class Members:
 
     def start_member(self, name: str, address: str, deadline: float, staged: bool) -> None:
         place, releases, driver = self.place_of(name, staged), self.releases[name], self.driver_of(name)
+        if base := getattr(driver, "BASE", ()):
+            # The start of all services reports what fails here.
+            self.engines[name].compose(place, ["up", "--detach", *base])
+            wait_until(lambda: driver.has_base(releases.base, address), min(deadline, time.monotonic() + BASE_SECONDS))
         self.engines[name].start(place, [], math.ceil(deadline - time.monotonic()))
         releases.make_current(place)
         if driver and not wait_until(lambda: driver.takes_writes(releases.base, address), deadline):

@@ -7,18 +7,31 @@ import contextlib
 import http.client
 import json
 import ssl
+import typing as t
 
-# Patroni gives up its leader lock in etcd when it stops.
-STOPS_LAST = ("etcd",)
-PATRONI_PORT = 8008
+# They start before the others, and stop after them: Patroni gives up its leader lock in etcd when it stops.
+BASE = ("etcd",)
+PATRONI_PORT, ETCD_PORT = 8008, 2379
+
+
+def ask(member: str, address: str, port: int, path: str, body: str | None = None) -> dict[str, t.Any]:
+    """Empty unless the answer has the status 200."""
+    trust = ssl.create_default_context(cafile=f"{member}/live/tls/ca.crt")
+    trust.load_cert_chain(f"{member}/live/tls/tls.crt", f"{member}/live/tls/private/tls.key")
+    try:
+        with contextlib.closing(http.client.HTTPSConnection(address, port, timeout=5, context=trust)) as server:
+            server.request("POST" if body else "GET", path, body)
+            answer = server.getresponse()
+            return dict(json.load(answer)) if answer.status == 200 else {}
+    except (OSError, ValueError, http.client.HTTPException):
+        return {}
+
+
+def has_base(member: str, address: str) -> bool:
+    """For a moment etcd still names its former address, which Patroni would try until a timeout."""
+    listed = ask(member, address, ETCD_PORT, "/v3/cluster/member/list", "{}").get("members", ())
+    return any(f"https://{address}:{ETCD_PORT}" in each.get("clientURLs", ()) for each in listed)
 
 
 def takes_writes(member: str, address: str) -> bool:
-    trust = ssl.create_default_context(cafile=f"{member}/live/tls/ca.crt")
-    try:
-        with contextlib.closing(http.client.HTTPSConnection(address, PATRONI_PORT, timeout=5, context=trust)) as patroni:
-            patroni.request("GET", "/primary")
-            answer = patroni.getresponse()
-            return answer.status == 200 and json.load(answer).get("role") == "primary"
-    except (OSError, ValueError, http.client.HTTPException):
-        return False
+    return ask(member, address, PATRONI_PORT, "/primary").get("role") == "primary"
