@@ -67,6 +67,8 @@ class Member:
         state, reasons = model.compare(Wanted(release, ["app"]), self.seen())
         slots = {"slot": self.here.slot if self.starts_first else "", "starts_first": self.starts_first}
         found = {"state": state, "reasons": reasons, "release": release, "current": self.here.release}
+        kept = {release, *(each["release"] for each in self.known_good)}
+        found["release_images"] = {name: [name] for name in kept}
         return {**found, **slots, "proven": self.known_good, **more}
 
     def slot_for(self, release):
@@ -141,7 +143,7 @@ class Member:
             "A bad release became the last known good.",
         )
         self.known_good = model.add_known_good(self.known_good, arguments["set"], self.here.release)
-        return {}
+        return self.answer(self.here.release)
 
 
 class World:
@@ -266,6 +268,12 @@ class World:
 
     def on_checkout(self, _host, _dry, deployed):
         return {"checkout": {"run": self.holder}, "replaces": deployed}
+
+    def on_cleanup(self, _host, _dry, tiers, **_):
+        for (tier, _host), member in self.members.items():
+            needed = {member.here.release, *(each["release"] for each in member.known_good)}
+            promise(tiers[tier] is None or needed <= set(tiers[tier]), "The cleaning would remove a kept image.")
+        return {}
 
     def on_diagnostics(self, _host, _dry, **_):
         return {"log": ["Traceback"]}

@@ -12,6 +12,8 @@ __awx_questions:
     default: strict
   rollout_forced_because: {title: Reason for forcing, help: Needed with the policy forced. It goes into the journal.}
   rollback_tier: {title: Tier, help: The tier or application to roll back. Blank for the whole platform.}
+  rollback_to: {title: Release, help: "A release that is kept, or its image's tag. Blank for the last known good one."}
+  move_from: {title: Old server, help: "Its address for SSH, as host or host:port.", required: true}
   rollback_failed_only:
     title: Only after a failed rollout
     help: With true, nothing is rolled back unless a member runs a release that has not passed its final gate.
@@ -95,7 +97,7 @@ __awx_templates:
   rollback:
     for: deployer
     description: Roll back to the last known good release set that differs from what runs.
-    survey: [rollback_tier, rollback_failed_only, rollout_policy, rollout_forced_because]
+    survey: [rollback_tier, rollback_to, rollback_failed_only, rollout_policy, rollout_forced_because]
   maintenance:
     description: Upgrade packages and reboot, one host at a time.
     survey: [maintenance_hosts, maintenance_packages, maintenance_reboot, rollout_policy, rollout_forced_because]
@@ -106,6 +108,10 @@ __awx_templates:
   plan_tier: {for: viewer, description: Show what a rollout of one tier would do., playbook: plan, survey: [tier]}
   repair: {for: deployer, description: Undo what a dead rollout left open.}
   repair_lock: {description: "Release the lock of a run that seems to be alive, and undo what it left open.", playbook: repair, survey: [repair_lock]}
+  clean: {for: deployer, description: Remove the images that no release needs.}
+  move: {description: Move a one-host platform to the server that the inventory names., survey: [move_from]}
+  move_cancel: {description: Give up a move before its switch., survey: [move_from]}
+  move_finish: {description: End the forwarding after a move., survey: [move_from]}
   drift: {for: viewer, description: Fail if a member does not run what the inventory asks for.}
   scan_images: {description: Check the running images for known vulnerabilities., survey: [scan_only_with_gate]}
   alert_test: {for: deployer, description: Send a test alert through each channel., survey: [alert_test_only]}

@@ -68,5 +68,8 @@ def test_the_locked_build_and_three_others_stay(tmp_path):
     for age, name in enumerate(names):
         (tmp_path / images.STORE / name).mkdir(parents=True)
         os.utime(tmp_path / images.STORE / name, (age, age))
-    images_fetch.remove_old_builds(str(tmp_path), "app-a", "sha256:" + "0" * 64)
+    entry = {"digest": "sha256:" + "0" * 64}
+    images_fetch.remove_old_builds(str(tmp_path), {"app-a": entry, "app-a-b": entry})
     assert sorted(os.listdir(tmp_path / images.STORE)) == [names[0], *names[3:]]
+    images_fetch.remove_old_builds(str(tmp_path), {"app-a-b": entry})
+    assert os.listdir(tmp_path / images.STORE) == names[-1:]

@@ -19,8 +19,10 @@ pytest.importorskip("pymongo")
 
 from authority import Authority
 from mongodb_servers import SETTINGS, VERSION, VERSION_BEFORE, Member, wait_for
+from plays import write_files
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import configure, replica_set
+from ansible_collections.novacorrente.platform.programs.mongodb import moved
 
 pytestmark = pytest.mark.servers
 
@@ -386,3 +388,22 @@ def test_a_member_that_is_away_gets_its_profiler_later(seen: t.Callable[..., dic
     monkeypatch.setattr(configure.Servers, "command", command)
     said = seen(8, problem="does not answer", profilers=[{"database": "platform", "level": 1}])
     assert [action.partition(":")[0] for action in said["actions"]] == ["set_profiler platform on a"], said
+
+
+@pytest.mark.parametrize("way", ["rollout", "move"])
+def test_the_only_member_follows_its_new_address(servers, way, tmp_path, monkeypatch):
+    servers.add()
+    servers.settle(0)
+    with servers.client("api", SECRET) as client:
+        client.platform.notes.insert_one({"_id": 1})
+    servers.members[0].terminate()
+    member = servers.members[0] = Member(servers.members[0].folder, servers.authority, "platform").start()
+    wait_for(member.hello, "it starts on another port")
+    if way == "move":
+        files = {"current/secrets/keyfile": member.keyfile, "live/tls/ca.crt": servers.authority.file}
+        write_files(tmp_path, {name: path.read_text() for name, path in files.items()})
+        monkeypatch.setattr(moved, "PORT", member.port)
+        wait_for(lambda: moved.takes_writes(str(tmp_path), "127.0.0.1"), "it takes writes")
+    assert servers.settle(0)["changed"] == (way == "rollout")
+    with servers.client("api", SECRET) as client:
+        assert list(client.platform.notes.find()) == [{"_id": 1}] and list(servers.config()) == [member.host]

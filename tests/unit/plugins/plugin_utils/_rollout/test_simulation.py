@@ -28,8 +28,8 @@ def kinds_of(made):
 @pytest.mark.parametrize(
     ("wanted", "covered"),
     [
-        ("new", {"release staged", "app_command", *SWITCH, *PASSED}),
-        (ERRS, {"release staged", "app_command", *SWITCH, "diagnostics", "release reverted"}),
+        ("new", {"checkout", "cleanup", "release staged", "app_command", *SWITCH, *PASSED}),
+        (ERRS, {"checkout", "release staged", "app_command", *SWITCH, "diagnostics", "release reverted"}),
         (ROLLBACK, {"release reported", *SWITCH, *PASSED}),
     ],
     ids=["a release", "a failed release", "a rollback"],
