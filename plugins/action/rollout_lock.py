@@ -29,7 +29,8 @@ class ActionModule(CachedModuleAction):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result = super().run(tmp, task_vars)
         args = dict(self._task.args)
-        if args.get("state") == "renewed" and "checkout" not in args and not self._task.check_mode and (still := self._renew(args)):
+        only_renews = args.get("state") == "renewed" and "checkout" not in args
+        if only_renews and not self._task.check_mode and (still := self._renew(args)):
             result.update(still)
             return result
         # Actions run in a worker; its parent lives as long as the playbook.

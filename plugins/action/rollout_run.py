@@ -13,7 +13,14 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.report
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import playbook_options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import notifications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import aftermath, calls, outcome, record, results, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
+    aftermath,
+    calls,
+    outcome,
+    record,
+    results,
+    turns,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.reports import archive_of

@@ -97,6 +97,13 @@ class ActionModule(CachedModuleAction):
         answers, local, passphrase = run.recall("answers") or {}, self._local(), self._args["passphrase"]
         copies.check_answers(answers, self._args["hosts"])
         found = copies.newer(answers, local.known(), passphrase, self._args["platform"])
+        checksums = {copies.checksum(text) for text in answers.values() if text}
+        if not found and local.known().get("checksum") not in checksums:
+            # The members trust the hosts' CA, whatever its generation.
+            theirs = copies.newer(answers, {}, passphrase, self._args["platform"])
+            if theirs and copies.are_unrelated(theirs[0].files, local.files()):
+                local.forget()
+                found = theirs
         if found and (aside := local.replace(*found, passphrase)):
             self._display.warning(f"The hosts have a newer CA directory than this controller, whose own was changed too. The old files are in {aside}.")
         return {}

@@ -64,8 +64,9 @@ def main() -> None:
         },
     )
     root, tiers = module.params["root"], []
+    present = parse_local_addresses(text_of("/proc/net/fib_trie"), "")
     try:
-        if address.lost(address.recorded(), module.params["address"], parse_local_addresses(text_of("/proc/net/fib_trie"), "")):
+        if address.lost(address.recorded(), module.params["address"], present):
             Journal(root).claim()
             tiers = address.clear_members(root)
     except (TreeError, OSError) as error:

@@ -354,7 +354,8 @@ def main() -> None:
     try:
         findings, facts = poll(wanted)
         left_open = [record["name"] for record in Journal(params["root"]).open()]
-        found: dict[str, t.Any] = {"preflight": facts, "left_open": left_open, "applications": applications.report(params["root"])}
+        found: dict[str, t.Any] = {"preflight": facts, "left_open": left_open}
+        found["applications"] = applications.report(params["root"])
         found["former_address"] = address.lost(address.recorded(), params["address"], facts["addresses"])
         findings += root_findings(params["root"]) if params["address"] else []
     except Exception as error:  # a host that cannot be read is a finding, made by the action

@@ -69,7 +69,7 @@ options:
     description: What the holder has changed, for the history. Private to this collection.
     type: dict
   arriving:
-    description: For C(move.yml). Any other run is refused on a server to which the platform has not moved yet, or which it has left.
+    description: For C(move.yml). Any other run is refused on a server that does not have the live data.
     type: bool
     default: false
 seealso:
@@ -140,7 +140,12 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.locks 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, write_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import disks, moves
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.deployments import Deployments
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.platform_lock import LEASE, MISSED, describe, read
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.platform_lock import (
+    LEASE,
+    MISSED,
+    describe,
+    read,
+)
 
 Record = t.Dict[str, t.Any]
 WHO = ("machine", "pid", "pid_started")
@@ -169,7 +174,8 @@ def taken(found: Record | None, params: Record, now: float) -> Record:
     if found and not is_dead(found, params, now):
         return {
             "changed": False, "refused": True, "run": me["run"], "held_by": found,
-            "msg": f"Another rollout works on this platform: {describe(found, now)}. Wait until it has ended, as `corrente deploy --wait` does. "
+            "msg": f"Another rollout works on this platform: {describe(found, now)}. "
+            "Wait until it has ended, as `corrente deploy --wait` does. "
             f"If you know that it is dead: ansible-playbook playbooks/repair.yml -e repair_lock={found['run']}",
         }  # fmt: skip
     msg = f"Took over the lock of a dead rollout: {describe(found, now)}." if found else ""

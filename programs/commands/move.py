@@ -21,7 +21,14 @@ Verbs = t.Sequence[t.Callable[..., t.Any]]
 OLD: Verbs = (leaving.describe, leaving.begin, leaving.perform, leaving.cancel, leaving.stop_forwarding)
 NEW: Verbs = (arriving.receive, arriving.silence, arriving.prepare, arriving.close)
 # What the old server may ask of the new one, beside rsync.
-ANSWERED: Verbs = (arriving.contents, arriving.flush, arriving.start, arriving.stop, arriving.serve, arriving.resume_services)
+ANSWERED: Verbs = (
+    arriving.contents,
+    arriving.flush,
+    arriving.start,
+    arriving.stop,
+    arriving.serve,
+    arriving.resume_services,
+)
 
 
 def call(verbs: Verbs, name: str) -> None:

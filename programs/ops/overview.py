@@ -27,11 +27,12 @@ def problems(backup_place: int) -> Json:
 
 
 def history() -> Json:
-    members = {}
+    members: dict[str, list[Json]] = {}
     for link in pathlib.Path(root()).glob("*/current"):
         releases = Releases(root(), link.parent.name)
         images, current = releases.images(), releases.link("current")
-        members[releases.tier] = [
-            {"set": each["set"], "images": images.get(each["release"], []), "current": each["release"] == current} for each in releases.kept()
-        ]
+        for each in releases.kept():
+            release = each["release"]
+            kept = {"set": each["set"], "images": images.get(release, []), "current": release == current}
+            members.setdefault(releases.tier, []).append(kept)
     return {"runs": Deployments(root()).history(), "members": members}

@@ -84,6 +84,4 @@ def recover_command(project: Project, servers: str | None, to: str, yes: bool) -
         f"Commit and push the inventory, and point your DNS names at the edge. {project.command('doctor')} checks them."
     )
     if not had_authority:
-        click.echo(
-            f"The private CA is new. Other checkouts have to delete inventories/{project.environment}/.platform."
-        )
+        click.echo(f"The private CA is new. Clients that trust it need {inventory.value('platform_pki_dir')}/ca.crt.")

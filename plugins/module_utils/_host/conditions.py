@@ -47,7 +47,8 @@ def backup_faults(states: t.Mapping[str, Json], active: t.Mapping[str, str], fet
             found.append(f"The backup of {tier} fails: see `journalctl -u {unit}`. {last}")
         elif "success" in state and active.get(f"{unit}.timer") != "active":
             found.append(f"The backups of {tier} are stopped. {last}")
-    pruning = [f"Old backups of {tier}: {state['prune_problem']}" for tier, state in states.items() if state.get("prune_problem")]
+    problems = {tier: state.get("prune_problem") for tier, state in states.items()}
+    pruning = [f"Old backups of {tier}: {problem}" for tier, problem in problems.items() if problem]
     if active.get(f"{PRUNER}.timer") != "active":
         pruning.append(f"Old backups are not pruned: {PRUNER}.timer is stopped.")
     elif active.get(f"{PRUNER}.service") == "failed" and not pruning:
@@ -63,6 +64,10 @@ def of_host(root: str, place: int) -> list[Condition]:
     found = [Condition(DISK, text) for text in disks.problems([*disks.in_use(root), settings.get("directory", root)])]
     if settings:
         sets = pathlib.Path(settings["directory"], "sets")
-        states = {name: {**read_json(sets / f"{name}.json", {}), **read_json(sets / f"{name}.kept.json", {})} for name in settings}
-        found += [Condition(BACKUP, text) for text in backup_faults(states, unit_states("platform-backup*"), place == 1)]
+        states = {}
+        # Each store has a key in the settings. The other keys have no state.
+        for name in settings:
+            states[name] = {**read_json(sets / f"{name}.json", {}), **read_json(sets / f"{name}.kept.json", {})}
+        faults = backup_faults(states, unit_states("platform-backup*"), place == 1)
+        found += [Condition(BACKUP, text) for text in faults]
     return found

@@ -31,7 +31,12 @@ def digest_of(reference: str) -> str:
     return reference.partition("@")[2]
 
 
-def in_registry(stored: t.Sequence[Stored], needed: t.Container[str], spared: t.Container[str], now: float) -> list[Stored]:
+def in_registry(
+    stored: t.Sequence[Stored],
+    needed: t.Container[str],
+    spared: t.Container[str],
+    now: float,
+) -> list[Stored]:
     """Only images from a lock file, whose one tag is made of their name and digest. ``needed`` has digests."""
     newest: dict[str, float] = {}
     for image in stored:
@@ -46,7 +51,11 @@ def in_registry(stored: t.Sequence[Stored], needed: t.Container[str], spared: t.
     return found
 
 
-def in_engine(listed: t.Iterable[t.Mapping[str, t.Any]], kept: t.Collection[str], spared: t.Container[str]) -> list[str]:
+def in_engine(
+    listed: t.Iterable[t.Mapping[str, t.Any]],
+    kept: t.Collection[str],
+    spared: t.Container[str],
+) -> list[str]:
     """``listed`` is the engine's list. Only images without a tag, of repositories that a ``kept`` one belongs to."""
     needed = set(map(digest_of, kept))
     repositories = {repo_digest(reference).partition("@")[0] for reference in kept}

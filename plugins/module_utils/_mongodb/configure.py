@@ -15,7 +15,11 @@ from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.steps import SettingsError, diff
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import replica_set
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import settings as core
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.connections import COMMAND_TIMEOUT, Document, Servers
+from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.connections import (
+    COMMAND_TIMEOUT,
+    Document,
+    Servers,
+)
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.server import (
     PRIMARY,
     SECONDARY,

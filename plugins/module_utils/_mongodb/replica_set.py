@@ -145,7 +145,7 @@ def first_config(name: str, members: t.Sequence[Member], settings: Document) -> 
 
 
 def readdressed(config: Document, host: str) -> dict[str, t.Any] | None:
-    """The configuration with this address for its only member. None if it has that, or other members that may be newer."""
+    """The configuration with this address for its only member. None if it has that, or more members."""
     if len(config["members"]) != 1 or config["members"][0]["host"] == host:
         return None
     kept = {key: value for key, value in config.items() if key != "term"}

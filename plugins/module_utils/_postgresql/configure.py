@@ -119,8 +119,9 @@ class Settings:
             known = urllib.parse.urlsplit(each["peerURLs"][0])
             address = self.cluster.members.get(each.get("name"), [known.hostname])[0]
             if address != known.hostname:
-                update = "/v3/cluster/member/update", {"ID": each["ID"], "peerURLs": [f"https://{address}:{known.port}"]}
-                self.change(f"etcd: {each['name']} at {address}", self.cluster.call, self.primary, "etcd", "POST", *update)
+                body = {"ID": each["ID"], "peerURLs": [f"https://{address}:{known.port}"]}
+                update = (self.primary, "etcd", "POST", "/v3/cluster/member/update", body)
+                self.change(f"etcd: {each['name']} at {address}", self.cluster.call, *update)
 
     def restart_pending(self, snapshot: gate.Snapshot) -> None:
         """The primary first, and only while every member is healthy."""

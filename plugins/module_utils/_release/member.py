@@ -243,7 +243,8 @@ class Release:
             self.journal.note("proven", tier=self.tier, release=release, set=self.params["set"])
             mounted = [c.release for c in self.engine.containers()]
             self.engine.remove_images(self.releases.prune(self.params["keep_releases"], mounted))
-        return {**self.answer(CURRENT, changed, [], release), "proven": known_good, "release_images": self.releases.images()}
+        kept = {"proven": known_good, "release_images": self.releases.images()}
+        return {**self.answer(CURRENT, changed, [], release), **kept}
 
     def report(self) -> dict[str, t.Any]:
         release = self.releases.staged()

@@ -241,9 +241,12 @@ class Releases:
         """Release sets that passed their final gate, and the release that the member had in each, newest first."""
         return list(json.loads(read_file(self.known_good_list) or b"[]"))
 
+    def undone(self) -> list[dict[str, str]]:
+        return list(json.loads(read_file(self.undone_list) or b"[]"))
+
     def kept(self) -> list[dict[str, str]]:
         """The sets whose release is here, also those that a rollback has left. The newest first."""
-        sets = {entry["set"]: entry for entry in [*json.loads(read_file(self.undone_list) or b"[]"), *self.known_good()]}
+        sets = {entry["set"]: entry for entry in [*self.undone(), *self.known_good()]}
         return [sets[name] for name in sorted(sets, reverse=True) if os.path.isdir(self.path(sets[name]["release"]))]
 
     def images(self) -> dict[str, list[str]]:
@@ -253,7 +256,7 @@ class Releases:
 
     def set_known_good(self, known_good: list[dict[str, str]]) -> None:
         undone = undone_sets(self.kept(), known_good)
-        if undone != json.loads(read_file(self.undone_list) or b"[]"):
+        if undone != self.undone():
             write_file(self.undone_list, TreeFile("undone.json", json_bytes(undone), "0644"), ROOT)
         write_file(self.known_good_list, TreeFile("proven.json", json_bytes(known_good), "0644"), ROOT)
 

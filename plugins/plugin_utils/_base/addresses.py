@@ -67,7 +67,8 @@ def registry_of(variables: t.Mapping[str, t.Any], templar: t.Any, loader: t.Any)
     """platform_registry. A variable that is read through `hostvars` has neither that default nor `hostvars` itself."""
     hosts = list(variables["groups"].get("registry", ()))[:1]
     if "platform_registry" not in variables and hosts == [variables.get("inventory_hostname")]:
-        own = {name: templar.template(variables[name]) for name in ("platform_address", "ansible_host") if name in variables}
+        names = [name for name in ("platform_address", "ansible_host") if name in variables]
+        own = {name: templar.template(variables[name]) for name in names}
         return f"{addresses(hosts, {hosts[0]: own})[0]}:5000"
     if "hostvars" not in variables:
         sources = variables.get("ansible_inventory_sources") or [variables["inventory_dir"]]

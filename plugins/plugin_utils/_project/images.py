@@ -151,8 +151,8 @@ def locked_in(text: str, path: str, registry: str = "") -> tuple[Locked, t.Any]:
     try:
         content = yaml.safe_load(text) or {"registry_locked": {}, "platform_images": {}}
         if all(is_source(entry["source"]) and re.fullmatch("sha256:[0-9a-f]{64}", entry["digest"]) for entry in content["registry_locked"].values()):
-            references = {name: image.replace(OWN_REGISTRY, registry) for name, image in content["platform_images"].items()}
-            return content["registry_locked"], references
+            written = content["platform_images"].items()
+            return content["registry_locked"], {name: image.replace(OWN_REGISTRY, registry) for name, image in written}
     except (yaml.YAMLError, KeyError, TypeError, AttributeError):
         pass
     raise ImageError(f"{path} is not a lock file. Restore it from version control, or delete it to resolve all images again.")

@@ -45,7 +45,8 @@ def kept_images(run: Run) -> dict[str, list[str] | None]:
     """By tier. None unless this run has heard from all its members."""
     found: dict[str, list[str] | None] = {}
     for tier, entry in run.catalog.items():
-        told = [run.record.kept.get((tier, host), run.staged(tier, host).get("release_images")) for host in entry["hosts"]]
+        staged = {host: run.staged(tier, host).get("release_images") for host in entry["hosts"]}
+        told = [run.record.kept.get((tier, host), before) for host, before in staged.items()]
         images = {image for releases in told for each in (releases or {}).values() for image in each}
         found[tier] = None if None in told else sorted(images)
     return found

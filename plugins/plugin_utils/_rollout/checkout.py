@@ -56,7 +56,7 @@ def locked_images(text: str, built: bool) -> dict[str, t.Any]:
 
 
 class Repository:
-    """The one that has the directory ``inventory``. ``top`` is empty if there is none, or if it ignores the inventory."""
+    """The one that has the directory ``inventory``. ``top`` is empty if there is none, or if it ignores that."""
 
     def __init__(self, inventory: str) -> None:
         self.inventory = os.path.realpath(inventory)
@@ -78,7 +78,8 @@ class Repository:
         """Those of the inventory, and the tracked ones that go into a build."""
         lock = os.path.relpath(os.path.join(self.inventory, LOCK_FILE), self.top)
         text = text_of(os.path.join(self.top, lock))
-        contexts = [os.path.realpath(entry["source"].removeprefix("build:")) for entry in locked_images(text, True).values()]
+        sources = [entry["source"] for entry in locked_images(text, True).values()]
+        contexts = [os.path.realpath(source.removeprefix("build:")) for source in sources]
         inside = [path for path in contexts if f"{path}/".startswith(f"{self.top}/")]
         options = ("--porcelain", "-z", "--no-renames", "--untracked-files=all")
         own, others = [], []
@@ -122,7 +123,7 @@ class Repository:
     def lacking_files(self, deployed: Checkout) -> list[str]:
         """A file is there if it has, or has had, the deployed content, or if the same person has committed it since."""
         found, here = [], self.hashes(deployed.files)
-        since = [f"--since=@{int(deployed.time)}", "-1", "--format=%H", "HEAD", "--ignore-missing", f"^{deployed.commit}"]
+        since = [f"--since=@{int(deployed.time)}", "-1", "HEAD", "--ignore-missing", f"^{deployed.commit}"]
         by_them = [] if self.is_shallow else ["--fixed-strings", f"--author=<{deployed.email}>"]
         for path, content in deployed.files.items():
             if here[path] == content or self.git("log", *since, *by_them, "--", path):
@@ -140,17 +141,24 @@ class Repository:
         when = f"at {iso(deployed.time)}"
         if deployed.commit and own.commit:
             if not self.has_commit(deployed, own):
-                commit = f'{deployed.commit[:12]} ("{deployed.subject}" by {deployed.author}, {iso(deployed.committed)})'
+                about = f'"{deployed.subject}" by {deployed.author}, {iso(deployed.committed)}'
+                commit = f"{deployed.commit[:12]} ({about})"
                 return f"{did} the commit {commit} {when}, and this checkout lacks it.\nRun `git pull`."
             if is_theirs and (paths := self.lacking_files(deployed)):
                 cause = f"{did} uncommitted changes of {', '.join(paths[:5])} {when}, and this checkout lacks them."
                 return f"{cause}\nPull them once they are committed and pushed."
         elif is_theirs and (unknown := sorted(set(deployed.applications) - set(own.applications))):
-            return f"{did} {', '.join(unknown)} {when}, which this copy of the project would remove.\nGet the newest one."
+            return f"{did} {', '.join(unknown)} {when}, which this copy would remove.\nGet the newest project."
         return ""
 
 
-def admit(inventory: str, applications: t.Iterable[str], person: str, overwrites: bool, deployed: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def admit(
+    inventory: str,
+    applications: t.Iterable[str],
+    person: str,
+    overwrites: bool,
+    deployed: t.Mapping[str, t.Any],
+) -> dict[str, t.Any]:
     """Returns the `refusal`, or else the `commit` for the history, and the `checkout` to record if it is a new one."""
     if not os.path.isdir(inventory):
         return {}

@@ -75,14 +75,16 @@ def kept_sets(reported: Reported) -> dict[str, set[str]]:
     for told in (told for members in reported.values() for told in members.values() if told):
         for each in kept_by(told):
             images = told.get("release_images", {}).get(each["release"], [])[:1]
-            found.setdefault(each["set"], set()).update(image_name(image).split()[0].partition(":")[2] for image in images)
+            tags = [image_name(image).split()[0].partition(":")[2] for image in images]
+            found.setdefault(each["set"], set()).update(tags)
     return dict(sorted(found.items(), reverse=True))
 
 
 def named_set(reported: Reported, to: str) -> dict[str, t.Any]:
     """``to`` is a set, the end of its name, or a tag, which stands for the newest set that has it."""
     sets = kept_sets(reported)
-    names = [name for name in sets if to in (name, name.rpartition("-")[2])] or [name for name in sets if to in sets[name]]
+    names = [name for name in sets if to in (name, name.rpartition("-")[2])]
+    names += [name for name in sets if to in sets[name]]
     members = [(tier, host, told) for tier, hosts in reported.items() for host, told in hosts.items() if told]
     if not names or is_recorded_in_part(members, names[0]):
         return {}
@@ -127,7 +129,13 @@ def wanted_release(entry: Values, told: Values, release: str, name: str) -> dict
     return {**told, "state": NEW if told["state"] == NEW else CHANGED, "release": release, "version": version, "reasons": reasons}
 
 
-def rollback_facts(catalog: t.Mapping[str, Values], reported: Reported, host: str, failed_only: bool = False, to: str = "") -> dict[str, t.Any]:
+def rollback_facts(
+    catalog: t.Mapping[str, Values],
+    reported: Reported,
+    host: str,
+    failed_only: bool = False,
+    to: str = "",
+) -> dict[str, t.Any]:
     """The facts that make a rollout of `host` a rollback. ``rollout_younger`` has its members that were added or recreated after the set."""
     chosen = target(reported, failed_only, to)
     name = chosen.get("set", "")

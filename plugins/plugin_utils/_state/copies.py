@@ -108,3 +108,10 @@ def newer(answers: t.Mapping[str, str | None], known: t.Mapping[str, t.Any], pas
         raise StateError(f"platform_ca_passphrase does not open the copy of the CA on {holders}. Use the passphrase that it was saved with.")
     best = max(opened, key=lambda pair: (pair[0].generation, pair[0].time), default=None)
     return best if best and (best[0].generation, best[0].time) > (known.get("generation", 0), known.get("time", 0)) else None
+
+
+def are_unrelated(one: Files, other: Files) -> bool:
+    """Whether both have a CA, and trust no common one. A recovery without the old controller makes a new CA."""
+    texts = [base64.b64decode(files.get("pki/ca.crt", (0, ""))[1] or "") for files in (one, other)]
+    own, theirs = (set(re.findall(rb"BEGIN CERTIFICATE-----([^-]+)", text)) for text in texts)
+    return bool(own and theirs) and own.isdisjoint(theirs)

@@ -56,6 +56,10 @@ class Local:
         except (ValueError, TypeError):
             return {}
 
+    def forget(self) -> None:
+        """The files then count as ones that no host has."""
+        pathlib.Path(self.home, "state.json").unlink(missing_ok=True)
+
     def record(self, state: copies.State, text: str, passphrase: str) -> None:
         known = {"generation": state.generation, "time": state.time, "checksum": copies.checksum(text), "digest": copies.digest(state.files, passphrase)}
         write_file(os.path.join(self.home, "state.json"), TreeFile("state.json", json_bytes(known), "0600"), None)

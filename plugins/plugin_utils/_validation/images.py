@@ -109,5 +109,5 @@ def check_presence(findings: Findings, image: Image, reference: str, variable: s
         value=show(reference),
         accepted="a digest that is in a source listed in registry_images, or already in the registry",
         fix=f"Correct {variable}, or build and list the image in registry_images, or push it to {image.registry}. "
-        "If it comes from the lock file, `corrente deploy` builds it, as does playbooks/images.yml -e images_update=NAME.",
+        "`corrente deploy` builds one of the lock file, as does playbooks/images.yml -e images_update=NAME.",
     )

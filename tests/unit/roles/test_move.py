@@ -70,7 +70,8 @@ def test_one_server_serves_the_newest_data_wherever_the_switch_dies(tmp_path, mo
             switch.Switch(Leaving.load()).resume()
             ends.append((Leaving.load().phase, servers.edge, *servers.running))
             assert "Not all members" not in Leaving.load().error
-    assert [end for end, _ in itertools.groupby(ends)] == [("copying", "serve", "old"), ("forwarding", "forward", "new")]
+    assert ends == sorted(ends)
+    assert sorted(set(ends)) == [("copying", "serve", "old"), ("forwarding", "forward", "new")]
 
 
 @pytest.mark.parametrize(

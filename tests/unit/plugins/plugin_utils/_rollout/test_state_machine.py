@@ -102,6 +102,15 @@ def test_the_steps_of_a_member(tier, staged, back_to, steps):
 
 
 @pytest.mark.parametrize(
+    ("hosts", "serving", "steps"),
+    [("a", False, "lock, switch active, gate after"), ("a", True, STOPS_FIRST), ("ab", False, STOPS_FIRST)],
+)
+def test_no_gate_waits_for_an_only_member_that_is_down(hosts, serving, steps):
+    staged = {**CURRENT, "state": "drifted", "serving": serving}
+    assert words(member_turns(run_of({"mongodb": dict.fromkeys(hosts, staged)}))[0].steps) == steps
+
+
+@pytest.mark.parametrize(
     ("tier", "staged", "steps"),
     [
         # What it returns to has served beside it all the time, and has its load before it is checked.
