@@ -156,3 +156,16 @@ def test_files_of_an_earlier_release_do_not_become_hosts(tmp_path: pathlib.Path)
     write_files(machine.project, {"prod/hosts.yml": {"all": {"hosts": {"a": NOWHERE}}}, "prod/reports/run/pid": "127.0.0.1:1\n"})
     code, shown = machine.run("ansible-playbook", "novacorrente.platform.site", "-i", "prod")
     assert code != 0 and "prod/reports as hosts. Move them into" in shown and "TASK" not in shown, shown
+
+
+@pytest.mark.servers
+def test_an_old_checkout_takes_the_ca_that_a_recovery_has_made(tmp_path):
+    platform = Platform(tmp_path)
+    assert platform.job("old", platform_domain="other.example.org")[0] == 0 and platform.job("old")[0] == 0
+    for host in HOSTS:
+        shutil.rmtree(tmp_path / host)
+    assert platform.job("recovery")[0] == 0
+    saved = platform.copies()
+    code, shown = platform.job("old")
+    assert code == 0 and platform.copies() == saved and platform.leaf("old") == platform.leaf("recovery"), shown
+    assert list(tmp_path.glob("old/.platform/replaced-*/pki/ca.key"))
