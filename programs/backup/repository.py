@@ -123,8 +123,9 @@ class Repository:
                         now = time.monotonic()
                         said = errors.read()
                         since = {request: since.get(request, now) for request in retried(said)}
-                        # restic would try a wrong key again and again.
-                        is_refused = any("config" in request for request in since) and WORDS["REFUSED"].search(said)
+                        # restic would try a wrong key or a missing bucket again and again.
+                        is_final = WORDS["REFUSED"].search(said) or WORDS["NO_REPOSITORY"].search(said)
+                        is_refused = any("config" in request for request in since) and is_final
                         if is_refused or now - min(since.values(), default=now) > PATIENCE:
                             process.terminate()
                             process.wait()

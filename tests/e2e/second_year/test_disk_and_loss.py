@@ -36,29 +36,34 @@ print(server.getresponse().read().decode())
 RENTED = "install -D -m 0600 ~operator/.ssh/authorized_keys /root/.ssh/authorized_keys; userdel --remove operator"
 
 
+def set_up(notes, bucket):
+    if not notes.project.inventory().exists():
+        notes.site.on_host(ONE_DISK)
+        notes.init(init_backup_url=bucket, init_backup_access_key=ACCESS_KEY, init_backup_secret_key=SECRET_KEY)
+        notes.edit(lambda apps: apps.update(other=notes.counter()))
+        notes.commit()
+    notes.corrente("deploy")
+    with notes.unnoticed("before the releases"):
+        pass
+    points = json.loads(notes.corrente("backups", "--now", "--json").stdout).values()
+    return {"time": max(each["points"][0]["to"] for each in points), "notes": sorted(notes.acknowledged)}
+
+
 @pytest.fixture(scope="module")
-def notes(tmp_path_factory):
-    provider = Authority(tmp_path_factory.mktemp("provider"))
+def notes():
     with user_project.project("disk", 2, "", HOSTS, resumable=True) as project:
-        address = f"{project.addresses[0].rpartition('.')[0]}.{BUCKET}"
+        folder, address = project.machine.home / "provider", f"{project.addresses[0].rpartition('.')[0]}.{BUCKET}"
+        folder.mkdir(exist_ok=True)
+        provider, made, first = Authority(folder), noting_site.Notes(project, [FIRST]), folder / "first-backup.json"
         for host in (f"{support.LAB}-{name}" for name in HOSTS):
             # As if it were a public authority.
             lab_hosts.docker("cp", str(provider.file), f"{host}:/usr/local/share/ca-certificates/provider.crt")
             lab_hosts.docker("exec", host, "update-ca-certificates")
         with outside_servers.s3(address, provider):
-            made = noting_site.Notes(project, [FIRST])
-            made.site.on_host(ONE_DISK)
-            keys = {"init_backup_access_key": ACCESS_KEY, "init_backup_secret_key": SECRET_KEY}
-            made.init(init_backup_url=f"https://{address}:8333/copies", **keys)
-            made.edit(lambda apps: apps.update(other=made.counter()))
-            made.commit()
-            made.corrente("deploy")
-            with made.unnoticed("before the releases"):
-                pass
-            made.corrente("backups", "--now")
-            points = json.loads(made.corrente("backups", "--json").stdout).values()
-            made.first_backup = max(each["points"][0]["to"] for each in points)
-            made.first_notes = set(made.acknowledged)
+            if not first.exists():
+                first.write_text(json.dumps(set_up(made, f"https://{address}:8333/copies")))
+            made.first_backup = json.loads(first.read_text())
+            made.acknowledged.update(made.first_backup["notes"])
             yield made
 
 
@@ -123,7 +128,7 @@ def test_a_clone_the_password_and_the_bucket_recover_the_site(notes):
     heir.site.hosts, heir.site.address = [SECOND], new
     heir.site.on_host(RENTED)
     assert "answers and has a platform" in heir.refused("recover", f"root@{new}", "--yes")
-    lab_hosts.remove([FIRST])
+    lab_hosts.docker("kill", f"{support.LAB}-{FIRST}")
     heir.corrente("recover", f"root@{new}", "--yes")
     with heir.unnoticed("after the recovery"):
         heir.corrente("backups", "--now")
@@ -131,5 +136,5 @@ def test_a_clone_the_password_and_the_bucket_recover_the_site(notes):
     assert heir.machine.run("git", "grep", "--fixed-strings", notes.site.address) == (1, "")
 
     # The backup from before the thirty releases.
-    heir.corrente("restore", "postgresql", "redis", "volumes", "--to", notes.first_backup, "--yes")
-    assert {name for _store, name in heir.lost()} == heir.acknowledged - notes.first_notes
+    heir.corrente("restore", "postgresql", "redis", "volumes", "--to", notes.first_backup["time"], "--yes")
+    assert {name for _store, name in heir.lost()} == heir.acknowledged - {*notes.first_backup["notes"]}
