@@ -26,6 +26,7 @@
 - name: Provide certificates, the operating system, Docker, the registry and monitoring
   import_playbook: internal/hosts.yml
   vars: {registry_images: [], platform_fast_path: false}
+  when: not (__move_old.stdout | from_json).moved
 
 - name: Move the platform
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"

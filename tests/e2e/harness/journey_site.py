@@ -51,6 +51,9 @@ STORED = b"COPY (SELECT task_id FROM celery_taskmeta WHERE status = 'SUCCESS') T
 class Journey(Installed):
     """``acknowledged`` has the ids of all tasks that the site has accepted."""
 
+    # Requests a second.
+    reads, writes = 3, 4
+
     def __init__(self, project):
         super().__init__(project, {"prod": "wheel"})
         self.site, self.acknowledged = Site(project, HOSTS, project.addresses[0]), set()
@@ -102,7 +105,7 @@ class Journey(Installed):
     @contextlib.contextmanager
     def visited(self):
         """Yields the reads and the writes. The edge does not exempt this client from its limits."""
-        with visitors.traffic(self.read, 3) as reads, visitors.traffic(self.write, 4) as writes:
+        with visitors.traffic(self.read, self.reads) as reads, visitors.traffic(self.write, self.writes) as writes:
             yield reads, writes
 
     @contextlib.contextmanager

@@ -12,12 +12,14 @@ from harness import noting_site, support, user_project
 pytestmark = pytest.mark.long
 HOSTS = {"move1": 212, "move2": 213}
 FIRST, SECOND = HOSTS
+LOG = support.OUTPUT / "move.log"
 
 
 @pytest.fixture(scope="module")
 def notes():
     with user_project.project("move", 2, "", HOSTS, resumable=True) as project:
         made = noting_site.Notes(project, [FIRST])
+        made.reads = made.writes = 1
         if not project.inventory().exists():
             made.init()
             made.corrente("deploy")
@@ -42,9 +44,9 @@ def holds(host):
 
 
 def kill_when(notes, what, has_come, *words):
-    with (support.OUTPUT / "corrente.log").open("ab") as log, notes.started(*words, stdout=log, stderr=log) as process:
+    with LOG.open("wb") as log, notes.started(*words, stdout=log, stderr=log) as process:
         support.wait_for(what, lambda: process.poll() is not None or has_come(), user_project.SECONDS, 0.5)
-        assert process.poll() is None, f"The command ended before {what}."
+        assert process.poll() is None, f"The command ended before {what}: {LOG.read_text()[-3000:]}"
         support.kill(process)
 
 
@@ -55,10 +57,10 @@ def test_a_move_whose_controller_is_killed_in_each_phase(notes):
     notes.machine.commit(notes.directory)
     teammate = notes.clone("Bea")
     phases = {
-        "the servers are connected": lambda: phase_of(FIRST),
-        "the new server is being prepared": lambda: on(SECOND, "ls /srv/platform/postgresql/releases"),
-        "the data are being copied": lambda: on(FIRST, "systemctl list-jobs --no-legend platform-move@copy.service"),
-        "requests are held": lambda: holds(FIRST),
+        "the servers are connected": lambda: "Let the old server log in" in LOG.read_text(),
+        "the new server is being prepared": lambda: "Keep alerts, jobs and backups off" in LOG.read_text(),
+        "the data are being copied": lambda: "Copying the data" in LOG.read_text() and on(FIRST, "pgrep rsync"),
+        "requests are held": lambda: "Switching" in LOG.read_text() and holds(FIRST),
     }
     with notes.unnoticed("a move with a killed controller"):
         for what, has_come in phases.items():
@@ -67,9 +69,7 @@ def test_a_move_whose_controller_is_killed_in_each_phase(notes):
                 assert f"still on {old}" in notes.refused("deploy") and tiers_on(SECOND) == {"edge"}
         support.wait_for("the switch ends by itself", lambda: phase_of(FIRST) == "forwarding", 300)
         assert on(SECOND, "systemctl is-active platform-backup@postgresql.timer") == "active"
-        lock = "cat /srv/platform/journal/lock.json"
-        dead = on(SECOND, lock)
-        kill_when(notes, "the new server is being checked", lambda: on(SECOND, lock) != dead, "move")
+        kill_when(notes, "the new server is being checked", lambda: "Validation:" in LOG.read_text(), "move")
         notes.corrente("move")
         notes.site.hosts = [SECOND]
     assert tiers_on(FIRST) == {"edge"}
@@ -87,7 +87,7 @@ def test_forwarded_clients_notice_no_release(notes):
 
 def test_a_switch_that_is_killed_on_its_server_falls_back(notes):
     with notes.unnoticed("a killed switch"), notes.started("move", "--back") as process:
-        support.wait_for("the start", lambda: process.poll() is not None or "postgresql" in tiers_on(FIRST), 900, 0.5)
+        support.wait_for("the start", lambda: process.poll() is not None or "postgresql" in tiers_on(FIRST), 900, 2)
         on(SECOND, "systemctl kill --signal=KILL platform-move@switch.service")
         shown = process.communicate(timeout=600)[0].decode()
     assert "stays on the old server" in shown, shown
