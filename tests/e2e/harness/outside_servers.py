@@ -35,6 +35,8 @@ def s3(address, authority):
     """SeaweedFS with TLS on port 8333. Its data is in the authority's directory."""
     folder, weed = authority.directory, s3_server.weed()
     options = [f"--volume={folder}:{folder}", f"--volume={weed}:/weed:ro", f"--user={os.getuid()}", "--entrypoint=/weed"]
+    # SeaweedFS 4.18 can spin on all processors while it has no request.
+    options.append("--cpus=0.2")
     arguments = s3_server.arguments(folder, address, authority.leaf(address))
     return container(address, 8333, *options, f"{support.LAB}/minio:latest", *arguments)
 
