@@ -11,7 +11,7 @@ import click
 from corrente import playbooks, summary
 from corrente.direct.children import Children
 from corrente.edits import Entries
-from corrente.errors import Failure, Invalid, Unsuited
+from corrente.errors import Failure, Invalid, Stale, Unsuited
 from corrente.inventory import Inventory
 from corrente.project import Project
 
@@ -69,7 +69,7 @@ def apply(
             allowed = {name: value for name, value in variables.items() if name == "leave_data"}
             playbooks.play(project, "validate", quiet=True, advice=undone, **allowed)
     except BaseException as error:
-        if not (deployment and deployment.is_valid):
+        if isinstance(error, Stale) or not (deployment and deployment.is_valid):
             entries.restore()
             if isinstance(error, Invalid):
                 raise Failure(error.report, undone, error.status) from None

@@ -7,6 +7,8 @@ import typing as t
 
 import click
 
+from corrente.text import printable
+
 
 class Failure(click.ClickException):
     """The cause, and what to do next."""
@@ -22,6 +24,13 @@ class Invalid(Failure):
     def __init__(self, result: t.Mapping[str, t.Any]) -> None:
         self.report = f"{result['report']}\n"
         super().__init__(self.report, "Nothing was changed.", 2)
+
+
+class Stale(Failure):
+    """The checkout lacks what was deployed last."""
+
+    def __init__(self, refusal: str) -> None:
+        super().__init__("\n".join(map(printable, refusal.splitlines())), "", 2)
 
 
 class Unsuited(Exception):

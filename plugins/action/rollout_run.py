@@ -10,6 +10,7 @@ import pathlib
 import time
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.reports import remove_old_runs
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import moves
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import playbook_options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import notifications
@@ -68,6 +69,10 @@ class ActionModule(RolloutAction):
 
     def admit(self, held: Result, root: str) -> str:
         """Records this checkout, or returns why it may not be deployed. A dry run only warns."""
+        # A move that has failed early has left no record on its new server.
+        members = self.inputs.inspected(self.host).get("applications", {}).get("tiers")
+        if members == [] and (source := self.variables.get("move_from")):
+            return f"Nothing was changed. {moves.objection_of({}, {'phase': moves.WAITING, 'source': source})}"
         admitted = self.inputs.admission()(held.get("deployed", {}))
         refusal = str(admitted.get("refusal", ""))
         if self._task.check_mode:

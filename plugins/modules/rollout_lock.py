@@ -201,11 +201,14 @@ def left(found: Record | None, params: Record, now: float) -> Record:
 
 def note(deployments: Deployments, holder: Record, params: Record) -> None:
     """A full disk must not keep the lock from being released."""
-    with contextlib.suppress(*([] if params["state"] == "renewed" else [OSError])):
+    try:
         if params["checkout"] is not None:
             deployments.set_checkout(params["checkout"])
         if params["summary"]:
             deployments.add(holder, params["summary"])
+    except OSError:
+        if params["state"] == "renewed":
+            raise
 
 
 def act(path: str, params: Record, check: bool) -> Record:

@@ -20,5 +20,5 @@ def takes_writes(member: str, address: str) -> bool:
     with contextlib.closing(Servers(f"{member}/live/tls/ca.crt", keys)) as servers:
         node = servers.ask(f"{address}:{PORT}")
         with contextlib.suppress(PyMongoError):
-            servers.readdress(node)
+            servers.readdress(node, has_moved=True)
         return node.writable

@@ -23,7 +23,7 @@ from corrente import playbooks
 from corrente.direct.driver import Driver
 from corrente.direct.session import Answer, Session
 from corrente.direct.site import Site
-from corrente.errors import Failure
+from corrente.errors import Failure, Stale
 from corrente.summary import addresses_of, version_of
 from corrente.text import printable
 
@@ -164,7 +164,7 @@ def end(driver: Driver, advice: str) -> None:
     if not site.run.record.rollout:
         raise Failure("\n".join(ending["findings"]), "", 2)
     if refusal := site.run.record.admitted.get("refusal"):
-        raise Failure("\n".join(map(printable, refusal.splitlines())), "", 2)
+        raise Stale(refusal)
     for warning in driver.engine.warnings:
         driver.display.warn(warning)
     publish(driver, ending)

@@ -46,7 +46,7 @@ def validate(site: Site) -> list[Finding]:
     roots = {host: {"root": site.value("platform_root", host=host)} for host in managed}
     drifting = site.ask_hosts(managed, lambda host, session: session.module("converged", roots[host]))
     for host in managed:
-        site.session(host).preload("preflight", "rollout_lock", "release", "app_gate")
+        site.session(host).preload("preflight", "rollout_lock", "release", "app_gate", "cleanup")
 
     variables = site.variables(site.hosts[0])
     validation = Validation(variables, Templar(site.inventory.loader, variables), site.inventory.loader)

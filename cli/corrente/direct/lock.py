@@ -17,7 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.cat
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import checkout, holder
 from corrente.direct.children import Children
 from corrente.direct.session import Answer, Session
-from corrente.errors import Failure, Unsuited
+from corrente.errors import Failure, Stale, Unsuited
 from corrente.inventory import Inventory
 from corrente.text import printable
 
@@ -84,6 +84,8 @@ def check_checkout(children: Children) -> None:
     with contextlib.suppress(Unsuited):
         session, root = on_lock_host(children)
         deployed = session.module("rollout_lock", request(root), dry=True).get("deployed", {})
+        # The build brings the lock file up to date.
+        deployed.pop("outdated", None)
         found = checkout.admit(str(children.project.directory), children.inventory.applications(), "", False, deployed)
         if "refusal" in found:
-            raise Failure("\n".join(map(printable, found["refusal"].splitlines())), "", 2)
+            raise Stale(found["refusal"])

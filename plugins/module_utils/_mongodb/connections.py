@@ -125,16 +125,17 @@ class Servers:
             states=states,
         )
 
-    def readdress(self, node: replica_set.Node) -> bool:
+    def readdress(self, node: replica_set.Node, has_moved: bool = False) -> bool:
         """Gives a set of one member the address that this server has now. Returns whether it had another."""
         if not node.initialised or node.states:
             return False
-        # A server that is not in its configuration does not show that to replSetGetConfig in every version.
         stored = self.clients[node.host].local.system.replset.find_one()
         config = replica_set.readdressed(stored, node.host) if stored else None
-        if config:
-            self.command(node.host, {"replSetReconfig": config, "force": True})
-        return bool(config)
+        # If a server answers there, this one was removed from the set.
+        if not config or not (has_moved or self.ask(stored["members"][0]["host"]).problem):
+            return False
+        self.command(node.host, {"replSetReconfig": config, "force": True})
+        return True
 
     def ask_all(self, hosts: t.Iterable[str]) -> dict[str, replica_set.Node]:
         return together({host: functools.partial(self.ask, host) for host in hosts})

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import functools
 import hashlib
 import os
 import time
@@ -37,6 +38,8 @@ class Checkout:
     author: str = ""
     subject: str = ""
     files: dict[str, str] = dataclasses.field(default_factory=dict)
+    # By image, the hash of the files that the committed lock file names, if a newer build has replaced it.
+    outdated: dict[str, str] = dataclasses.field(default_factory=dict)
     # Who has deployed it first, and when.
     person: str = dataclasses.field(default="", compare=False)
     email: str = dataclasses.field(default="", compare=False)
@@ -47,12 +50,24 @@ class Checkout:
         return cls(**{field.name: stored[field.name] for field in dataclasses.fields(cls) if field.name in stored})
 
 
-def locked_images(text: str, built: bool) -> dict[str, t.Any]:
-    """Those of a lock file that are ``built`` from an application's files, or the others."""
+class Locked(t.NamedTuple):
+    """Of a lock file: the hash of each application's files, their directories, and the other images."""
+
+    builds: dict[str, str]
+    contexts: list[str]
+    others: dict[str, t.Any]
+
+
+def locked_in(text: str) -> Locked:
+    found = Locked({}, [], {})
     with contextlib.suppress(yaml.YAMLError, TypeError, KeyError, AttributeError):
-        entries = yaml.load(text, LOADER)["registry_locked"]
-        return {name: entry for name, entry in entries.items() if ("content" in entry) == built}
-    return {}
+        for name, entry in yaml.load(text, LOADER)["registry_locked"].items():
+            if "content" in entry:
+                found.builds[name] = entry["content"]
+                found.contexts.append(os.path.realpath(entry["source"].removeprefix("build:")))
+            else:
+                found.others[name] = entry
+    return found
 
 
 class Repository:
@@ -67,6 +82,23 @@ class Repository:
     def git(self, *words: str) -> str:
         return git(self.top, "--no-optional-locks", "--literal-pathspecs", "-c", "log.showSignature=false", *words)
 
+    @functools.cached_property
+    def lock(self) -> str:
+        return os.path.relpath(os.path.join(self.inventory, LOCK_FILE), self.top)
+
+    @functools.cached_property
+    def locked(self) -> Locked:
+        return locked_in(text_of(os.path.join(self.top, self.lock)))
+
+    @functools.cached_property
+    def locked_by_commit(self) -> Locked:
+        return locked_in(self.git("show", f"HEAD:{self.lock}"))
+
+    def outdated(self) -> dict[str, str]:
+        now = self.locked.builds
+        before = self.locked_by_commit.builds if now else {}
+        return {name: content for name, content in before.items() if now.get(name, content) != content}
+
     def hashes(self, paths: t.Iterable[str]) -> dict[str, str]:
         """Empty for a file that is missing."""
         found = dict.fromkeys(paths, "")
@@ -76,11 +108,7 @@ class Repository:
 
     def uncommitted(self) -> list[str]:
         """Those of the inventory, and the tracked ones that go into a build."""
-        lock = os.path.relpath(os.path.join(self.inventory, LOCK_FILE), self.top)
-        text = text_of(os.path.join(self.top, lock))
-        sources = [entry["source"] for entry in locked_images(text, True).values()]
-        contexts = [os.path.realpath(source.removeprefix("build:")) for source in sources]
-        inside = [path for path in contexts if f"{path}/".startswith(f"{self.top}/")]
+        inside = [path for path in self.locked.contexts if f"{path}/".startswith(f"{self.top}/")]
         options = ("--porcelain", "-z", "--no-renames", "--untracked-files=all")
         own, others = [], []
         for line in filter(None, self.git("status", *options, "--", self.inventory, *inside).split("\0")):
@@ -90,8 +118,8 @@ class Repository:
             elif not os.path.relpath(path, self.inventory).startswith((".", "pki/", "reports/", "verified_backup")):
                 own.append(line[3:])
         # Each deployment writes its builds there, and any checkout with the same files makes them again.
-        if lock in own and locked_images(text, False) == locked_images(self.git("show", f"HEAD:{lock}"), False):
-            own.remove(lock)
+        if self.lock in own and self.locked.others == self.locked_by_commit.others:
+            own.remove(self.lock)
         return [*own, *others][:MOST_FILES]
 
     def checkout(self, applications: t.Iterable[str], person: str) -> Checkout:
@@ -105,7 +133,8 @@ class Repository:
         commit, committed, author, subject = shown.split("\n")[:4]
         found = dataclasses.replace(found, commit=commit, committed=int(committed), author=author, subject=subject[:80])
         files = {} if is_job else self.hashes(filter(str.isprintable, self.uncommitted()))
-        return dataclasses.replace(found, files=files, email=self.git("config", "user.email").strip() if files else "")
+        email = self.git("config", "user.email").strip() if files else ""
+        return dataclasses.replace(found, files=files, email=email, outdated=self.outdated())
 
     def has_commit(self, deployed: Checkout, own: Checkout) -> bool:
         """Also if it was amended, rebased or squashed."""
@@ -147,6 +176,9 @@ class Repository:
             if is_theirs and (paths := self.lacking_files(deployed)):
                 cause = f"{did} uncommitted changes of {', '.join(paths[:5])} {when}, and this checkout lacks them."
                 return f"{cause}\nPull them once they are committed and pushed."
+            if is_theirs and (names := sorted(dict(deployed.outdated.items() & self.locked.builds.items()))):
+                cause = f"{did} a newer build of {', '.join(names)} {when} than this lock file has."
+                return f"{cause}\nPull their lock file, or build it with `corrente deploy`."
         elif is_theirs and (unknown := sorted(set(deployed.applications) - set(own.applications))):
             return f"{did} {', '.join(unknown)} {when}, which this copy would remove.\nGet the newest project."
         return ""

@@ -132,8 +132,14 @@ class Engine:
             yield Together([self.prepare(read), *probing])
             yield from self.roll()
             yield Together([self.finish(host) for host in self.hosts])
-            yield from self.clean()
-        yield from self.unlock(**aftermath.for_lock_host(self.run))
+        yield Together([self.close(), self.stop_probe()])
+
+    def close(self) -> Flow[None]:
+        records = aftermath.for_lock_host(self.run)
+        yield from self.clean()
+        yield from self.unlock(**records)
+
+    def stop_probe(self) -> Flow[None]:
         if self.run.record.prober:
             self.report = yield Call("probe_program", {"do": "stop"})
             if self.report.get("failed"):

@@ -124,6 +124,16 @@ def test_uncommitted_changes(ana, name, text, counts):
     assert not bea.deploy()
 
 
+def test_the_newest_commit_with_an_old_lock_file_has_to_be_built(ana):
+    ana.commit("app.py", "2")
+    bea = ana.clone("bea")
+    ana.write(LOCK, lock(app="2"))
+    ana.deploy()
+    assert "a newer build of app-web" in bea.deploy()
+    bea.write(LOCK, lock(app="2"))
+    assert not bea.deploy()
+
+
 def test_an_own_commit_of_the_file_does_not_stand_for_theirs(ana):
     bea = ana.clone("bea")
     ana.write(APPS, "2")
