@@ -124,7 +124,8 @@ class FromImage:
             return stream.read().decode("utf-8", "surrogateescape") if stream else ""
 
     def take_assets(self, image: str, container: str) -> None:
-        with self.archive(["export", container]) as archive:
+        # After `docker export`, Docker 26 never frees the layers of the container's image.
+        with self.archive(["cp", f"{container}:/", "-"]) as archive:
             if archive:
                 self.assets.add(image, archive)
 

@@ -8,10 +8,11 @@ import subprocess
 import pytest
 import yaml
 from authority import Authority
+from plays import write_files
 from s3_server import ACCESS_KEY, SECRET_KEY
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.web import basic
-from harness import lab_hosts, noting_site, outside_servers, support, user_project
+from harness import app_images, lab_hosts, noting_site, outside_servers, support, user_project
 
 pytestmark = pytest.mark.long
 HOSTS, BUCKET = {"disk1": 216, "disk2": 217}, 218
@@ -40,7 +41,6 @@ def set_up(notes, bucket):
     if not notes.project.inventory().exists():
         notes.site.on_host(ONE_DISK)
         notes.init(init_backup_url=bucket, init_backup_access_key=ACCESS_KEY, init_backup_secret_key=SECRET_KEY)
-        notes.edit(lambda apps: apps.update(other=notes.counter()))
         notes.commit()
     notes.corrente("deploy")
     with notes.unnoticed("before the releases"):
@@ -71,29 +71,36 @@ def used(notes):
     return int(notes.site.on_host("df --block-size=1 --output=used /disk").split()[1])
 
 
+def version_of(notes):
+    return json.loads(notes.site.visit("/bin/env")[1])["env"]["HTTPBIN_ENV_VERSION"]
+
+
 def test_the_disk_stays_level_and_each_kept_release_can_be_rolled_back_to(notes):
-    folder, before = notes.directory / "other", used(notes)
+    base, folder = app_images.build("go-httpbin:2.18.3"), notes.directory / "bin"
+    write_files(folder, {"Dockerfile": f"FROM {base}\n", ".gitignore": "layer\n"})
+    entry = {"build": "bin", "hosts": "app", "port": 8080, "routes": [{"path": "/bin/", "strip": True}]}
+    notes.edit(lambda apps: apps.update(bin=entry))
     notes.site.write(quick={"platform_canary_seconds": 1, "rollout_gate_healthy_time": 1})
-    with (folder / "Dockerfile").open("a") as dockerfile:
-        dockerfile.write("COPY version.txt layer* /app/\n")
-    (folder / ".gitignore").write_text("layer\n")
+    notes.corrente("deploy")
+    assert version_of(notes) == "2.18.3"
+    before = used(notes)
     for number in range(1, 31):
-        (folder / "version.txt").write_text(str(number))
+        (folder / "Dockerfile").write_text(f"FROM {base}\nCOPY Dockerfile layer* /\nENV HTTPBIN_ENV_VERSION={number}\n")
         (folder / "layer").write_bytes(os.urandom(LAYER))
-        notes.corrente("deploy", "other")
-    kept = [row["release"] for row in notes.releases("other") if row["state"]]
+        notes.corrente("deploy", "bin")
+    kept = [row["release"] for row in notes.releases("bin") if row["state"]]
     # The registry has each layer, and so has the engine.
     grown, needed = used(notes) - before, KEPT * 2 * LAYER
     print(f"The disk has grown by {grown / 1e6:.0f} MB. The kept releases need {needed / 1e6:.0f} MB.")
     assert len(kept) == KEPT and grown <= needed * 1.2
-    assert len(list(notes.project.inventory().glob(".platform/images/app-other-*"))) <= KEPT
+    assert len(list(notes.project.inventory().glob(".platform/images/app-bin-*"))) <= KEPT
 
-    assert kept[-1] in notes.refused("rollback", "other", "--to", "none")
+    assert kept[-1] in notes.refused("rollback", "bin", "--to", "none")
     for release, version in ((kept[-1], "26"), (kept[1][-4:], "29")):
-        notes.corrente("rollback", "other", "--to", release)
-        assert notes.version("other") == version
-    notes.corrente("deploy", "other")
-    assert notes.version("other") == "29"
+        notes.corrente("rollback", "bin", "--to", release)
+        assert version_of(notes) == version
+    notes.corrente("deploy", "bin")
+    assert version_of(notes) == "29"
 
 
 def critical_alerts(notes):
@@ -111,8 +118,8 @@ def test_a_full_disk_is_reported_and_blocks_neither_a_rollback_nor_the_cleaning(
         assert "is full: 0 MiB" in notes.refused("status")
         support.wait_for("the alert", lambda: {"DiskExhausted", "MetricsNotStored"} & critical_alerts(notes), 180, 5)
         notes.site.on_host(FILL)
-        notes.corrente("rollback", "other")
-        assert notes.version("other") == "26"
+        notes.corrente("rollback", "bin")
+        assert version_of(notes) == "26"
         assert b"Images removed from" in notes.corrente("playbook", "clean").stdout
     finally:
         notes.site.on_host("rm /disk/filler; mount -o remount,size=12g /disk")
