@@ -131,7 +131,8 @@ class Members:
         if base := getattr(driver, "BASE", ()):
             # The start of all services reports what fails here.
             self.engines[name].compose(place, ["up", "--detach", *base])
-            wait_until(lambda: driver.has_base(releases.base, address), min(deadline, time.monotonic() + BASE_SECONDS))
+            limit = min(deadline, time.monotonic() + BASE_SECONDS)
+            wait_until(lambda: driver.prepare_base(releases.base, address), limit)
         self.engines[name].start(place, [], math.ceil(deadline - time.monotonic()))
         releases.make_current(place)
         if driver and not wait_until(lambda: driver.takes_writes(releases.base, address), deadline):

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import http.client
 import json
@@ -12,6 +13,8 @@ import typing as t
 # They start before the others, and stop after them: Patroni gives up its leader lock in etcd when it stops.
 BASE = ("etcd",)
 PATRONI_PORT, ETCD_PORT = 8008, 2379
+# Each member writes its key again when it starts. In ASCII, "0" follows "/".
+MEMBER_KEYS = {"key": b"/service/platform/members/", "range_end": b"/service/platform/members0"}
 
 
 def ask(member: str, address: str, port: int, path: str, body: str | None = None) -> dict[str, t.Any]:
@@ -27,10 +30,13 @@ def ask(member: str, address: str, port: int, path: str, body: str | None = None
         return {}
 
 
-def has_base(member: str, address: str) -> bool:
-    """For a moment etcd still names its former address, which Patroni would try until a timeout."""
+def prepare_base(member: str, address: str) -> bool:
+    """Whether etcd has forgotten the former address. Patroni would look there for a member of its name, for 12 s."""
     listed = ask(member, address, ETCD_PORT, "/v3/cluster/member/list", "{}").get("members", ())
-    return any(f"https://{address}:{ETCD_PORT}" in each.get("clientURLs", ()) for each in listed)
+    if not any(f"https://{address}:{ETCD_PORT}" in each.get("clientURLs", ()) for each in listed):
+        return False
+    keys = {name: base64.b64encode(key).decode() for name, key in MEMBER_KEYS.items()}
+    return bool(ask(member, address, ETCD_PORT, "/v3/kv/deleterange", json.dumps(keys)))
 
 
 def takes_writes(member: str, address: str) -> bool:
