@@ -29,6 +29,14 @@
       async: 86400
       poll: 5
 
+    - name: Clear the failures of earlier scheduled backups  # noqa command-instead-of-module -- the module cannot
+      ansible.builtin.command:
+        argv: [systemctl, reset-failed, "platform-backup@{{ item }}.service"]
+      loop: >-
+        {{ backup_made.stdout | from_json | dict2items | selectattr('value.kept', 'defined') | map(attribute='key') }}
+      changed_when: false
+      failed_when: false
+
     - name: Say which backups were made
       ansible.builtin.debug:
         msg: |-

@@ -133,7 +133,7 @@ class Repository:
         commit, committed, author, subject = shown.split("\n")[:4]
         found = dataclasses.replace(found, commit=commit, committed=int(committed), author=author, subject=subject[:80])
         files = {} if is_job else self.hashes(filter(str.isprintable, self.uncommitted()))
-        email = self.git("config", "user.email").strip() if files else ""
+        email = self.git("var", "GIT_AUTHOR_IDENT").partition("<")[2].partition(">")[0] if files else ""
         return dataclasses.replace(found, files=files, email=email, outdated=self.outdated())
 
     def has_commit(self, deployed: Checkout, own: Checkout) -> bool:

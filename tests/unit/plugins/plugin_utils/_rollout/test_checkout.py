@@ -162,3 +162,11 @@ def test_without_git_only_the_copy_that_has_deployed_an_application_removes_it(a
     assert not ana.deploy(["web", "api"])
     assert "ana deployed api at" in bea.deploy()
     assert not ana.deploy()
+
+
+def test_an_author_whose_address_is_in_the_environment_may_change_a_deployed_file(ana, monkeypatch):
+    monkeypatch.setenv("GIT_AUTHOR_EMAIL", "ana@work.example.org")
+    ana.write(APPS, "2")
+    assert not ana.deploy()
+    ana.commit(APPS, "3")
+    assert not ana.clone("bea").deploy()
