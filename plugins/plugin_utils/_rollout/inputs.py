@@ -20,7 +20,7 @@ from .._apps.spec import SHAPING
 from .._base.addresses import addresses
 from .._base.values import plain
 from .._host import fingerprints
-from . import calls, checkout, holder, members, plan, steps, tasks
+from . import calls, checkout, holder, members, plan, rollback, steps, tasks
 from .deployed import Deployed
 from .model import Plan, Task, Turn, Values, outside_turns
 from .state import concerned
@@ -101,7 +101,8 @@ class Inputs(Variables):
     def gate(self, tier: str, host: str) -> Values | None:
         """What the tier's gate has answered when that host asked."""
         found = self.run.record.gates.get((tier, host))
-        return found or self.run.facts[host].get(f"{self.catalog[tier]['prefix']}_gate")
+        found = found or self.run.facts[host].get(f"{self.catalog[tier]['prefix']}_gate")
+        return rollback.without_disk_finding(found) if found and self.run.back_to else found
 
     def plan(self) -> Plan:
         facts, gates, leaders = self.run.facts, {}, {}

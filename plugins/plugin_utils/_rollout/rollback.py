@@ -103,6 +103,11 @@ def target(reported: Reported, failed_only: bool = False, to: str = "") -> dict[
     return named_set(reported, to) if to else rollback_set(reported)
 
 
+def without_disk_finding(gate: Values) -> Values:
+    """A gate asks for room for new images. A rollback has its images, and may be what stops the disk from filling."""
+    return {**gate, "reasons": [each for each in gate.get("reasons") or () if each["code"] != "CONTAINER_DISK"]}
+
+
 def image_changes(told: Values, release: str) -> list[str]:
     """Which images a member gets back. The operator has to put their tags into the inventory."""
     images = told.get("release_images") or {}
