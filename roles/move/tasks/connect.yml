@@ -19,7 +19,7 @@
   when: not (__move_old.stdout | from_json).moved
   block:
     # The images are still in the old server's registry.
-    - name: Check the inventory
+    - name: Check the inventory  # noqa var-naming[no-role-prefix] -- the role validate gives the result this name
       novacorrente.platform.validate: {online: false, fail: false}
       register: validate_checked
 
