@@ -29,7 +29,8 @@ VAULT_PASSWORD = ".config/novacorrente/platform/vault-password"
 WITHOUT_SUBJECT = {"contract": "example API", "neo4j_rebuild": "Nothing was changed", "postgresql_upgrade": "has no PostgreSQL"}
 WITHOUT_SUBJECT["alert_test"] = "No alert channel is set"
 RESTORING = ("restore", "rebuild", "disaster_recovery")
-WITH_OWN_TEST = {*RESTORING, "restore_beside", "restore_drill", "mongodb_finalize"}
+MOVING = ("move", "move_cancel", "move_finish")
+WITH_OWN_TEST = {*RESTORING, *MOVING, "restore_beside", "restore_drill", "mongodb_finalize"}
 WITH_OWN_TEST |= {"rollback", "scan_images", "stop", "ca_rotation", "db_import", "remove_host", "test_release", "preview"}
 # status wants a backup.
 PLAIN = sorted((name for name in TEMPLATES if name not in WITH_OWN_TEST), key=lambda name: name != "backup")
@@ -135,6 +136,11 @@ def test_a_template_runs(jobs, template, answers):
     jobs.expect(template, answers(template), WITHOUT_SUBJECT.get(template, ""))
 
 
+@pytest.mark.parametrize("template", MOVING)
+def test_a_move_needs_another_server(jobs, template):
+    jobs.expect(template, {"move_from": jobs.project.addresses[0]}, refusal="Accepted is the old server")
+
+
 def test_only_the_scheduled_scan_depends_on_the_image_gate(jobs):
     database = jobs.machine.home / "advisories"
     shutil.rmtree(database, ignore_errors=True)
@@ -174,7 +180,8 @@ def test_a_host_is_added_and_removed(jobs):
 def test_a_release_is_rolled_back(jobs, answers, greeting):
     jobs.expect("rolling_update", {"tier": "web", "greeting": greeting})
     assert f'"{greeting}"' in jobs.environment()
-    jobs.expect("rollback", answers("rollback"))
+    jobs.expect("rollback", filled("rollback"), refusal="Accepted is a release that is kept")
+    jobs.expect("rollback", {name: value for name, value in answers("rollback").items() if name != "rollback_to"})
     assert f'"{greeting}"' not in jobs.environment()
 
 
