@@ -139,10 +139,10 @@ class ActionModule(RolloutAction):
         for name, original in self.originals.items():
             try:
                 app = original.read()
-                if app["copies"]["drill"] is not False and app["kind"] == "web":
+                if app["copies"]["drill"] is not False and (app["kind"] == "web" or app["stateful"]):
                     recipe = original.recipe()
-                    if recipe["stores"] or recipe["volumes"]:
-                        wanted[name] = {"recipe": recipe, "required": bool(app["copies"]["drill"])}
+                    if recipe["stores"] or recipe["volumes"] or recipe["companions"]:
+                        wanted[name] = {"recipe": recipe, "required": bool(app["copies"]["drill"] or app["stateful"])}
             except AnsibleError as error:
                 self._display.warning(f"The drill may not be able to start {name}: {error}")
                 wanted[name] = None

@@ -4,16 +4,18 @@
 accept APPLICATION/VOLUME    let a new volume take the place of the former one in the backups
 serve                        answer the connection on standard input (for systemd)
 finish                       complete a restore that was interrupted (for systemd)
+resume                       resume the containers that a killed backup has left paused (for systemd)
 """
 
 from __future__ import annotations
 
 import argparse
+import pathlib
 import socket
 import sys
 
 from ..backup_base.settings import Problem
-from ..volumes.agent import exchange, session
+from ..volumes.agent import exchange, freezer, session
 from ..volumes.agent.host import FILE, Host
 
 
@@ -27,7 +29,7 @@ def accept(host: Host, name: str) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser("platform-volumes", None, __doc__, formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("command", choices=["accept", "serve", "finish"])
+    parser.add_argument("command", choices=["accept", "serve", "finish", "resume"])
     parser.add_argument("volume", nargs="?", default="", metavar="APPLICATION/VOLUME")
     parser.add_argument("--settings", default=FILE, metavar="FILE")
     given = parser.parse_args()
@@ -37,6 +39,8 @@ def main() -> None:
             accept(host, given.volume)
         elif given.command == "finish":
             exchange.finish(host)
+        elif given.command == "resume":
+            freezer.resume(pathlib.Path(host.state))
         else:
             session.serve(host, socket.socket(fileno=0))
     except (Problem, OSError) as failure:

@@ -9,7 +9,7 @@ import typing as t
 from ..backup.jobs import said
 from ..backup.restore import Restored
 from ..backup_base.settings import Json, Settings, read, write
-from . import gateway, place, recipe, stores, verdict
+from . import companions, gateway, place, recipe, stores, verdict
 from .release import Release
 from .release_test import check
 from .source import Source
@@ -29,6 +29,7 @@ def fault_of(settings: Settings, own: recipe.Recipe, restored: t.Mapping[str, Re
     own = recipe.as_running(own, running) if running else own
     with place.made(settings, f"drill-{own.app}", [own]) as copy:
         stores.provide(Source(copy, restored), own, released=0, containers=1)
+        companions.start(copy, own)
         gateway.open_outgoing(copy, own, gateway.outgoing_ways(own))
         release = Release(copy, own, gateway.NEW)
         release.prepare()

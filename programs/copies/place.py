@@ -90,7 +90,7 @@ def remove_images(record: Json) -> None:
 @contextlib.contextmanager
 def made(settings: Settings, name: str, recipes: t.Sequence[Recipe]) -> t.Iterator[Place]:
     """It replaces a copy of that name. It is removed afterwards, unless its entrance has been opened."""
-    place = Place(settings, name)
+    place, recipes = Place(settings, name), [*recipes, *recipes[0].companions]
     with locked(place.lock), concurrent.futures.ThreadPoolExecutor() as pool:
         place.remove()
         try:

@@ -8,7 +8,7 @@ import time
 from ...plugins.module_utils._base.locks import locked
 from ...plugins.module_utils._base.times import iso
 from ..backup_base.settings import Failure, Json, Settings
-from . import gateway, place, stores
+from . import companions, gateway, place, stores
 from .recipe import Recipe, running_release
 from .release import Release
 from .source import Source
@@ -43,6 +43,7 @@ def up(settings: Settings, recipe: Recipe, name: str, hours: float, limit: int) 
             source, release = Source(copy), Release(copy, recipe, gateway.NEW)
             with locked(settings.directory / "restore.lock"):
                 stores.provide(source, recipe, running.since if running else 0, containers=1)
+            companions.start(copy, recipe, masked=True)
             release.prepare()
             # The masking command is in the same image as the migration, so it knows the new schema.
             for key, command in (("before_deploy", recipe.before_deploy), ("copies.mask", recipe.mask)):

@@ -66,6 +66,13 @@ class Recipe:
     closed: dict[str, list[int]]
     proxy_image: str
     notes: list[str]
+    # Its host names, and the applications that start before it. `stores` has theirs too.
+    names: list[str] = dataclasses.field(default_factory=list)
+    companions: list[Recipe] = dataclasses.field(default_factory=list)
+
+    @property
+    def all_volumes(self) -> set[str]:
+        return {volume for each in (self, *self.companions) for volume in each.volumes}
 
     @property
     def image(self) -> str:
@@ -78,7 +85,7 @@ class Recipe:
 
 def read(given: Json) -> Recipe:
     try:
-        return Recipe(**given)
+        return Recipe(**{**given, "companions": [read(each) for each in given.get("companions", ())]})
     except TypeError:
         raise Failure("VERSION", "The backup host has another version. Run playbooks/backup_host.yml.") from None
 

@@ -22,6 +22,16 @@ START_SECONDS = 120
 LASTING_SECONDS = 5
 LINES = 15
 SHORTEST_SECRET = 6
+LISTENING, LOOPBACKS = "0A", ("00007F", "0" * 24 + "01000000")
+
+
+def open_ports(tables: str) -> set[int]:
+    """From /proc/net/tcp. A server that still sets itself up listens only on the loopback."""
+    found = set()
+    for fields in map(str.split, tables.splitlines()):
+        if fields[3:4] == [LISTENING] and not fields[1].partition(":")[0].endswith(LOOPBACKS):
+            found.add(int(fields[1].partition(":")[2], 16))
+    return found
 
 
 class Release:
@@ -75,20 +85,22 @@ class Release:
         for each in (folder, *folder.rglob("*")):
             if not each.is_symlink():
                 os.chown(each, UID, UID)
-                each.chmod(0o770)
+                each.chmod(0o775)
 
     def launch(self, command: list[str]) -> None:
         service = {
             **self.recipe.service,
             "command": command,
             "container_name": self.container,
-            "networks": {"default": {"aliases": [f"{self.name}.invalid"]}},
+            "networks": {"default": {"aliases": [f"{self.name}.invalid", *self.recipe.names]}},
             # Older engines pass unknown names on to the host's name servers.
             "dns": ["127.0.0.1"],
             "cpu_shares": CPU_SHARES,
             "oom_score_adj": OOM_SCORE,
         }
-        project = {"services": {"app": service}, "networks": {"default": {"name": self.place.inner, "external": True}}}
+        networks = {"default": {"name": self.place.inner, "external": True}}
+        # A service's name is a host name too, so it is none that an application can have.
+        project = {"services": {"release.invalid": service}, "networks": networks}
         self.put("compose.json", with_secrets(json.dumps(project, ensure_ascii=False), self.place.seed))
         docker("compose", f"--project-name={self.container}", f"--file={self.folder}/compose.json", "up", "--detach")
 
@@ -135,9 +147,19 @@ class Release:
         self.remove()
         return problem
 
+    def execute(self, command: list[str]) -> str:
+        """In the running container, where a command reaches the server."""
+        words = [*self.recipe.service["entrypoint"], *(word.replace("$$", "$") for word in command)]
+        code, out, _err = engine.run("exec", self.container, *words, merged=True, timeout=self.recipe.command_seconds)
+        return f"ended with status {code}\n{self.redacted(out).strip()[-3000:]}" if code else ""
+
+    def listens(self) -> bool:
+        tables = engine.run("exec", self.container, "/.platform/busybox", "cat", "/proc/net/tcp", "/proc/net/tcp6").out
+        return self.recipe.port in open_ports(tables)
+
     def is_ready(self, seconds: float) -> bool:
         if self.recipe.kind != "web":
-            return seconds > LASTING_SECONDS
+            return self.listens() if self.recipe.port else seconds > LASTING_SECONDS
         request = {"host": self.recipe.host, "path": self.recipe.health or "/"}
         return not pages.ask(self.socket, {**request, "below": 300 if self.recipe.health else 600})["problem"]
 

@@ -9,7 +9,7 @@ import typing as t
 
 from ...plugins.module_utils._base.locks import locked
 from ..backup_base.settings import Settings
-from . import gateway, locks, pages, place, stores
+from . import companions, gateway, locks, pages, place, stores
 from .recipe import Recipe
 from .release import Release
 from .source import Source
@@ -64,6 +64,7 @@ def measure(settings: Settings, running: Recipe | None, recipe: Recipe, released
         source = Source(copy)
         with locked(settings.directory / "restore.lock"):
             watchers = stores.provide(source, recipe, released, containers=2)
+        companions.start(copy, recipe)
         found.backup, found.restore_seconds = source.moment(), time.monotonic() - began
         found.notes = [*recipe.notes, *source.notes]
         gateway.open_outgoing(copy, recipe, outgoing)

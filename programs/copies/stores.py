@@ -89,7 +89,7 @@ def restore_volumes(source: Source, recipe: Recipe) -> None:
     home, manifest = source.files("volumes")
     for volume, entry in sorted(entries_of(manifest).items()):
         target = source.place.home / "apps" / volume.app / "data" / volume.name
-        if volume.volume not in recipe.volumes or target.exists():
+        if volume.volume not in recipe.all_volumes or target.exists():
             continue
         target.mkdir(parents=True)
         demand_space(target, entry.bytes, f"A copy of {volume}")
@@ -104,7 +104,7 @@ def restore_volumes(source: Source, recipe: Recipe) -> None:
 
 def backups_of(settings: Settings, recipe: Recipe) -> list[str]:
     wanted = [store["driver"] for store in recipe.stores if DRIVERS[store["driver"]].restores]
-    wanted += ["volumes"] if recipe.volumes else []
+    wanted += ["volumes"] if recipe.all_volumes else []
     return [driver for driver in jobs.backed_up(settings) if driver in wanted]
 
 
@@ -112,6 +112,7 @@ def provide(source: Source, recipe: Recipe, released: float, containers: int) ->
     """`released` is when production got its release. `containers` of the application will run at the same time."""
     settings, drivers = source.place.settings, [store["driver"] for store in recipe.stores]
     memory_mib = containers * recipe.memory_mib + sum(DRIVERS[name].memory_mib for name in drivers)
+    memory_mib += sum(each.memory_mib for each in recipe.companions)
     demand_memory(memory_mib << 20, f"A copy of {recipe.app}")
     for driver in backups_of(settings, recipe):
         source.choose(driver, released)

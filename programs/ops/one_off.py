@@ -43,7 +43,8 @@ def remove(project: str) -> None:
     docker("stop", "-t", str(STOP_SECONDS), project, check=False)
     if containers := docker("ps", "--all", "--quiet", label).split():
         docker("rm", "--force", "--volumes", *containers, check=False)
-    docker("network", "rm", f"{project}_default", check=False)
+    if networks := docker("network", "ls", "--quiet", label, check=False).split():
+        docker("network", "rm", *networks, check=False)
 
 
 def remove_abandoned() -> None:

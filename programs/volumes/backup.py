@@ -42,6 +42,8 @@ class Collector:
         # The volume of a removed application keeps its last copy.
         kept = [place for place in entries if place in self.hosts or place.volume in config.get("former", ())]
         self.entries = {place: entries[place] for place in kept if (home / str(place)).is_dir()}
+        # By it an agent gives all volumes of a stateful application the same instant.
+        self.name = str(time.time_ns())
         self.others: list[str] = []
         self.problems: list[str] = []
 
@@ -87,7 +89,7 @@ class Collector:
         self.others.append(str(place))
         folder.mkdir(parents=True, exist_ok=True)
         before = self.entries.get(place) or measured(Entry(began, {}), folder)
-        survey = agent.ask("prepare", volume=place.volume)
+        survey = agent.ask("prepare", volume=place.volume, backup=self.name)
         # Once for the set and once for the repository. A full disk would end the backups of the databases too.
         demand_space(self.home, 2 * (survey["bytes"] - before.bytes), f"The backup of {place}")
         agent.pull(place.volume, folder, survey, temporary_of(self.home))

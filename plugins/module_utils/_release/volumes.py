@@ -48,8 +48,9 @@ def unpack_entry(archive: tarfile.TarFile, item: tarfile.TarInfo, path: str, fol
 def unpack(archive: tarfile.TarFile, folder: str, owner: Owner, root: Owner) -> None:
     """What belongs to the image's root is given to ``root``, the user that takes its place."""
     for number, item in enumerate(archive):
-        if number == 0 and item.isdir() and item.uid:
-            os.chown(folder, item.uid, owner.gid)
+        if number == 0 and item.isdir():
+            os.chown(folder, item.uid or owner.uid, owner.gid)
+            os.chmod(folder, item.mode & 0o777)
         path = place_of(item.name, folder)
         if path and not os.path.lexists(path) and unpack_entry(archive, item, path, folder):
             os.chown(path, item.uid or root.uid, item.gid or root.gid, follow_symlinks=False)
@@ -64,17 +65,21 @@ class NewVolume:
     def __init__(self, directory: str, owner: Owner) -> None:
         parent, name = os.path.split(directory)
         os.makedirs(parent, 0o755, exist_ok=True)
+        # It keeps the host's other users out, whatever mode a volume has.
+        os.chmod(parent, 0o700)
         self.directory, self.owner = directory, owner
         self.partial = os.path.join(os.path.realpath(parent), f".partial-{name}")
         shutil.rmtree(self.partial, ignore_errors=True)
-        os.mkdir(self.partial, 0o700)
+        os.mkdir(self.partial)
+        os.chmod(self.partial, 0o755)
         os.chown(self.partial, owner.uid, owner.gid)
 
     def fill(self, archive: tarfile.TarFile, as_root: bool) -> None:
         unpack(archive, self.partial, self.owner, Owner(0, 0) if as_root else self.owner)
 
     def finish(self) -> None:
-        os.chmod(self.partial, MODE)
+        # A program that goes from root to a user of its own leaves the group, so others keep the image's rights.
+        os.chmod(self.partial, MODE | os.stat(self.partial).st_mode & 0o007)
         if os.listdir(self.partial):
             os.sync()
         os.rename(self.partial, self.directory)

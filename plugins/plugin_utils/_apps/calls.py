@@ -22,15 +22,30 @@ def offer_of(app: App) -> dict[str, t.Any]:
     """The section `offers` of a web application's descriptor."""
     # Underscores are not valid in a host name, and some frameworks refuse them.
     host, port = app["name"].replace("_", "-") + ".internal", app["slots"]["a"]
-    http = {"slots": app["slots"], "h2": app["protocol"] == "grpc"}
+    http = {"slots": app["slots"], "h2": app["protocol"] == "grpc", "stateful": bool(app["stateful"])}
+    http.update({key: app[key] for key in ("names", "port", "ports")})
+    values = {"url": f"http://{host}:{port}", "host": host, "port": str(port)}
+    if app["protocol"] == "tcp":
+        values = {"host": app["name"], "port": str(app["port"])}
     return {
         "name": app["name"],
         "port": port,
         "user": "callers",
         "two_logins": False,
-        "values": {"url": f"http://{host}:{port}", "host": host, "port": str(port)},
+        "values": values,
         "proxy": {"listen": port, "alias": host, "http": http},
     }
+
+
+def offered_by(entry: t.Mapping[str, t.Any]) -> t.Mapping[str, t.Any]:
+    """The names and ports in an entry of the catalog. Empty unless it is an application with a port."""
+    return ((entry["offers"] or {}).get("proxy") or {}).get("http") or {}
+
+
+def is_backing(entry: t.Mapping[str, t.Any]) -> bool:
+    """Whether restores and copies take an application for a part of its callers."""
+    offered = offered_by(entry)
+    return bool(offered and (offered["stateful"] or offered["ports"]))
 
 
 def with_named(uses: t.Any, env: t.Any, applications: t.Container[str]) -> t.Any:

@@ -22,7 +22,7 @@ import yaml
 from ...module_utils._release.assets import image_id
 from ...module_utils._release.model import LABEL_APP, LABEL_RELEASE, LABEL_TIER
 from ...module_utils._release.on_disk import FROM_IMAGE, MOUNTED
-from . import external, references, services, volumes
+from . import external, links, references, services, volumes
 from .image import ImageConfig
 from .spec import App
 from .tier import PROXY_MEMORY_MIB
@@ -74,7 +74,15 @@ class Member:
     @property
     def aliases(self) -> list[str]:
         """The host names of what the proxy offers."""
+        return [*self.service_aliases, *(name for link in self.links for name in link["names"])]
+
+    @property
+    def service_aliases(self) -> list[str]:
         return [services.alias_of(self.providers[name]["offers"]) for name in self.proxied]
+
+    @property
+    def links(self) -> list[links.Link]:
+        return list(links.links_of(self.app, self.providers).values()) if self.proxy_image else []
 
     @property
     def volumes(self) -> dict[str, volumes.Volume]:
@@ -88,7 +96,8 @@ class Member:
     @property
     def user(self) -> str:
         """Empty where the platform's own user takes the place of the image's root."""
-        return str(self.app["user"] or ("" if is_root(self.image.user) else self.image.user))
+        root = "root" if self.app["allow_root"] else ""
+        return str(self.app["user"] or (root if is_root(self.image.user) else self.image.user))
 
     @property
     def unnamed_user(self) -> str:
@@ -133,8 +142,11 @@ def filled_in(member: Member, texts: t.Mapping[str, str]) -> dict[str, str]:
 
 def mounted_files(member: Member) -> dict[str, tuple[str, str]]:
     """Path in the container and content, by the file's name in the release."""
-    found = {}
-    for path, file in member.app["files"].items():
+    found, files = {}, dict(member.app["files"])
+    # A program that goes from root to a user of its own leaves the group that may read the directory of secrets.
+    for name, content in member.app["secret_files"].items() if member.app["allow_root"] else ():
+        files[f"/run/secrets/{name}"] = {"content": content, "executable": False}
+    for path, file in files.items():
         readable = re.sub(r"[^\w.-]", "_", posixpath.basename(path), flags=re.ASCII)[:64]
         # The module release tells by the ending whether a file can be run.
         name = f"{readable}-{hashlib.sha256(path.encode()).hexdigest()[:8]}{'.sh' if file['executable'] else ''}"
@@ -151,7 +163,7 @@ def mounts_of(member: Member, has_secrets: bool) -> list[t.Any]:
     app = member.app
     mounts = [*SHARED_MOUNTS, *(volumes.mount_of(app["name"], name, volume) for name, volume in member.volumes.items())]
     mounts += ["./secrets/shared/env:/.platform/env:ro"] if has_secrets else []
-    mounts += ["./secrets/shared/files:/run/secrets:ro"] if app["secret_files"] else []
+    mounts += ["./secrets/shared/files:/run/secrets:ro"] if app["secret_files"] and not app["allow_root"] else []
     mounts += [bind(f"./{MOUNTED}/{name}", path) for name, (path, _content) in mounted_files(member).items()]
     mounts += [bind(f"./{FROM_IMAGE}/{name}", f"/etc/{name}") for name in ("passwd", "group") if member.unnamed_user]
     return mounts
@@ -220,7 +232,19 @@ def app_service(member: Member, words: list[str]) -> Service:
         "healthcheck": health_check(member, ["true"]),
         # Compose stops them in the other order, so the application has its services to the end.
         **({"depends_on": {"proxy": {"condition": awaited}}} if waits else {}),
+        # RabbitMQ and others keep their data under the host's name.
+        **({"hostname": app["data_name"].replace("_", "-")} if app["stateful"] else {}),
+        **networking(member),
     }
+
+
+def networking(member: Member, aliases: t.Sequence[str] = ()) -> Service:
+    """The keys by which an application's container finds the others."""
+    further, overriding = links.further_networks(member.links), links.overriding(member.links)
+    found: Service = {"external_links": overriding} if overriding else {}
+    if further or aliases:
+        found["networks"] = {links.DEFAULT: {"aliases": list(aliases)}, **{name: {} for name in further}}
+    return found
 
 
 def proxy_service(member: Member, inbound: bool) -> Service:
@@ -228,6 +252,8 @@ def proxy_service(member: Member, inbound: bool) -> Service:
     mounts = [*SHARED_MOUNTS, "./config/proxy:/etc/platform:ro"]
     mounts += ["./secrets/proxy:/.platform/env:ro"] if member.proxied or member.tokens else []
     mounts += ["../../live/tls:/live/tls:ro"] if inbound else []
+    aliases = links.proxy_aliases(member.links)
+    aliases[links.DEFAULT] = [*member.service_aliases, *aliases.get(links.DEFAULT, ())]
     assets = inbound and member.app["assets"]
     mounts += ["../../assets:/assets:ro"] if assets else []
     return {
@@ -239,7 +265,7 @@ def proxy_service(member: Member, inbound: bool) -> Service:
         "read_only": True,
         "volumes": mounts,
         **({"environment": {"PLATFORM_IMAGE": image_id(member.image.reference)}} if assets else {}),
-        "networks": {"default": {"aliases": member.aliases}},
+        "networks": {network: {"aliases": names} for network, names in aliases.items()},
         "mem_limit": f"{member.app.get('proxy_memory_mib', PROXY_MEMORY_MIB)}m",
         "pids_limit": 32,
         # The application has stopped by then.
@@ -254,9 +280,10 @@ def member_services(member: Member) -> dict[str, Service]:
     service = app_service(member, command_of(member, app["command"]))
     if app["health_command"]:
         service["healthcheck"]["test"] = ["CMD", *LAUNCHER, *literal(app["health_command"])]
+    own = [name for name in app["names"] if name not in member.aliases and not links.OWN_NAME.fullmatch(name)]
     # While a container is away the engine asks other name servers for its name, and none of them knows this one.
-    found = {name: {**service, "networks": {"default": {"aliases": [f"{name}.invalid"]}}} for name in names_of(app)}
-    if app["kind"] == "job":
+    found = {name: {**service, **networking(member, [f"{name}.invalid", *own])} for name in names_of(app)}
+    if app["kind"] == "job" or app["once"]:
         # Between two runs a container only holds the image, and shows that the command is there.
         waiting = {key: value for key, value in found["app"].items() if key != "depends_on"}
         found = {"app": {**waiting, "entrypoint": [*LAUNCHER, "--wait"]}}
@@ -289,7 +316,10 @@ Dumper.add_representer(str, Dumper.represent_text)
 
 
 def document(found: t.Mapping[str, Service]) -> str:
-    return "# Managed by novacorrente.platform, role app.\n" + yaml.dump({"services": dict(found)}, Dumper=Dumper, width=10**6)
+    project: dict[str, t.Any] = {"services": dict(found)}
+    if further := found["app"].get("networks", {}).keys() - {links.DEFAULT}:
+        project["networks"] = {name: {"internal": True} for name in further}
+    return "# Managed by novacorrente.platform, role app.\n" + yaml.dump(project, Dumper=Dumper, width=10**6)
 
 
 def own_files(member: Member) -> dict[str, str]:
@@ -306,7 +336,9 @@ def files_of(member: Member) -> dict[str, str]:
     files = {"compose.yml": document(member_services(member))}
     if app["before_deploy"]:
         files["before_deploy.yml"] = document(once_services(member, app["before_deploy"]))
-    if app["kind"] == "job":
+    if app["once"]:
+        files["before_deploy.yml"] = document(once_services(member, app["command"]))
+    if app["kind"] == "job" or app["once"]:
         files["job.yml"] = document(once_services(member, app["command"]))
     files.update(own_files(member))
     files.update({f"secrets/proxy/PLATFORM_TOKEN_{number}": token for number, token in enumerate(member.tokens, 1)})

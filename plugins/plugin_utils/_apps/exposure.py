@@ -20,7 +20,7 @@ READY = f"{OWN_PATH}/ready"
 
 
 def backend_of(app: App, name: str) -> dict[str, t.Any]:
-    route = routes.route_of(app["routes"], app["health"]) if app["health"] else None
+    route = routes.route_of(app["routes"], app["health"]) if app["health"] and not app["health_port"] else None
     public_health = route and not (route["host"] or route["strip"] or route["login"]) and app["protocol"] == "http"
     return {
         "name": name,

@@ -40,6 +40,7 @@ class ImageConfig:
     user: str = ""
     architectures: t.Sequence[str] = ()
     volumes: t.Sequence[str] = ()
+    ports: t.Sequence[int] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -119,7 +120,10 @@ def inspect(image: Image, access: Access, folder: str, skopeo: str = "skopeo", s
     tag = image.tag or ("" if image.digest else "latest")
     reference = f"{name}{':' if tag else ''}{tag}@{digest}"
     volumes = sorted(config.get("Volumes") or ())
-    return ImageConfig(reference, config.get("Entrypoint") or [], config.get("Cmd") or [], config.get("User") or "", architectures, volumes)
+    exposed = [port.removesuffix("/tcp") for port in config.get("ExposedPorts") or ()]
+    ports = sorted(int(port) for port in exposed if port.isdecimal())
+    program = config.get("Entrypoint") or [], config.get("Cmd") or []
+    return ImageConfig(reference, *program, config.get("User") or "", architectures, volumes, ports)
 
 
 def answer_file(image: Image, folder: str) -> str:

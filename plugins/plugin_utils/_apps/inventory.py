@@ -23,6 +23,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
     compose,
     image,
     left_data,
+    links,
     maintenance,
     records,
     references,
@@ -151,6 +152,7 @@ class Applications:
         proxied = services.proxied(app, self.providers)
         ways = [services.way_through(self.providers[each]["offers"], self.fields(name, each, app["uses"][each])) for each in proxied]
         settings = {**app, "services": compose.names_of(app), "proxied": ways, "owner": str(compose.UID)}
+        settings["links"] = links.links_of(app, self.providers)
         settings.update(called=bool(self.catalog[name]["clients"]), private=self.is_private(name))
         if app["kubernetes"]:
             settings.update(cluster=clusters_of(self.inventory)[0][app["kubernetes"]["cluster"]], services=["app"])
@@ -223,7 +225,7 @@ class Applications:
             {service: self.fields(name, service, given) for service, given in app["uses"].items()},
             value("__app_kubernetes_proxy_image" if app["kubernetes"] else "app_proxy_image", "") if needs_proxy else "",
             int(value("platform_health_check_factor", 1)),
-            self.tokens(name) if self.is_private(name) else (),
+            self.tokens(name) if self.is_private(name) or app["ports"] else (),
             self.data_names,
         )
         if not compose.command_of(member, app["command"]):

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services, target
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import links, services, target
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, AppProblem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import suggestion
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Groups
@@ -19,8 +19,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.rou
 Clusters = t.Mapping[str, target.Values]
 # Directories in platform_root and words of the firewall that are no tiers.
 RESERVED = ("all", "any", "app", "clients", "containers", "exporter", "healer", "host", "journal", "operations", "ops", "platform", "probe", "self", "shipper")
-# Ports in the proxy beside a member, and on the hosts of the edge, that no descriptor lists.
-PROXY_PORTS = (8405, 8406, 8443)
+# Ports on the hosts of the edge that no descriptor lists.
 EDGE_PORTS = (22, 8081, 8405, 8443, 8480, 8843, 8880)
 
 
@@ -65,6 +64,7 @@ def misfits(
         uses = {service: given for service, given in app["uses"].items() if service in providers or service not in faulty}
         yield from services.problems({**app, "uses": uses}, providers)
         yield from listener_collisions(app, providers)
+        yield from links.problems(app, providers)
     names = {app["name"] for app in apps}
     yield from route_collisions(catalog, names, domain)
     yield from port_collisions(catalog, names)
@@ -124,7 +124,7 @@ def port_collisions(catalog: Catalog, apps: t.Container[str]) -> t.Iterator[AppP
 
 def listener_collisions(app: App, providers: services.Providers) -> t.Iterator[AppProblem]:
     """The proxy offers each application that it calls on that one's host port."""
-    owners = dict.fromkeys(PROXY_PORTS, "the proxy itself")
+    owners = dict.fromkeys(links.PROXY_PORTS, "the proxy itself")
     for service in services.proxied(app, providers):
         port = providers[service]["offers"]["proxy"]["listen"]
         if owners.setdefault(port, service) != service:

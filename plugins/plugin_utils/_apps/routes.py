@@ -23,6 +23,8 @@ class Route(t.TypedDict):
     redirect: str
     strip: bool
     login: bool
+    # 0 for the application's key `port`.
+    port: int
 
 
 class Content(t.TypedDict, total=False):
@@ -56,7 +58,14 @@ def path_of(value: t.Any) -> str:
     return path
 
 
-KEYS = v.record(host=(host_name, ""), path=(path_of, "/"), redirect=(TARGET, ""), strip=(v.boolean, False), login=(v.boolean, False))
+KEYS = v.record(
+    host=(host_name, ""),
+    path=(path_of, "/"),
+    redirect=(TARGET, ""),
+    strip=(v.boolean, False),
+    login=(v.boolean, False),
+    port=(v.port, 0),
+)
 
 
 def route(value: t.Any) -> Route:
@@ -82,6 +91,11 @@ def is_below(path: str, prefix: str) -> bool:
 def served(routes: t.Iterable[Route]) -> list[Route]:
     """The routes whose requests reach the application."""
     return [each for each in routes if not each["redirect"]]
+
+
+def to_own_port(routes: t.Iterable[Route]) -> list[Route]:
+    """The smoke test asks no other port."""
+    return [each for each in routes if not each["port"]]
 
 
 def route_of(routes: t.Iterable[Route], path: str) -> Route | None:

@@ -86,6 +86,9 @@ def backup_problems(app: App, name: str, has_backups: bool) -> t.Iterator[AppPro
 
 
 def image_volume_problems(app: App, declared: t.Iterable[str], hosts: t.Sequence[str]) -> t.Iterator[AppProblem]:
+    if app["stateful"] and not app["volumes"] and not volumes.of_image(app, declared):
+        problem = "is missing, and the image declares none, so each release would lose the data"
+        yield AppProblem(app["name"], "volumes", None, problem, "stateful with a volume", "APP_VOLUME")
     for name, volume in volumes.of_image(app, declared).items():
         path = volume["path"]
         if app["kubernetes"]:

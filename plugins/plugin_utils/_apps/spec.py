@@ -13,7 +13,7 @@ import re
 import typing as t
 import zlib
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import build, copy_keys, external, probe, routes, target, volumes, words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import build, copy_keys, external, probe, routes, service_keys, target, volumes, words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
@@ -68,9 +68,14 @@ KEYS: dict[str, Key] = {
     "test_release": Key(copy_keys.test_release, copy_keys.test_release(False), shapes=True),
     "copies": Key(copy_keys.COPIES, copy_keys.COPIES({}), secret=True),
     "schedule": Key(v.schedule, "", shapes=True),
+    "once": Key(v.boolean, False, shapes=True),
+    "stateful": Key(service_keys.stateful, {}, shapes=True),
     "port": Key(v.port, 0, shapes=True),
+    "ports": Key(service_keys.ports, [], shapes=True),
+    "aliases": Key(v.list_of(service_keys.ALIAS), [], shapes=True, web=True),
     "protocol": Key(v.one_of("http", "grpc"), "http", shapes=True, web=True),
     "health": Key(v.request_path, "", shapes=True, web=True),
+    "health_port": Key(v.port, 0, shapes=True, web=True),
     "health_command": Key(words.command),
     "routes": Key(v.list_of(routes.route), [], shapes=True, web=True),
     "logins": Key(v.dict_of(USER_NAME, v.matching(r"(?s).+", "a password")), {}, web=True, secret=True),
@@ -92,6 +97,7 @@ KEYS: dict[str, Key] = {
     "memory_mib": Key(v.number(8, 1048576), 512, shapes=True),
     "cpus": Key(v.number(0.01, 1024, float), 1.0),
     "user": Key(v.matching(r"[\w.-]+(:[\w.-]+)?", "root, a user of the image, or uid[:gid]"), ""),
+    "allow_root": Key(v.boolean, False),
     "read_only": Key(v.boolean, True),
     "writable": Key(v.list_of(v.container_path), []),
     "volumes": Key(v.dict_of(v.file_name, volumes.volume), {}),
@@ -167,6 +173,8 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
     if only is KEYS and not app["unread"]:
         problems += [AppProblem(name, *fault) for fault in copy_keys.faults(app)]
     problems += contradictions(app, intended)
+    problems += [AppProblem(name, *fault) for fault in service_keys.faults(app, stated)]
+    app.update(service_keys.implied(app, stated))
     app["follows_host"] = "memory_mib" not in stated and not app["kubernetes"]
     return {**app, **derived(app, stated)}, problems
 
@@ -195,11 +203,13 @@ def add_external(app: App, uses: t.Any) -> list[AppProblem]:
 def contradictions(app: App, stated: t.Sequence[str]) -> t.Iterator[AppProblem]:
     name = app["name"]
     for_web = [key for key in stated if key in KEYS and KEYS[key].web]
+    if app["ports"] or "ports" in app["unread"]:
+        for_web = [key for key in for_web if key not in service_keys.WITHOUT_HTTP]
     if for_web and "port" not in stated:
         yield AppProblem(name, for_web[0], None, "needs a port", f"{', '.join(for_web)} together with port, on which the application listens")
     if app["schedule"] and (app["port"] or app["replicas"] > 1):
         yield AppProblem(name, "port" if app["port"] else "replicas", None, "does not fit a scheduled job", "a job without port and replicas")
-    if app["health_command"] and (app["port"] or app["schedule"] or app["kubernetes"]):
+    if app["health_command"] and (app["port"] or app["ports"] or app["schedule"] or app["kubernetes"]):
         yield AppProblem(name, "health_command", None, "is for workers on hosts", "no port, schedule or kubernetes")
     for variable in sorted(set(app["env"]) & set(app["secrets"])):
         yield AppProblem(name, f"secrets.{variable}", None, "is also in env", "a variable in only one of them")
@@ -214,7 +224,7 @@ def contradictions(app: App, stated: t.Sequence[str]) -> t.Iterator[AppProblem]:
     if app["before_deploy"] == []:
         yield AppProblem(name, "before_deploy", None, "is empty", "a command")
     for path in [entry["path"] for entry in app["probe"] or ()]:
-        if app["routes"] and routes.route_of(app["routes"], path) is None:
+        if app["routes"] and routes.route_of(routes.to_own_port(app["routes"]), path) is None:
             yield AppProblem(name, "probe", path, "is below none of its routes", "a path that the edge passes to this application")
     guarded = any(route["login"] for route in app["routes"])
     if guarded and "logins" not in stated:
@@ -229,8 +239,8 @@ def derived(app: App, stated: t.Sequence[str]) -> App:
     first = app["host_port"] or FIRST_PORT + 2 * (zlib.crc32(app["name"].encode()) % PORT_PAIRS)
     # A gRPC server has no pages.
     paths = app["probe"] if app["protocol"] == "http" else app["probe"] or []
-    requests, smoke = routes.requests_of(app["routes"], paths)
-    served = routes.served(app["routes"])
+    requests, smoke = routes.requests_of(routes.to_own_port(app["routes"]), paths)
+    served = routes.served(routes.to_own_port(app["routes"]))
     return {
         "kind": kind,
         "data_name": app["data_name"] or app["name"],
@@ -242,7 +252,8 @@ def derived(app: App, stated: t.Sequence[str]) -> App:
         "assets": bool(app["assets"] and served and app["protocol"] == "http" and not app["kubernetes"]),
         # Until the catalog knows of another application that uses it.
         "called": False,
-        "migrates": "before_deploy" in stated,
+        "migrates": "before_deploy" in stated or app["once"],
+        "names": list(dict.fromkeys([app["name"], *app["aliases"]])),
         "timeout_seconds": app["timeout_seconds"] or (6 * 3600 if kind == "job" else 60),
         # A worker finishes its task first.
         "stop_seconds": app["stop_seconds"] or (300 if kind == "worker" else 30),

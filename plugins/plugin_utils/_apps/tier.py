@@ -114,7 +114,7 @@ def source_of(app: App, path: str, groups: Groups, providers: services.Providers
     hooks = {
         "main": True,
         "gate": True,
-        "canary": app["kind"] != "job",
+        "canary": has_canary(app),
         "local_canary": bool(app["routes"]),
         "drain": has_clients,
         "undrain": has_clients,
@@ -130,8 +130,12 @@ def source_of(app: App, path: str, groups: Groups, providers: services.Providers
         tuple(hook for hook, applies in hooks.items() if applies),
         prefix_of(app["name"]),
         # By name, since AWX does not keep the order of a group.
-        tuple(sorted(hosts)[:1] if app["kind"] == "job" else hosts),
+        tuple(sorted(hosts)[:1] if app["kind"] == "job" or app["stateful"] else hosts),
     )
+
+
+def has_canary(app: App) -> bool:
+    return bool(app["kind"] != "job" and not app["once"])
 
 
 def at_size(app: App, size: str) -> App:
@@ -157,7 +161,7 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
         "sizes": {"memory_mib": {size: member_memory_mib(app, size, proxied) for size in MEMORY_MIB}},
         "packages": ["busybox-static", *["python3-jmespath"] * any("json" in request for request in app["smoke"])],
         "uses": [each["name"] for each in used],
-        "update": {"slots": app["slots"], "canary": app["kind"] != "job", "tested": app["test_release"]["required"]},
+        "update": {"slots": app["slots"], "canary": has_canary(app), "tested": app["test_release"]["required"]},
         "gate": {"scope": "member"},
         "backup": {
             "data_name": app["data_name"],

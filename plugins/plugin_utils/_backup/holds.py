@@ -12,6 +12,7 @@ import shlex
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import HELD, PAGE
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.calls import is_backing
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.records import VOLUMES, data_names_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
 
@@ -50,6 +51,18 @@ def users(catalog: Catalog, tiers: t.Collection[str], only: str, records: Values
             is_user = any(whole or is_named(item["name"], only) for item in restored)
         if is_user:
             found.append(name)
+    return with_callers(catalog, found)
+
+
+def with_callers(catalog: Catalog, names: list[str]) -> list[str]:
+    """Callers keep their data in a stateful application, and cannot work without one that they reach by TCP."""
+    found, waiting = list(names), list(names)
+    while waiting:
+        entry = catalog[waiting.pop()]
+        if is_backing(entry):
+            new = [name for name in entry["clients"] if name not in found]
+            found += new
+            waiting += new
     return found
 
 

@@ -233,6 +233,10 @@ PROBE_KIND: Spec = {
 CALLS: Spec = {
     "slots": table("Host ports of the members' slots."),
     "h2": flag("The members speak HTTP/2."),
+    "names": names("Host names under which callers find `port` and `ports`."),
+    "port": whole("The application's own port."),
+    "ports": {"type": "list", "elements": "int", "default": [], "description": "Ports for whole TCP connections."},
+    "stateful": flag("It has one member, so new connections wait while that restarts."),
 }
 
 PROXY: Spec = {

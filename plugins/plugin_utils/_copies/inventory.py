@@ -18,7 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import recipe
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import companions, recipe
 
 LAUNCHER = pathlib.Path(APP_ROLE, "templates/release/config/launch.sh")
 # Nothing could take the spans of a copy.
@@ -39,7 +39,7 @@ class Original:
     def __init__(self, name: str, host: str, hostvars: t.Any, loader: t.Any, templar: t.Any) -> None:
         defaults = role_variables(loader, os.path.join(ROLES, "platform"))
         variables = {**defaults, **hostvars.raw_get(host), "hostvars": hostvars, **NO_TRACES}
-        self.name, self.hostvars = name, hostvars
+        self.name, self.hostvars, self.loader, self.templar = name, hostvars, loader, templar
         self.applications = Applications(variables, templar.copy_with_new_env(available_variables=variables))
 
     def read(self) -> spec.App:
@@ -71,4 +71,8 @@ class Original:
             raise AnsibleError("platform_images.haproxy is missing. A copy reaches its stores through that image.")
         launcher = LAUNCHER.read_text(encoding="utf-8")
         site = recipe.Site(value("platform_root", ""), proxy_image, launcher, self.vault(), self.ports())
-        return dict(plain(recipe.recipe_of(self.applications.member(self.name, image), site, host_name)))
+        catalog, others = self.applications.catalog, []
+        for name in companions.names_of(self.name, catalog):
+            other = Original(name, min(catalog[name]["hosts"]), self.hostvars, self.loader, self.templar)
+            others.append(other.applications.member(name))
+        return dict(plain(recipe.recipe_of(self.applications.member(self.name, image), site, host_name, others)))

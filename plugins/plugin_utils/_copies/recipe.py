@@ -9,8 +9,9 @@ import dataclasses
 import re
 import typing as t
 
-from .._apps import compose, references, services
+from .._apps import calls, compose, references, services
 from .._apps.spec import App
+from .companions import has_login, logins_of
 
 # A shorter value of the vault may be in a text by chance.
 SHORTEST_SECRET = 8
@@ -25,6 +26,8 @@ class Site:
     launcher: str
     vault: t.Mapping[str, str]
     ports: t.Mapping[str, list[int]]
+    # Secrets of production that the copy needs.
+    logins: t.Collection[str] = ()
 
 
 def placeholder(name: str) -> str:
@@ -38,52 +41,57 @@ def without_vault(text: str, vault: t.Mapping[str, str]) -> str:
     return re.sub(pattern, lambda match: placeholder(names[match[0]]), text) if names else text
 
 
-def own_secrets(app: App, key: str, known: t.Container[str], vault: t.Mapping[str, str]) -> dict[str, str]:
+def own_secrets(app: App, key: str, known: t.Container[str], site: Site) -> dict[str, str]:
     """A secret with a reference, such as a database's URL, is a template that the copy needs."""
     found = {}
     for name, text in app[key].items():
+        is_template = any(reference in known for reference in references.names_in(text, references.NAMED))
         if name in app["copies"]["secrets"]:
             found[name] = app["copies"]["secrets"][name]
         elif name in app["copies"]["keep"] or not text:
             found[name] = text
-        elif any(reference in known for reference in references.names_in(text, references.NAMED)):
-            found[name] = without_vault(text, vault)
+        elif is_template or has_login(text, site.logins):
+            found[name] = without_vault(text, site.vault)
         else:
             found[name] = placeholder(f"secret.{name}")
     return found
 
 
-def harmless(app: App, known: t.Container[str], vault: t.Mapping[str, str]) -> App:
+def harmless(app: App, known: t.Container[str], site: Site) -> App:
     """The application with the secrets of a copy, and without capabilities that could change its network."""
 
     def cleaned(name: str, text: str) -> str:
-        return text if name in app["copies"]["keep"] else without_vault(text, vault)
+        return text if name in app["copies"]["keep"] else without_vault(text, site.vault)
 
     external = {}
     for name, service in app["external"].items():
         secret = {key: placeholder(f"{name}.{key}") for key in service.secret}
         external[name] = dataclasses.replace(service, secret=secret)
-    env, secrets = app["copies"]["env"], own_secrets(app, "secrets", known, vault)
+    env, secrets = app["copies"]["env"], own_secrets(app, "secrets", known, site)
     return {
         **app,
         "env": {**{name: cleaned(name, text) for name, text in app["env"].items()}, **env},
         "secrets": {name: text for name, text in secrets.items() if name not in env},
-        "secret_files": own_secrets(app, "secret_files", known, vault),
+        "secret_files": own_secrets(app, "secret_files", known, site),
         "files": {path: {**file, "content": cleaned(path, file["content"])} for path, file in app["files"].items()},
         "external": external,
         "capabilities": [name for name in app["capabilities"] if name in compose.ROOT_CAPABILITIES],
     }
 
 
-def copy_of(member: compose.Member, vault: t.Mapping[str, str], host_name: str) -> compose.Member:
+def copy_of(member: compose.Member, site: Site, host_name: str, usernames: dict[str, str]) -> compose.Member:
+    """A copy's server has one login. ``usernames`` collects it by service."""
     providers, uses = {}, {}
     for name, fields in member.uses.items():
         offer = member.providers[name]["offers"]
         own = offer["copy"] or {"user": "", "values": {}}
+        if called := calls.offered_by(member.providers[name]):
+            host, port = offer["proxy"]["alias"], str(called["port"])
+            own["values"] = {"url": f"http://{host}:{port}", "host": host, "port": port}
         providers[name] = {**member.providers[name], "offers": {**offer, "values": {**offer["values"], **own["values"]}}}
         username = own["user"] or services.username_of(member.app["data_name"], offer, "")
-        uses[name] = {**fields, "username": username, "password": placeholder("password")}
-    app, domain = harmless(member.app, member.values, vault), host_name or member.domain
+        uses[name] = {**fields, "username": usernames.setdefault(name, username), "password": placeholder("password")}
+    app, domain = harmless(member.app, member.values, site), host_name or member.domain
     return dataclasses.replace(member, app=app, providers=providers, uses=uses, domain=domain, host="copy", proxy_image="")
 
 
@@ -117,32 +125,58 @@ def replaced_in(copy: App, original: App) -> list[str]:
     return sorted(found)
 
 
-def recipe_of(member: compose.Member, site: Site, host_name: str = "") -> dict[str, t.Any]:
+def recipe_of(
+    member: compose.Member,
+    site: Site,
+    host_name: str = "",
+    companions: t.Sequence[compose.Member] = (),
+) -> dict[str, t.Any]:
     """The fields of programs.copies.recipe.Recipe. A preview has a ``host_name`` of its own."""
-    copy = copy_of(member, site.vault, host_name)
+    members = [member, *companions]
+    logins = logins_of([each.app for each in members], site.vault)
+    vault = {name: value for name, value in site.vault.items() if not has_login(value, logins)}
+    site = dataclasses.replace(site, vault=vault, logins=logins)
+    usernames: dict[str, str] = {}
+    present = {each.app["name"] for each in members}
+    own, *others = [part_of(copy_of(each, site, host_name, usernames), each, site, host_name, present) for each in members]
+    stores = {store["service"]: store for store in own["stores"]}
+    for other in others:
+        for store in other["stores"]:
+            if stores.setdefault(store["service"], store) != store:
+                own["notes"].append(f"The copy has one {store['service']}, which may lack the data of {other['app']}.")
+    return {**own, "stores": list(stores.values()), "companions": others}
+
+
+def kind_of(app: App) -> str:
+    return "job" if app["once"] else "worker" if app["protocol"] != "http" else str(app["kind"])
+
+
+def part_of(copy: compose.Member, member: compose.Member, site: Site, host_name: str, present: set[str]) -> dict[str, t.Any]:
+    """The recipe of one application. ``present`` names all that the copy has."""
     app, stores, service = copy.app, stores_of(copy), service_of(copy)
-    is_masked = bool(host_name and app["copies"]["mask"]) or not (stores or copy.volumes)
+    is_masked = bool(host_name and app["copies"]["mask"]) or not (stores or copy.volumes or len(present) > 1)
     allowed = {*app["copies"]["outgoing_unmasked"], *(app["copies"]["outgoing"] if is_masked else ())}
     outgoing: dict[str, list[int]] = {}
     for host, port in sorted(allowed):
         outgoing.setdefault(host, []).append(port)
-    absent = sorted({*app["uses"], *app["external"]} - {store["service"] for store in stores})
+    absent = sorted({*app["uses"], *app["external"]} - {store["service"] for store in stores} - present)
     notes = [f"The copy has no {name}, and cannot reach that of production." for name in absent]
     for host, port in sorted(set(app["copies"]["outgoing"]) - allowed):
         notes.append(f"The copy cannot reach {host}:{port}, as its data are not masked. See copies.outgoing_unmasked.")
     return {
         "app": app["name"],
         "root": site.root,
-        "kind": "worker" if app["protocol"] == "grpc" else app["kind"],
+        "kind": kind_of(app),
         "stops_first": not app["starts_first"],
         "port": app["port"],
         "host": host_name or app["host_name"] or copy.domain,
-        "health": app["health"],
+        "health": "" if app["health_port"] else app["health"],
+        "names": [*app["names"], calls.offer_of(app)["proxy"]["alias"]],
         "requests": [{**request, "host": host_name or request["host"] or copy.domain} for request in app["smoke"]],
         "service": service,
         "files": {**compose.own_files(copy), "config/launch.sh": site.launcher},
         "replaced": replaced_in(app, member.app),
-        "before_deploy": command_of(copy, app["before_deploy"]),
+        "before_deploy": service["command"] if app["once"] else command_of(copy, app["before_deploy"]),
         "mask": command_of(copy, app["copies"]["mask"]),
         "command_seconds": app["before_deploy_seconds"],
         "memory_mib": app["memory_mib"],

@@ -12,7 +12,7 @@ import datetime
 import typing as t
 
 from ...module_utils._base.parallel import together
-from .._apps import image, ownership, records, references, services, sharing, spec
+from .._apps import host_names, image, ownership, records, references, services, sharing, spec
 from .._apps.cautions import cautions
 from .._apps.inventory import REGISTRY_VARIABLES, access_of, resolve
 from .._apps.load import Inventory, clusters_of
@@ -79,6 +79,11 @@ def check_apps(
     placed = {name: entry["hosts"] for name, entry in catalog.items()}
     for problem in [*sharing.volume_problems(apps, placed), *sharing.database_problems(apps, providers, separate)]:
         report(findings, problem, hosts_of(problem.app))
+    for name, app in apps.items():
+        # A cluster has a DNS of its own.
+        if not (app["unread"] or app["kubernetes"]):
+            for problem in host_names.problems(app, apps, providers):
+                report(findings, problem, hosts_of(name))
     check_previews(findings, view(first), first)
     if images:
         check_app_images(findings, images, view, [host for entry in catalog.values() if entry["kind"] == "service" for host in entry["hosts"]], online)

@@ -60,7 +60,7 @@ class Volume:
         return self.work / "known"
 
     def make_work(self) -> None:
-        self.live.parent.mkdir(0o755, parents=True, exist_ok=True)
+        self.live.parent.mkdir(0o700, parents=True, exist_ok=True)
         self.work.parent.mkdir(0o700, exist_ok=True)
         self.work.mkdir(0o700, exist_ok=True)
 
@@ -91,6 +91,8 @@ class Host:
     apps: dict[str, dict[str, Json]]
     # The application of each name in `apps`, which is a data name.
     members: dict[str, str] = dataclasses.field(default_factory=dict)
+    # The longest pause in seconds, of those that are stateful.
+    pauses: dict[str, float] = dataclasses.field(default_factory=dict)
 
     def member(self, app: str) -> pathlib.Path:
         return pathlib.Path(self.root, self.members.get(app, app))

@@ -16,7 +16,7 @@ import typing as t
 
 from ....plugins.module_utils._base.locks import locked
 from ...backup_base.settings import Json, Problem
-from . import containers, exchange, sqlite_copies, wire
+from . import containers, exchange, mirror, snapshot, sqlite_copies, wire
 from .host import HELD, Host, Volume, remove
 
 GREETING = 15.0  # seconds for the handshake and the request
@@ -71,6 +71,10 @@ class Session:
 
     def do_prepare(self) -> Json:
         volume = self.volume()
+        if snapshot.is_covered(self.host, volume):
+            size = snapshot.take(self.host, volume, self.request.get("backup", ""))
+            # Its files belong together, as those of a dump do.
+            return {**dataclasses.asdict(sqlite_copies.Survey(size)), "has_command": True}
         has_command = bool(volume.options.get("before_backup"))
         with locked(volume.work / "backup.lock"):
             # An application that is stopped for a restore cannot run it, and writes nothing.
@@ -79,7 +83,8 @@ class Session:
             return {**dataclasses.asdict(sqlite_copies.survey(volume)), "has_command": has_command}
 
     def do_read(self) -> None:
-        self.rsync(self.volume().live, read_only=True)
+        volume = self.volume()
+        self.rsync(volume.work / mirror.TREE if snapshot.is_covered(self.host, volume) else volume.live, read_only=True)
 
     def do_read_databases(self) -> None:
         self.rsync(self.volume().work / sqlite_copies.TREE, read_only=True)
@@ -89,6 +94,9 @@ class Session:
         return {}
 
     def do_clean_up(self) -> Json:
+        for volume in self.host.volumes():
+            if not snapshot.is_covered(self.host, volume):
+                snapshot.discard(volume)
         for volume in map(self.host.volume, self.request["volumes"]):
             remove(volume.replaced)
             if volume.incoming.exists() and volume.incoming.stat().st_ctime < time.time() - ABANDONED:

@@ -72,19 +72,25 @@ class File:
         return found
 
 
-def files_in(folder: pathlib.Path) -> t.Iterator[tuple[str, File]]:
-    """The regular files, by relative path. Raises Problem."""
+def directories_in(folder: pathlib.Path) -> t.Iterator[tuple[str, list[str], int]]:
+    """The relative path of each, the names in it, and its descriptor. Raises Problem."""
     top = str(folder.resolve(strict=True))
-    for parent, _folders, names, directory in os.fwalk(top):
+    for parent, folders, names, directory in os.fwalk(top):
         if parent.count("/") > DEEPEST or len(os.fsencode(parent)) > LONGEST_PATH:
             raise Problem("TOO_DEEP", f"The path that begins with {parent[:200]!r} is too long or has too many levels.")
+        yield parent[len(top) + 1 :], [*names, *folders], directory
+
+
+def files_in(folder: pathlib.Path) -> t.Iterator[tuple[str, File]]:
+    """The regular files, by relative path. Raises Problem."""
+    for parent, names, directory in directories_in(folder):
         for name in names:
             try:
                 status = os.lstat(name, dir_fd=directory)
             except FileNotFoundError:
                 continue
             if stat.S_ISREG(status.st_mode):
-                yield os.path.join(parent, name)[len(top) + 1 :], File(directory, name, status)
+                yield os.path.join(parent, name), File(directory, name, status)
 
 
 def copy_at_rest(file: File, versions: dict[str, Version], target: pathlib.Path) -> bool:

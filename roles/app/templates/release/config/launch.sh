@@ -35,7 +35,8 @@ set -- "$__platform_program" "$@"
 # A shell drops variables with names such as discovery.type, and sets some itself. None of these is a secret.
 while IFS='' read -r -d '' __platform_pair; do
   case ${__platform_pair%%=*} in
-    *[!A-Za-z0-9_]* | _ | IFS | PS[1-4] | PWD | OLDPWD | SHLVL | PPID | OPTIND | RANDOM | LINENO | FUNCNAME | EPOCH*TIME | EPOCHSECONDS | BB_ASH_VERSION)
+    *[!A-Za-z0-9_]* | [0-9]* | \
+      _ | IFS | PS[1-4] | PWD | OLDPWD | SHLVL | PPID | OPTIND | RANDOM | LINENO | FUNCNAME | EPOCH*TIME | EPOCHSECONDS | BB_ASH_VERSION)
       [ -f "/.platform/env/${__platform_pair%%=*}" ] || set -- "$__platform_pair" "$@"
       ;;
   esac

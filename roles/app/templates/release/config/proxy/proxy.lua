@@ -1,8 +1,8 @@
 -- Managed by novacorrente.platform, role app.
 
 -- Holds a new connection while a service has no server for it, as during a failover, or more than `most`, as while two claim to be the master.
-core.register_action("hold", { "tcp-req" }, function(txn, backend, most)
-  for _ = 1, 500 do
+local function hold(txn, backend, most, seconds)
+  for _ = 1, seconds * 20 do
     local up = txn.f:nbsrv(backend)
     if up >= 1 and up <= tonumber(most) then
       return
@@ -10,7 +10,29 @@ core.register_action("hold", { "tcp-req" }, function(txn, backend, most)
     core.msleep(50)
   end
   return act.DENY
+end
+
+core.register_action("hold", { "tcp-req" }, function(txn, backend, most)
+  return hold(txn, backend, most, 25)
 end, 2)
+
+-- A connection to another application begins with one line inside TLS: the port that is wanted, and the callers' token.
+core.register_action("introduce", { "tcp-req" }, function(txn, backend, token)
+  local line = string.format("%d %s\n", txn.f:dst_port(), token)
+  if txn.req:prepend(line) ~= string.len(line) then
+    return act.DENY
+  end
+  return hold(txn, backend, math.huge, 50)
+end, 2)
+
+core.register_action("admit", { "tcp-req" }, function(txn)
+  local line = txn.req:line() or ""
+  local port, token = string.match(line, "^(%d+) (%x+)\n$")
+  if token and (token == os.getenv("PLATFORM_TOKEN_1") or token == os.getenv("PLATFORM_TOKEN_2")) then
+    txn.req:remove(0, string.len(line))
+    txn:set_var("sess.port", port)
+  end
+end)
 
 -- Sends a service's greeting, whose lines are separated by |, before the application's first command, and keeps the answers from the application.
 core.register_action("greet", { "tcp-req" }, function(txn, lines)
