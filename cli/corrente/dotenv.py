@@ -25,6 +25,7 @@ class Line(t.NamedTuple):
     name: str
     value: str | None
     template: str
+    number: int = 0
 
 
 def unescaped(text: str, escapes: t.Mapping[str, str]) -> str:
@@ -48,12 +49,11 @@ def parse(text: str, file: str) -> list[Line]:
     """No error quotes a line, which may have a secret."""
     text, position, lines = re.sub(r"\r\n?", "\n", text), 0, []
     while (gap := BETWEEN.match(text, position)) and gap.end() < len(text):
-        match = LINE.match(text, gap.end())
+        match, number = LINE.match(text, gap.end()), text.count("\n", 0, gap.end()) + 1
         # The lines of a key in PEM would be taken for names, and shown.
         if not match or (match["bare"] or "").startswith("-----BEGIN") and "-----END" not in match["bare"]:
-            number = text.count("\n", 0, gap.end()) + 1
             advice = "Accepted is NAME=value. A value of several lines needs quotes at both ends."
             raise Failure(f"Line {number} of {file} cannot be read.", advice)
-        lines.append(line_of(match))
+        lines.append(line_of(match)._replace(number=number))
         position = match.end()
     return lines

@@ -5,13 +5,16 @@ from __future__ import annotations
 
 import codecs
 import pathlib
+import re
 
 from corrente.errors import Failure
 
 
-def decoded(content: bytes, name: str) -> str:
-    """PowerShell's `>` writes UTF-16."""
+def decoded(content: bytes, name: str, comments: bool = False) -> str:
+    """PowerShell's `>` writes UTF-16. With ``comments``, a line that begins with # may have any encoding."""
     wide = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    if comments and not wide:
+        content = re.sub(rb"(?m)^[ \t]*#.*", lambda line: line[0].decode(errors="replace").encode(), content)
     try:
         text = content.decode("utf-16" if wide else "utf-8-sig")
     except UnicodeDecodeError:
@@ -21,10 +24,10 @@ def decoded(content: bytes, name: str) -> str:
     return text
 
 
-def read_text(path: pathlib.Path) -> str:
+def read_text(path: pathlib.Path, comments: bool = False) -> str:
     name = printable(str(path))
     try:
-        return decoded(path.read_bytes(), name)
+        return decoded(path.read_bytes(), name, comments)
     except OSError as error:
         raise Failure(f"{name} cannot be read: {error.strerror}.", "Create the file, or correct its path.") from None
 

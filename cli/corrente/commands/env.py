@@ -52,14 +52,20 @@ def import_command(project: Project, file: t.BinaryIO, app: str | None, all_secr
       corrente env import .env.production --app shop
       heroku config --shell | corrente env import - --all-secret
     """
-    lines = dotenv.parse(decoded(file.read(), file.name), file.name)
-    if not lines or any(line.value is None for line in lines):
-        raise Failure(f"{file.name} is empty, or has a line without `=`.", "Accepted is NAME=value on each line.")
+    lines = dotenv.parse(decoded(file.read(), file.name, comments=True), file.name)
+    if all(line.value is None for line in lines):
+        raise Failure(f"{file.name} is empty, or has only lines without `=`.", "Accepted is NAME=value on each line.")
     report: dict[str, list[str]] = {}
+    # Such a line may be the rest of a secret, so it is not quoted.
+    if alone := [str(line.number) for line in lines if line.value is None]:
+        report["Skipped, because they have no `=`, the lines"] = alone
     with opened(project) as store:
         app = application_of(store.inventory, app)
-        for name, line in {line.name: line for line in lines}.items():
-            report.setdefault(import_variable(store, app, name, line.value or "", all_secret), []).append(name)
+        for name, line in {line.name: line for line in lines if line.value is not None}.items():
+            value = line.template.replace("$$", "$")
+            report.setdefault(import_variable(store, app, name, value, all_secret), []).append(name)
+            if value != line.value:
+                report.setdefault("With $$ read as $, as Compose does (single quotes keep both)", []).append(name)
             if "$" in line.template.replace("$$", ""):
                 report.setdefault("With a $ that is kept as text", []).append(name)
         if not dry_run:

@@ -6,6 +6,8 @@ from __future__ import annotations
 import os
 import pathlib
 import re
+import subprocess
+import sys
 import typing as t
 
 import click
@@ -13,6 +15,7 @@ import yaml
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, files, typed
 from corrente import installation, playbooks
+from corrente.compose import importing, reader
 from corrente.errors import Failure
 from corrente.project import common_options, find_root, option
 
@@ -72,6 +75,25 @@ def ask_missing(given: Answers, folder: pathlib.Path) -> None:
             ask(key, key.replace("_", " ").capitalize(), "", given, hidden=True)
 
 
+def offered_file(folder: pathlib.Path) -> pathlib.Path | None:
+    """The Compose file that the user wants to import."""
+    file = next((folder / name for name in importing.FILES if (folder / name).is_file()), None)
+    if file and os.isatty(0):
+        return file if click.confirm(f"Import the services of {file.name}?", default=True) else None
+    if file:
+        click.echo(f"To import the services of {file.name}, use --compose {file.name}.", err=True)
+    return None
+
+
+def answer_from(file: pathlib.Path, given: Answers, folder: pathlib.Path) -> None:
+    """Adds the answers that the file gives."""
+    if "image" in given:
+        raise Failure("Both --compose and an image are given.", "Accepted is one of them.")
+    stack = reader.read(file.absolute(), None, os.environ)
+    services = {*typed.words(given.get("services", "")), *importing.services_for(stack, folder)}
+    given.update(image=importing.PLACEHOLDER, port=8080, services=",".join(sorted(services)))
+
+
 def ask_for_stored(password: pathlib.Path) -> None:
     """The password is never shown, so it comes from the user's own copy."""
     click.echo(f"\nOnly this machine has {password}. Without it you cannot recover the site.")
@@ -101,8 +123,13 @@ def ask_for_stored(password: pathlib.Path) -> None:
     type=click.Path(exists=True, dir_okay=False, path_type=pathlib.Path),
     help="A YAML file with any variables of the role init.",
 )
+@click.option(
+    "--compose",
+    type=click.Path(exists=True, dir_okay=False, path_type=pathlib.Path),
+    help="A Compose file to import, in place of --image, --port and --services.",
+)
 @common_options
-def init_command(file: pathlib.Path | None, **options: str | None) -> None:
+def init_command(file: pathlib.Path | None, compose: pathlib.Path | None, **options: str | None) -> None:
     """Write a project into this directory, or add an inventory to it. It replaces no file.
 
     In a terminal it asks for what is missing. A root login is replaced by a user with sudo.
@@ -114,6 +141,9 @@ def init_command(file: pathlib.Path | None, **options: str | None) -> None:
     folder = find_root() or pathlib.Path.cwd()
     options.update(environment=option("environment") or None, user=option("user") or None)
     given = {**(read_file(file) if file else {}), **{key: value for key, value in options.items() if value is not None}}
+    compose = compose or (None if "image" in given else offered_file(folder))
+    if compose:
+        answer_from(compose, given, folder)
     count = len(given)
     if os.isatty(0):
         ask_missing(given, folder)
@@ -141,3 +171,7 @@ def init_command(file: pathlib.Path | None, **options: str | None) -> None:
         raise Failure(
             "The project is not complete. The cause is above.", "Fix it, and run `corrente init` again.", status
         )
+    if compose:
+        # In a new process, because Ansible reads the project's ansible.cfg when it is imported.
+        words = ["-e", str(given.get("environment", "prod")), "import", "compose", str(compose.absolute())]
+        sys.exit(subprocess.call([sys.executable, "-P", "-m", "corrente", *words], cwd=folder))

@@ -10,13 +10,23 @@ import shlex
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.sizes import MIB, in_bytes
+from corrente.compose import links
 from corrente.compose.model import Service, Stack, Target, is_true, listed, mapping
+from corrente.user_text import read_text
 from corrente.variables import SECRET_NAME, Secret
 
 DURATION = re.compile(r"([\d.]+)(us|ms|s|m|h)")
 SECONDS = {"us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600}
-START_AS_ROOT = ("nginx", "httpd", "caddy", "wordpress", "nextcloud", "gitea")
 OPTION_WITH_VALUE = re.compile(r"(--[\w-]+)\s+['\"]?[^\s$'\"-]")
+
+
+def declared_text(section: str, name: str, stack: Stack) -> Secret | None:
+    """The content of a secret or a config."""
+    declared = stack.sections[section][name] or {}
+    if declared.get("file"):
+        return Secret(read_text(stack.directory / declared["file"]))
+    content = declared.get("content", stack.values.get(declared.get("environment", "")))
+    return None if content is None else Secret(content)
 
 
 def image(service: Service, stack: Stack, target: Target) -> None:
@@ -38,9 +48,17 @@ def image(service: Service, stack: Stack, target: Target) -> None:
         if value is None:
             service.note(f"The build argument {name} has no value, and is left out.")
         elif stack.is_secret(name, value):
-            service.note(f"The build argument {name} looks secret, and is left out: the image would keep it.")
+            service.note(
+                f"The build argument {name} looks secret, and is left out: the image would keep it. Use build.secrets."
+            )
         else:
             build.setdefault("args", {})[name] = value
+    for given in listed(service.take("build", "secrets")):
+        options = given if isinstance(given, dict) else {"source": given}
+        if (content := declared_text("secrets", options["source"], stack)) is None:
+            service.note(f"The build secret {options['source']} is external or not set. Add it to build.secrets.")
+        else:
+            build.setdefault("secrets", {})[options.get("target") or options["source"]] = content
     if not (stack.directory / context / build.get("dockerfile", "Dockerfile")).is_file():
         service.note(f"There is no {build.get('dockerfile', 'Dockerfile')} in {build['context']}.")
     if service.image:
@@ -58,16 +76,8 @@ def words_of(given: t.Any, key: str, service: Service, stack: Stack) -> list[str
             word = Secret(word)
             service.note(f"A word of {key} looks secret, and is encrypted. Plans and `ps` show it: use a variable.")
         words.append(word)
-    note_addresses(" ".join(words), key, service, stack)
+    links.collect(" ".join(words), key, service, stack)
     return words
-
-
-def note_addresses(text: str, place: str, service: Service, stack: Stack) -> None:
-    for names in re.findall(r"(?:://|@|-h |host[ =])([\w.-]+)|([\w.-]+)[: ]\d{2,5}\b", text):
-        other = stack.named("".join(names))
-        if other and other is not service:
-            hint = f"Use ${{{other.kind or other.app}.url}} in env or a file." if other.kind or other.app else ""
-            service.note(f"{place} names the service {other.name}, and is not rewritten. {hint}".rstrip())
 
 
 def command(service: Service, stack: Stack, _target: Target) -> None:
@@ -97,8 +107,8 @@ def confinement(service: Service, _stack: Stack, _target: Target) -> None:
     entry = service.entry
     if user := service.take("user"):
         entry["user"] = "root" if user in ("0", "0:0", "root:root") else user
-    elif service.product in START_AS_ROOT:
-        entry["user"] = "root"
+    else:
+        entry["allow_root"] = True
     if not is_true(service.take("read_only")):
         entry["read_only"] = False
     if capabilities := listed(service.take("cap_add")):

@@ -1,15 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Translates a service's variables, and rewrites those that name another service. Pure."""
+"""Translates a service's variables, and rewrites those that name a server which the platform replaces. Pure."""
 
 from __future__ import annotations
 
 import re
 
 from corrente import variables
-from corrente.compose import stores
-from corrente.compose.container import note_addresses
+from corrente.compose import links, routes, stores
 from corrente.compose.model import Service, Stack, Target
-from corrente.compose.network import LOCAL
+from corrente.yaml_tree import Template
 
 ADDRESS = re.compile(
     r"(?:(?P<scheme>[\w+:-]+)://(?P<login>(?:(?!://)\S)*@)?)?(?P<host>[\w.-]+)(?::(?P<port>\d+))?"
@@ -33,17 +32,14 @@ def new_address(address: re.Match[str], other: Service) -> str:
     """Empty if the platform has nothing in its place."""
     scheme, tail = address["scheme"], variables.for_env((address["path"] or "") + (address["query"] or ""))
     host, port, url = (stores.reference(other, value) for value in ("host", "port", "url"))
-    if not other.kind:
-        is_http = scheme in (None, "http", "ws") and "port" in other.entry
-        if not is_http or address["login"] or address["port"] not in (None, str(other.entry["port"])):
-            return ""
     if not scheme and address["port"]:
         found = f"{host}:{port}" if host else stores.reference(other, "endpoint")
         return found and found + tail
     if not scheme:
         return "" if tail else host
-    if other.kind in ("", "s3"):
-        return "" if address["login"] else f"ws://{host}:{port}{tail}" if scheme == "ws" else url + tail
+    if other.kind == "s3":
+        is_public = address["host"].lower() not in other.host_names
+        return "" if address["login"] else ("${s3.public_url}" if is_public else url) + tail
     if other.kind != "postgresql" or scheme in ("postgres", "postgresql"):
         return url
     if scheme.startswith("jdbc:"):
@@ -52,24 +48,37 @@ def new_address(address: re.Match[str], other: Service) -> str:
     return f"{scheme}://{user}:{password}@{host}:{port}/{database}"
 
 
+def store_at(address: re.Match[str], stack: Stack) -> Service | None:
+    """Browsers reach S3 at its published port."""
+    if address["port"] and routes.LOCAL_URL.fullmatch(address[0]):
+        other = stack.published_at(int(address["port"]))
+        return other if other and other.kind == "s3" else None
+    other = stack.named(address["host"])
+    return other if other and other.kind else None
+
+
 def rewrite_addresses(service: Service, stack: Stack) -> tuple[dict[str, str], dict[str, Service]]:
     """The new values by name, and the services by the prefix of the variable that has named them."""
     rewritten, prefixes = {}, {}
     for name, value in service.environment.items():
         address, (prefix, role) = ADDRESS.fullmatch(value), role_of(name)
-        other = stack.named(address["host"]) if address else None
+        other = store_at(address, stack) if address else None
         if not address or not other or not (address["scheme"] or address["port"] or role == "host"):
             continue
-        new = new_address(address, other) if other is not service else ""
+        new = new_address(address, other)
         database = (address["path"] or "").strip("/")
         if not new or not stores.use(service, other, database):
-            service.note(f"{name} names the service {other.name}, and is not rewritten.")
+            other.hinder(f"the platform has no value for {name} of {service.name}")
             continue
         rewritten[name] = new
+        other.logins.update(filter(None, [(address["login"] or "").partition(":")[0].rstrip("@")]))
+        if "public_url" in new:
+            service.entry["uses"]["s3"]["public_host"] = Template(f"s3.{routes.DOMAIN}")
+            service.note(f"{name} is for browsers, and is ${{s3.public_url}} now. Add uses.s3.public_host to DNS.")
         # HOST, PORT and SECRET_KEY are the application's own.
         if prefix:
             prefixes[prefix] = other
-        if other.kind in ("", "s3") or not address["scheme"]:
+        if other.kind == "s3" or not address["scheme"]:
             if stack.is_secret("", database + (address["query"] or "")):
                 rewritten[name] = variables.Secret(new)
         elif address["query"]:
@@ -97,34 +106,34 @@ def owner_of(name: str, value: str, service: Service, prefixes: dict[str, Servic
 
 
 def put_variable(name: str, value: str, service: Service, stack: Stack) -> None:
-    if not any(note.startswith(f"{name} names") for note in service.notes):
-        note_addresses(value, name, service, stack)
-    if re.search(rf"(://|@){LOCAL}|host\.docker\.internal", value):
-        service.note(f"{name} names this machine. Browsers need a public URL, such as https://${{platform.domain}}.")
-    if not stack.is_secret(name, value):
+    if (public := routes.public_value(name, value, service, stack)) != value and not stack.is_secret("", value):
+        service.put("env", name, public)
+    elif not stack.is_secret(name, value):
         service.put("env", name, variables.for_env(value))
     elif name.isidentifier():
         service.put("secrets", name, variables.Secret(value))
     else:
-        service.note(f"{name} is left out: it looks secret, and a secret's name has only letters, digits and _.")
+        service.note(f"{name} is left out: it looks secret, and a secret needs a name that a shell accepts.")
 
 
 def environment(service: Service, stack: Stack, _target: Target) -> None:
     rewritten, prefixes = rewrite_addresses(service, stack)
     addressed = [other for name, other in service.used.items() if f"${{{name}." in " ".join(rewritten.values())]
-    for name in service.depends_on:
-        other = stack.named(name)
-        if other and other not in addressed and (other.kind or "port" in other.entry) and stores.use(service, other):
-            service.note(
-                f"No variable has the address of {name}. If it connects, use {stores.reference(other, 'url')}."
-            )
+    service.rewritten = rewritten
+    for needed in links.needed_by(service, stack):
+        if needed.kind and needed not in addressed and stores.use(service, needed):
+            hint = f"If it connects, use {stores.reference(needed, 'url')}."
+            service.note(f"No variable has the address of {needed.name}. {hint}")
     for name, value in service.environment.items():
         role, other = role_of(name)[1], owner_of(name, value, service, prefixes)
         new = (
             stores.reference(other, role) if other and role != "host" and not value.startswith("/run/secrets/") else ""
         )
+        if other and role == "password" and not name.isidentifier():
+            other.hinder(f"{name} of {service.name} cannot hold a secret")
         if name not in rewritten and other and new and stores.use(service, other, value if role == "database" else ""):
             rewritten[name] = new
+            other.logins.update([value] if role == "username" and value else [])
         if name in rewritten:
             service.put("secrets" if isinstance(rewritten[name], variables.Secret) else "env", name, rewritten[name])
         else:
@@ -135,9 +144,10 @@ def environment(service: Service, stack: Stack, _target: Target) -> None:
 def note_missing(service: Service, addressed: list[Service], written: str) -> None:
     """What a connection needs now, and no variable has."""
     for other in addressed:
-        if other.app and not re.search(rf"\{{{other.app}\.(url|port)", written):
-            service.note(f"{other.name} has another port now. Give the application {stores.reference(other, 'port')}.")
+        other.is_addressed = True
         in_url = other.kind not in ("s3", "neo4j") and re.search(rf"\{{{other.kind}\.\w*url", written)
         missing = [each for value in stores.LOGIN if (each := stores.reference(other, value)) not in written]
-        if missing and not in_url:
+        # The proxy logs in for a client of Redis that has no login at all.
+        if missing and not in_url and not (other.kind == "redis" and len(missing) == len(stores.LOGIN)):
+            other.hinder(f"{service.name} has no variables for another login")
             service.note(f"{other.name} now needs a login. Give the application {' and '.join(missing)}.")

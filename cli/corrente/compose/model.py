@@ -13,16 +13,45 @@ from corrente.errors import Failure
 from corrente.user_text import printable
 
 
+class Port(t.NamedTuple):
+    """A TCP port of a container. ``outer`` is the host's, and 0 if the engine chooses it."""
+
+    number: int
+    outer: int = 0
+    public: bool = False
+
+
+class Call(t.NamedTuple):
+    """A ``place`` of a service that names another. That is empty for its source code, which a variable may override."""
+
+    other: Service
+    port: int
+    scheme: str
+    place: str
+
+
 @dataclasses.dataclass(eq=False)
 class Service:
     """``rest`` has the keys that no step has taken, and each of them is reported. All its scalars are texts.
 
     ``kind`` is the data service that replaces it. Otherwise it becomes the ``entry`` of ``app``, or is left out.
+    ``base`` is its image, or the one that it is built from. ``obstacle`` is why no data service can replace it.
     """
 
     name: str
     rest: dict[str, t.Any]
     image: str = ""
+    base: str = ""
+    instructions: list[tuple[str, str]] = dataclasses.field(default_factory=list)
+    is_addressed: bool = False
+    is_client: bool = False
+    obstacle: str = ""
+    published: list[Port] = dataclasses.field(default_factory=list)
+    after: list[Service] = dataclasses.field(default_factory=list)
+    buckets: list[str] = dataclasses.field(default_factory=list)
+    rewritten: dict[str, str] = dataclasses.field(default_factory=dict)
+    logins: set[str] = dataclasses.field(default_factory=set)
+    calls: list[Call] = dataclasses.field(default_factory=list)
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
     depends_on: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     host_names: set[str] = dataclasses.field(default_factory=set)
@@ -35,7 +64,7 @@ class Service:
     @property
     def product(self) -> str:
         """The image's name without its registry, owner and version."""
-        return self.image.partition("@")[0].rpartition("/")[2].partition(":")[0]
+        return (self.base or self.image).partition("@")[0].rpartition("/")[2].partition(":")[0]
 
     def take(self, *keys: str) -> t.Any:
         parent = self.rest
@@ -45,6 +74,9 @@ class Service:
 
     def put(self, key: str, name: str, value: t.Any) -> None:
         self.entry.setdefault(key, {})[name] = value
+
+    def hinder(self, obstacle: str) -> None:
+        self.obstacle = self.obstacle or obstacle
 
     def note(self, text: str) -> None:
         if text not in self.notes:
@@ -61,15 +93,23 @@ class Stack:
     values: dict[str, str]
     secret_values: set[str]
     notes: list[str]
-    # By its source, the application that owns a volume, and its name.
-    volumes: dict[str, tuple[str, str]] = dataclasses.field(default_factory=dict)
+    # The ports of the edge that a service has got.
+    opened: set[int] = dataclasses.field(default_factory=set)
+    # The name of each volume by its source.
+    volumes: dict[str, str] = dataclasses.field(default_factory=dict)
 
     @property
     def apps(self) -> list[Service]:
         return [service for service in self.services if service.app]
 
     def named(self, host: str) -> Service | None:
-        return next((service for service in self.services if host in service.host_names), None)
+        return next((service for service in self.services if host.lower() in service.host_names), None)
+
+    def published_at(self, port: int) -> Service | None:
+        return next((each for each in self.services if port in [own.outer for own in each.published]), None)
+
+    def calls_to(self, service: Service) -> list[Call]:
+        return [call for caller in self.apps for call in caller.calls if call.other is service]
 
     def is_secret(self, name: str, value: str) -> bool:
         return variables.looks_secret(name, value) or any(secret in value for secret in self.secret_values)
@@ -77,13 +117,27 @@ class Stack:
 
 @dataclasses.dataclass(frozen=True)
 class Target:
-    """The inventory. ``offered`` are its data services, and ``at_root`` is the application that has the route /."""
+    """The inventory. ``offered`` are its data services, and ``at_root`` is the application that has the route /.
+
+    ``edge_ports`` are taken on the hosts of the edge, and ``exposed`` asks a registry for the ports of an image.
+    """
 
     root: pathlib.Path
     hosts: str
     offered: t.Container[str]
     reserved: t.Container[str]
     at_root: str = ""
+    edge_ports: t.Collection[int] = ()
+    exposed: t.Callable[[str], t.Sequence[int]] | None = None
+
+
+class Choices(t.NamedTuple):
+    """The options of the command. All but ``profiles`` name services."""
+
+    skip: t.Collection[str] = ()
+    profiles: t.Collection[str] = ()
+    keep: t.Collection[str] = ()
+    to_platform: t.Collection[str] = ()
 
 
 def listed(value: t.Any) -> list[t.Any]:

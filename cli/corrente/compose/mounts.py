@@ -9,15 +9,15 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.volumes import name_for
-from corrente.compose import stores
-from corrente.compose.container import note_addresses
+from corrente.compose import links, stores
+from corrente.compose.builds import CODE
+from corrente.compose.container import declared_text
 from corrente.compose.model import Service, Stack, Target, is_true, listed
 from corrente.errors import Failure
 from corrente.user_text import read_text
 from corrente.variables import Secret
 from corrente.yaml_tree import Template
 
-CODE = {".py", ".js", ".jsx", ".ts", ".tsx", ".vue", ".rb", ".php", ".go", ".rs", ".java", ".cs", ".ex"}
 MANIFEST = re.compile(r"package(-lock)?\.json|.*\.lock|Gemfile|requirements.*\.txt")
 OF_THE_HOST = re.compile(r"/(dev|etc|lib|proc|run|sys|usr|var/run|var/lib/docker)(/|$)|/$")
 MOST_FILES = 20
@@ -49,7 +49,7 @@ def add_file(source: pathlib.Path, path: str, service: Service, stack: Stack, ta
     except Failure:
         service.note(f"{path} is left out, because its file is missing or no text. Copy it into the image.")
         return
-    note_addresses(text, path, service, stack)
+    links.collect(text, path, service, stack)
     relative = os.path.relpath(source, target.root)
     content: str = Secret(text)
     if stack.is_secret("", text) or not re.fullmatch(r"(?!\.\./)[\w./ -]+", relative):
@@ -59,25 +59,37 @@ def add_file(source: pathlib.Path, path: str, service: Service, stack: Stack, ta
     service.put("files", path, {"content": content, "executable": True} if os.access(source, os.X_OK) else content)
 
 
+def choose_owners(stack: Stack) -> None:
+    """A volume begins with the files of its owner's image. That is the first service to start that writes to it."""
+    for name in stack.volumes.values():
+        users = {each: each.entry["volumes"][name] for each in stack.apps if name in each.entry.get("volumes", {})}
+        ranks = {}
+        for user, options in users.items():
+            waits = any(other.name in user.depends_on and not other.entry.get("once") for other in users)
+            ranks[user] = ("read_only" in options, "once" in user.entry, waits)
+        owner = min(ranks, key=ranks.__getitem__)
+        for user, options in users.items():
+            options.update({} if user is owner else {"from": owner.app})
+    for service in stack.apps:
+        for name, options in service.entry.get("volumes", {}).items():
+            if "from" not in options:
+                service.note(f"{options['path']} is the new volume {name}. Its present files are not copied.")
+            service.entry["volumes"][name] = options if len(options) > 1 else options["path"]
+
+
 def add_volume(mount: Mount, service: Service, stack: Stack) -> None:
-    """The first application that mounts a source owns its volume."""
     source = os.path.normpath(stack.directory / mount.source) if mount.kind == "bind" else mount.source
     name = re.sub(r"[^A-Za-z0-9_.-]+", "-", os.path.basename(source))[:60].strip(".-") or name_for(mount.path)
-    while name in [taken for _owner, taken in stack.volumes.values()]:
+    while name in stack.volumes.values():
         name += "_"
-    owner, name = stack.volumes.setdefault(source, (service.app, name)) if source else (service.app, name)
+    name = stack.volumes.setdefault(source, name) if source else name
     if name in service.entry.get("volumes", {}):
         service.note(f"{mount.path} is left out: an application can mount the volume {name} only once.")
         return
     options: dict[str, t.Any] = {"read_only": True} if mount.read_only else {}
-    if owner != service.app:
-        options["from"] = owner
-    else:
-        service.note(f"{mount.path} is the new volume {name}. Its present files are not copied.")
-        service.note("Two releases use a volume during a rollout. If it locks its files, add `strategy: stop_first`.")
     if declared := stack.sections["volumes"].get(mount.source):
         service.note(f"Not translated, of the volume {name}: {', '.join(declared)}.")
-    service.put("volumes", name, {"path": mount.path, **options} if options else mount.path)
+    service.put("volumes", name, {"path": mount.path, **options})
 
 
 def is_source_code(source: pathlib.Path, service: Service, target: Target) -> bool:
@@ -96,6 +108,7 @@ def is_source_code(source: pathlib.Path, service: Service, target: Target) -> bo
 def add_bind(mount: Mount, service: Service, stack: Stack, target: Target) -> None:
     source = (stack.directory / mount.source).resolve()
     is_own = mount.source.startswith(".") or source.is_relative_to(stack.directory.resolve())
+    is_configuration = mount.path.startswith(("/etc/", "/usr/local/etc/")) and source.exists()
     shown = f"The mount of {mount.source} at {mount.path} is left out"
     if not is_own and (mount.read_only or OF_THE_HOST.match(mount.source) or source.suffix):
         service.note(f"{shown}: an application has no access to the host's files.")
@@ -107,7 +120,7 @@ def add_bind(mount: Mount, service: Service, stack: Stack, target: Target) -> No
         add_file(source, mount.path, service, stack, target)
         if not mount.read_only:
             service.note(f"What the application writes to {mount.path} needs a volume: files are read-only.")
-    elif mount.read_only or mount.path.startswith(("/etc/", "/usr/share/nginx/")):
+    elif mount.read_only or mount.path.startswith(("/usr/share/nginx/", "/docker-entrypoint")) or is_configuration:
         files = sorted(file for file in source.rglob("*") if file.is_file())
         if not 0 < len(files) <= MOST_FILES:
             service.note(f"{shown}. Copy its files into the image.")
@@ -138,11 +151,7 @@ def content_of(section: str, name: str, service: Service, stack: Stack) -> str |
         for variable, value in other.environment.items() if other.kind else ():
             if variable.endswith("PASSWORD_FILE") and value == SECRETS + name and stores.use(service, other):
                 return stores.reference(other, "password")
-    declared = stack.sections[section][name] or {}
-    if declared.get("file"):
-        return Secret(read_text(stack.directory / declared["file"]))
-    content = declared.get("content", stack.values.get(declared.get("environment", "")))
-    return None if content is None else Secret(content)
+    return declared_text(section, name, stack)
 
 
 def secrets_and_configs(service: Service, stack: Stack, target: Target) -> None:
@@ -158,5 +167,6 @@ def secrets_and_configs(service: Service, stack: Stack, target: Target) -> None:
             elif (content := content_of(section, name, service, stack)) is None:
                 service.note(f"{path} is left out, because it is external or not set. Add it to secret_files or files.")
             else:
+                links.collect(content, path, service, stack)
                 key = "secret_files" if path.startswith(SECRETS) else "files"
                 service.put(key, path.removeprefix(SECRETS), content)

@@ -1,66 +1,84 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Translates a service's ports and health check, and gives routes to those that were published. Pure."""
+"""Decides which of a service's ports speak HTTP and which are public, and translates its health check."""
 
 from __future__ import annotations
 
+import json
 import re
 import typing as t
 
+from corrente.compose import builds, links, recipes, routes
 from corrente.compose.container import words_of
-from corrente.compose.model import Service, Stack, Target, is_true, listed, mapping
-from corrente.yaml_tree import Template
+from corrente.compose.model import Port, Service, Stack, Target, is_true, listed
 
-LOCAL = r"(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])"
-HEALTH_URL = re.compile(rf"(?:http://|(?:curl|wget)(?: \S+)*? ){LOCAL}(?::(\d+))?(/[\w./?=%-]*)?(?=$|[\s'\";|])")
-# SSH, mail, DNS, TLS, and the debuggers of Java and Node.
-NOT_HTTP = (22, 25, 53, 443, 465, 587, 1025, 8443, 5005, 9229, 9230)
+USUAL_HTTP = (80, 8080, 8000, 3000, 5000)
+DEBUGGERS, TLS = (2345, 5005, 9003, 9229, 9230), (443, 8443, 9443)
+DATABASES = (1433, 2181, 3306, 4222, 5432, 5672, 6379, 6432, 7687, 9042, 9092, 11211, 26257, 27017)
+# FTP, SSH, mail, DNS, DHCP, LDAP, streams, MQTT, gRPC, file sharing and games.
+OTHER_PROTOCOLS = (
+    21,
+    22,
+    2022,
+    2222,
+    25,
+    110,
+    143,
+    465,
+    587,
+    993,
+    995,
+    1025,
+    2525,
+    53,
+    853,
+    67,
+    68,
+    389,
+    636,
+    554,
+    1935,
+    3478,
+)
+OTHER_PROTOCOLS_TOO = (1883, 8883, 4317, 6334, 7233, 50051, 6881, 22000, 25565)
+NOT_HTTP = {*DEBUGGERS, *TLS, *DATABASES, *OTHER_PROTOCOLS, *OTHER_PROTOCOLS_TOO}
+PHP_FPM = 9000
 # Published for the developer. They have no login, or lead to the data.
 PRIVATE = re.compile(
-    r"adminer|pgadmin4|phpmyadmin|mongo-express|redis.+|mail(hog|pit|dev)"
-    r"|elasticsearch|kibana|logstash|prometheus"
+    r"adminer|pgadmin4|phpmyadmin|mongo-express|redis.+|mail(hog|pit|dev|catcher)|kibana|logstash|prometheus"
 )
-TRAEFIK_RULE = re.compile(r"Host\(`([\w.-]+)`\)(?:\s*&&\s*PathPrefix\(`([\w./-]+)`\))?")
+LONGEST_RANGE = 32
 
 
-class Port(t.NamedTuple):
-    """``target`` is the container's, such as 80, 53/udp or 9000-9010."""
+class Check(t.NamedTuple):
+    """The command of a health check, and the port and path if it requests a URL."""
 
-    target: str
-    public: bool
+    words: list[str]
+    port: int = 0
+    path: str = ""
 
 
-def port_of(given: t.Any) -> Port:
+def numbers_in(text: str) -> range:
+    first, _hyphen, last = text.partition("-")
+    return range(int(first or 0), int(last or first or 0) + 1)
+
+
+def ports_in(given: t.Any, service: Service) -> list[Port]:
     if isinstance(given, dict):
-        address, target = given.get("host_ip", ""), f"{given['target']}/{given.get('protocol', 'tcp')}"
+        address, outer = given.get("host_ip", ""), given.get("published") or ""
+        target = f"{given['target']}/{given.get('protocol', 'tcp')}"
     else:
-        address, target = ":".join(given.split(":")[:-2]), given.rpartition(":")[2]
-    return Port(target.removesuffix("/tcp"), address.strip("[]") in ("", "0.0.0.0", "::"))
+        address, outer, target = ["", "", *given.rsplit(":", 2)][-3:]
+    target = target.lower().removesuffix("/tcp")
+    if not target or "/" in target or len(numbers_in(target)) > LONGEST_RANGE:
+        service.note(f"The port {target or '(empty)'} is left out. Accepted is TCP, {LONGEST_RANGE} ports in a range.")
+        return []
+    first, is_public = numbers_in(outer)[0], address.strip("[]") in ("", "0.0.0.0", "::")
+    return [Port(number, first and first + at, is_public) for at, number in enumerate(numbers_in(target))]
 
 
-def called_ports(service: Service, stack: Stack) -> t.Iterator[str]:
-    for other in stack.apps:
-        for host, port in re.findall(r"http://([\w.-]+)(?::(\d+))?", " ".join(other.environment.values())):
-            if host in service.host_names:
-                yield port or "80"
-        for value in other.environment.values():
-            host, _colon, port = value.partition(":")
-            if host in service.host_names:
-                yield port
-
-
-def traefik(service: Service) -> tuple[list[str], list[dict[str, str]]]:
-    """The ports and routes in its labels. A router's middleware may be a login, so then there is no route."""
-    labels = service.rest["labels"] = mapping(service.rest.get("labels"))
-    ports = [labels.pop(name) for name in list(labels) if name.endswith(".loadbalancer.server.port")]
-    routes: list[dict[str, str]] = []
-    if any(name.endswith(".middlewares") for name in labels) or not is_true(labels.get("traefik.enable", "true")):
-        return ports, routes
-    for name in list(labels):
-        if name.startswith("traefik.http.routers.") and (rule := TRAEFIK_RULE.fullmatch(labels[name] or "")):
-            del labels[name]
-            route = {"host": rule[1], "path": rule[2] or "/"}
-            routes += [] if route in routes else [route]
-    return ports, routes
+def read_published(service: Service) -> None:
+    for given in listed(service.take("ports")):
+        service.published += ports_in(given, service)
 
 
 def health_test(service: Service) -> list[str]:
@@ -72,54 +90,105 @@ def health_test(service: Service) -> list[str]:
     return ["sh", "-c", " ".join(test[1:])] if test[0] == "CMD-SHELL" else list(test[1:])
 
 
-def ports(service: Service, stack: Stack, _target: Target) -> None:
+def check_of(service: Service) -> Check:
+    words = health_test(service)
+    own = rf"(?:{routes.LOCAL}|{'|'.join(map(re.escape, service.host_names))})"
+    text = re.sub(r"\$\{?(\w+)\}?", lambda match: service.environment.get(match[1], match[0]), " ".join(words))
+    url = re.search(rf"(?:http://|(?:curl|wget)(?: \S+)*? ){own}(?::(\d+))?(/[\w./?=%-]*)?(?=$|[\s'\";|])", text)
+    # An image without curl, such as Keycloak's, writes the request with bash.
+    opened, request = re.search(rf"/dev/tcp/{own}/(\d+)", text), re.search(r"(?:GET|HEAD) (/[\w./-]*)", text)
+    if opened and request:
+        return Check(words, int(opened[1]), request[1])
+    return Check(words, int(url[1] or 80), url[2] or "/") if url else Check(words)
+
+
+def declared_ports(service: Service, target: Target) -> list[int]:
+    """Those of its image."""
+    if service.environment.get("PORT", "").isdecimal():
+        return [int(service.environment["PORT"])]
+    if found := builds.exposed(service):
+        return found
+    return list(target.exposed(service.base)) if target.exposed and service.base not in ("", "scratch") else []
+
+
+def set_health(service: Service, stack: Stack, check: Check) -> None:
+    entry = service.entry
+    if not links.has_ports(service):
+        service.note("No port is known, so it runs as a worker. If it takes requests, add port and routes.")
+        if check.words:
+            entry["health_command"] = words_of(check.words, "health_command", service, stack)
+    # curl takes a redirect for a success, and the first page often has one.
+    elif check.port and check.path != "/" and not stack.is_secret("", " ".join(check.words)):
+        entry["health"] = check.path
+        if check.port != (entry.get("port") or entry["ports"][0]):
+            entry["health_port"] = check.port
+    elif check.words:
+        service.note("The health check is left out: its port must accept connections. The key health takes a path.")
+
+
+def set_routes(service: Service, labels: routes.Labelled) -> None:
     """A published service gets empty routes, which `choose_routes` fills."""
-    entry, test = service.entry, health_test(service)
-    published = [port_of(given) for given in listed(service.take("ports"))]
-    stated = [port.target for port in [*published, *map(port_of, listed(service.take("expose")))]]
-    labelled, routes = traefik(service)
-    url = HEALTH_URL.search(" ".join(test))
-    checked = [url[1] or "80"] if url else []
-    candidates = [
-        *labelled,
-        *called_ports(service, stack),
-        *(each for each in checked if each in stated),
-        *stated,
-        *checked,
-    ]
-    port = next((each for each in candidates if each.isdecimal() and int(each) not in NOT_HTTP), "")
-    for other in stated:
-        if other != port:
-            service.note(f"The port {other} is left out. An application has one HTTP port; see the key tcp_ports.")
-    if not port:
-        service.note("No HTTP port is known, so it runs as a worker. If it takes requests, add port and routes.")
-        if test:
-            entry["health_command"] = words_of(test, "health_command", service, stack)
-        return
-    entry["port"] = int(port)
-    if PRIVATE.fullmatch(service.product):
+    is_public = any(each.number == service.entry["port"] and each.public for each in service.published)
+    if labels.middlewares and labels.routes:
+        cause = f"It has no route, because its middleware {', '.join(labels.middlewares)} may be a login"
+        service.note(f"{cause}. If not, add routes: {json.dumps(labels.routes)}. Otherwise add `login: true` too.")
+    elif PRIVATE.fullmatch(service.product):
         service.note("It has no route, because everyone could use it. Add one with `login: true`.")
-    elif routes or Port(port, True) in published:
-        entry["routes"] = routes
+    elif labels.routes or is_public:
+        service.entry["routes"] = labels.routes
     else:
         service.note("Its port was not open to everyone, so it has no route. Add routes if visitors need it.")
-    if url and checked == [port] and not stack.is_secret("", url[2] or ""):
-        entry["health"] = url[2] or "/"
-    elif test:
-        service.note("The health check is left out. Set health to a path that answers 2xx on its port.")
 
 
-def choose_routes(stack: Stack, target: Target) -> None:
-    """The first published service on which no other depends gets the platform's domain."""
-    published = [service for service in stack.apps if service.entry.get("routes") == []]
-    needed = {name for service in published for name in service.depends_on}
-    owner = "" if any(service.app == target.at_root for service in stack.apps) else target.at_root
-    for service in sorted(published, key=lambda each: (each.app != target.at_root, each.name in needed)):
-        if owner:
-            label = service.app.replace("_", "-")
-            service.entry["routes"] = [{"host": Template(label + ".{{ platform_domain }}")}]
-            service.note(
-                f"{owner} has the route /, so this is public at {label}.<domain>. Add it to DNS, or edit routes."
-            )
+def open_ports(service: Service, stack: Stack, target: Target, closed: t.Container[int]) -> None:
+    """The published ports beside the routed one."""
+    is_private = recipes.recipe_of(service) or PRIVATE.fullmatch(service.product)
+    for number, outer, is_public in service.published:
+        if number == service.entry.get("port"):
+            continue
+        if not is_public or is_private or number in closed or outer in (0, 80, 443, *target.edge_ports, *stack.opened):
+            advice = "To publish it, add it to tcp_ports, or as the `port` of a route."
+            service.note(f"The port {number} is open only to the applications that use it. {advice}")
         else:
-            service.entry["routes"], owner = ["/"], service.app
+            stack.opened.add(outer)
+            service.entry.setdefault("tcp_ports", {})[outer] = number
+            service.note(f"The port {number} is open to everyone as {outer}, without TLS. See tcp_ports.")
+
+
+def ports(service: Service, stack: Stack, target: Target) -> None:
+    entry, check, labels = service.entry, check_of(service), routes.labelled(service)
+    stated = [each.number for each in service.published]
+    for given in listed(service.take("expose")):
+        stated += [each.number for each in ports_in(given, service)]
+    if entry.get("once"):
+        service.note("It runs once for each of its releases, before the applications that wait for it.")
+        return
+    recipe, calls = recipes.recipe_of(service), stack.calls_to(service)
+    has_callers = any(service in links.needed_by(other, stack) for other in stack.apps)
+    # Source code may name a port that a setting overrides.
+    called = [call.port for call in calls if call.place], [call.port for call in calls if not call.place]
+    known = list(filter(None, [*labels.ports, *called[0], *stated, *called[1]]))
+    # A worker with a command of its own does not listen where its image says.
+    is_server = calls or labels.routes or (has_callers and not entry.keys() & {"command", "entrypoint"})
+    is_fpm = "fpm" in service.base
+    if recipe:
+        known = [*(port for port in recipe.ports if port in known or not any(called[0])), *known, *recipe.ports]
+    elif not known and is_server:
+        known = [check.port] if check.port else [PHP_FPM] if is_fpm else declared_ports(service, target)
+    other = {*NOT_HTTP, *(call.port for call in calls if call.scheme not in ("", "http", "ws")), *[PHP_FPM] * is_fpm}
+    proven = [*labels.ports, *(call.port for call in calls if call.scheme in ("http", "ws")), check.port]
+    public = [each.number for each in service.published if each.public]
+    unclear = {call.port for call in calls} - {*proven, *public, *USUAL_HTTP}
+    candidates = [port for port in known or [check.port] if port and port not in other | unclear and not recipe]
+    candidates.sort(
+        key=lambda port: (port not in public, port not in stated, port not in USUAL_HTTP, port not in proven)
+    )
+    if main := next(iter([*labels.ports, *candidates]), 0):
+        entry["port"] = main
+        set_routes(service, labels)
+    # Whole connections suit any protocol.
+    is_http = main in proven or main in USUAL_HTTP or not has_callers
+    if further := [port for port in dict.fromkeys(known) if port != main or not is_http]:
+        entry["ports"] = further
+    open_ports(service, stack, target, {*DEBUGGERS, *DATABASES, *TLS, *[PHP_FPM] * is_fpm, check.port})
+    set_health(service, stack, check)

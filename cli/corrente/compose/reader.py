@@ -90,7 +90,7 @@ def read_environment(service: Service, directory: pathlib.Path, interpolation: I
             lines = [line.lstrip() for line in read_text(path).splitlines() if "=" in line]
             service.environment.update(mapping([line for line in lines if not line.startswith("#")]))
         else:
-            service.environment.update(interpolation.env_file(read_text(path), path.name))
+            service.environment.update(interpolation.env_file(read_text(path, comments=True), path.name))
     for name, value in mapping(service.take("environment")).items():
         if isinstance(value, (dict, list)):
             raise TypeError(name)
@@ -108,6 +108,7 @@ def service_of(name: str, keys: dict[str, t.Any]) -> Service:
     service.host_names = {name, keys.get("container_name") or name, keys.get("hostname") or name}
     for network in mapping(keys.get("networks")).values():
         service.host_names.update(listed((network or {}).get("aliases")))
+    service.host_names = {each.lower() for each in service.host_names}
     return service
 
 
@@ -116,7 +117,7 @@ def read_links(service: Service, stack: Stack) -> None:
         name, _colon, alias = link.partition(":")
         service.depends_on.setdefault(name, {})
         if alias and (other := stack.named(name)):
-            other.host_names.add(alias)
+            other.host_names.add(alias.lower())
 
 
 def read(path: pathlib.Path, env_file: pathlib.Path | None, shell: t.Mapping[str, str]) -> Stack:
@@ -124,7 +125,7 @@ def read(path: pathlib.Path, env_file: pathlib.Path | None, shell: t.Mapping[str
     document, interpolation = document_of(path), Interpolation(dict(shell))
     file = env_file or path.parent / ".env"
     if env_file or file.is_file():
-        interpolation.values = interpolation.env_file(read_text(file), file.name) | dict(shell)
+        interpolation.values = interpolation.env_file(read_text(file, comments=True), file.name) | dict(shell)
     sections = {key: interpolation.tree(document.pop(key, None) or {}, key) for key in (*SECTIONS, "services")}
     stack = Stack(path.parent, [], sections, interpolation.values, set(), [])
     for name in sections["services"]:

@@ -6,7 +6,9 @@ from __future__ import annotations
 import re
 import typing as t
 
+from corrente.compose import builds
 from corrente.compose.model import Service
+from corrente.variables import SECRET_NAME
 
 
 class Kind(t.NamedTuple):
@@ -29,7 +31,10 @@ KINDS = {
     "s3": Kind("minio", "minio", "MINIO", ("endpoint", "region", *LOGIN)),
 }
 S3_NAMES = {"username": "access_key", "password": "secret_key"}
+# Owners of images that have only the server, or an extension of EXTENSIONS.
+MAKERS = ("", "library", "bitnami", "bitnamilegacy", "pgvector", "ankane", "postgis", "valkey", "mongodb", "minio")
 EXTENSIONS = {"pgvector": "vector", "postgis": "postgis"}
+BUCKET = re.compile(r"(?!true$|false$)[a-z0-9][a-z0-9-]+[a-z0-9]")
 RESERVED_DATABASES = ("postgres", "template0", "template1", "pgbouncer", "ledger", "admin", "config", "local")
 
 
@@ -37,11 +42,22 @@ def kind_of(service: Service) -> str:
     return next((name for name, kind in KINDS.items() if re.fullmatch(kind.images, service.product)), "")
 
 
+def addition(service: Service) -> str:
+    """What the server has that the platform's lacks."""
+    owner = service.base.partition("@")[0].rpartition("/")[0].rpartition("/")[2]
+    if owner not in MAKERS and "." not in owner:
+        return "it is a vendor's image, which may have more extensions or roles"
+    if builds.arguments(service, "RUN", "COPY", "ADD"):
+        return "its Dockerfile adds to the image"
+    mounts = str([service.rest.get("volumes"), service.rest.get("configs")])
+    return "it has initialisation scripts" if "docker-entrypoint-initdb.d" in mounts else ""
+
+
 def reference(other: Service, value: str) -> str:
     """Empty if it offers no such value."""
-    if value not in ("url", *(KINDS[other.kind].values if other.kind else ("host", "port"))):
+    if value not in ("url", *KINDS[other.kind].values):
         return ""
-    return f"${{{other.kind or other.app}.{S3_NAMES.get(value, value) if other.kind == 's3' else value}}}"
+    return f"${{{other.kind}.{S3_NAMES.get(value, value) if other.kind == 's3' else value}}}"
 
 
 def database_name(text: str) -> str:
@@ -72,9 +88,17 @@ def complete(store: Service, users: t.Sequence[Service], has_twin: bool) -> None
         if store.product in EXTENSIONS:
             options["extensions"] = [EXTENSIONS[store.product]]
         if store.kind == "s3":
-            named = {value for name, value in user.entry.get("env", {}).items() if "BUCKET" in name.upper()}
-            buckets = sorted(
-                name for name in named if re.fullmatch(r"(?!true$|false$)[a-z0-9][a-z0-9-]+[a-z0-9]", name)
-            )
-            options["buckets"] = buckets or [f"{users[0].app.replace('_', '-')}-files"]
-            user.note(f"It may use only the buckets in uses.s3.buckets: {', '.join(options['buckets'])}.")
+            options.update(buckets_of(store, user, users[0]))
+
+
+def buckets_of(store: Service, user: Service, first: Service) -> dict[str, t.Any]:
+    """The options of uses.s3."""
+    named = {
+        value for name, value in user.environment.items() if "BUCKET" in name.upper() and not SECRET_NAME.search(name)
+    }
+    buckets = sorted(name for name in {*named, *store.buckets} if BUCKET.fullmatch(name))
+    if buckets:
+        user.note(f"It may use only the buckets in uses.s3.buckets: {', '.join(buckets)}.")
+        return {"buckets": buckets}
+    user.note("No variable names a bucket, so it may use all. To limit that, list them, and remove uses.s3.access.")
+    return {"buckets": [f"{first.app.replace('_', '-')}-files"], "access": "all"}

@@ -9,7 +9,7 @@ import pytest
 from plays import REPOSITORY
 
 from corrente.compose import reader, translation
-from corrente.compose.model import Target
+from corrente.compose.model import Choices, Target
 from corrente.errors import Failure
 from corrente.variables import looks_secret
 from corrente.yaml_splice import value_at
@@ -17,10 +17,9 @@ from corrente.yaml_splice import value_at
 FILES = REPOSITORY / "tests/standins/compose_files"
 
 
-def translated(directory):
+def translated(directory, **choices):
     stack = reader.read(directory / "compose.yaml", None, {})
-    translation.translate(stack, Target(directory, "app", ["postgresql"], ["app"]))
-    return stack
+    return translation.translate(stack, Target(directory, "app", ["postgresql"], ["app"]), Choices(**choices))
 
 
 def write(directory, **services):
@@ -34,6 +33,8 @@ def write(directory, **services):
         ("owner", "backend.env.MINIO_SECRET_KEY", "${s3.secret_key}"),
         ("owner", "backend.health", "/health"),
         ("owner", "backend.volumes", {"data": "/data"}),
+        ("owner", "backend.uses.s3.access", "all"),
+        ("owner", "frontend.env.REACT_APP_API_URL", "https://backend.{{ platform_domain }}"),
         ("owner", "frontend.routes", ["/"]),
         ("anchors", "web.build", {"context": ".", "args": {"PYTHON": "3.12"}}),
         ("anchors", "web.command", ["sh", "-c", "gunicorn books.wsgi --workers $WORKERS"]),
@@ -44,7 +45,7 @@ def write(directory, **services):
         ("anchors", "worker.volumes", {"media": {"path": "/media", "from": "web"}}),
         ("anchors", "worker.stop_seconds", 90),
         ("anchors", "worker.order", 1),
-        ("long", "app-app.env", {"MONGO_URL": "${mongodb.url}", "RENDER_URL": "${pdf.url}/render"}),
+        ("long", "app-app.env", {"MONGO_URL": "${mongodb.url}", "RENDER_URL": "http://pdf:9000/render"}),
         ("long", "app-app.routes", [{"host": "notes.example.org", "path": "/"}]),
         ("long", "app-app.secret_files", {"session.key": "hush-session\n"}),
         ("long", "app-app.memory_mib", 256),
@@ -99,7 +100,7 @@ def test_nothing_is_dropped_silently(file, parts):
 )
 def test_only_variables_of_a_replaced_service_are_rewritten(tmp_path, given, last):
     write(tmp_path, web={"image": "x", "environment": given.split()}, db={"image": "postgres", "environment": ["POSTGRES_PASSWORD=same"]})
-    entry = translated(tmp_path).apps[0].entry
+    entry = translated(tmp_path, to_platform=["db"]).apps[0].entry
     assert (entry["env"] | entry.get("secrets", {}))[given.split()[-1].partition("=")[0]] == last
 
 

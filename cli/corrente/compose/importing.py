@@ -1,0 +1,108 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Writes a translated Compose file into the project, and reports what has become of it."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import os
+import pathlib
+import tempfile
+import typing as t
+
+import click
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, load, misfits, services
+from corrente import yaml_tree
+from corrente.compose import stores, translation
+from corrente.compose.model import Choices, Stack, Target
+from corrente.edits import Entries
+from corrente.errors import Failure
+from corrente.inventory import Inventory
+from corrente.project import Project
+from corrente.secret_store import opened
+from corrente.user_text import printable
+
+FILES = ("compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml")
+# The image of the entry that `init` writes before the import.
+PLACEHOLDER = "to-be-imported"
+
+
+@functools.cache
+def exposed(reference: str) -> t.Sequence[int]:
+    """Empty if the registry does not tell them. The service then has a note."""
+    click.echo(printable(f"Asking the registry for the ports of {reference}."), err=True)
+    with tempfile.TemporaryDirectory() as folder:
+        try:
+            return image.inspect(image.image_of(reference), image.Access(), folder).ports
+        except image.ImageError:
+            return ()
+
+
+def services_for(stack: Stack, root: pathlib.Path) -> list[str]:
+    """The data services that a new project needs. Raises Failure if the file cannot be imported."""
+    found = translation.translate(stack, Target(root, "app", (), stores.KINDS), Choices())
+    return sorted({stores.KINDS[each.kind].group for each in found.services if each.kind})
+
+
+def target_of(inventory: Inventory, hosts: str) -> Target:
+    if not inventory.groups.get(hosts):
+        groups = ", ".join(name for name, members in inventory.groups.items() if members)
+        raise Failure(f"The inventory has no hosts in a group {hosts!r}.", f"Accepted for --hosts is one of {groups}.")
+    tiers = [source.name for source in load.sources_of(inventory.view()) if not source.descriptor.get("example")]
+    domain, at_root = inventory.value("platform_domain", ""), ""
+    for name, entry in inventory.catalog.items():
+        if any(route["path"] == "/" and route["host"] in ("", domain) for route in entry["routes"]):
+            at_root = name
+    reserved = {*tiers, *misfits.RESERVED, *stores.KINDS}
+    ports, offered = set(misfits.EDGE_PORTS), services.providers_of(inventory.catalog)
+    for entry in inventory.catalog.values():
+        # The ports that the edge has for applications may be those of an entry that is replaced.
+        if entry["kind"] != "edge" and set(entry["hosts"]) & set(inventory.groups.get("edge", ())):
+            ports.update(each["port"] for each in entry["ports"])
+    return Target(inventory.project.root, hosts, offered, reserved, at_root, ports, exposed)
+
+
+def report(stack: Stack) -> None:
+    lines = []
+    for service in stack.services:
+        became = f"the application {service.app}" if service.app else f"the platform's {service.kind}"
+        lines.append(f"{service.name}: {became if service.app or service.kind else 'no application'}")
+        if secrets := service.entry.get("secrets"):
+            lines.append(f"  - Encrypted: {', '.join(secrets)}.")
+        lines += [f"  - {note}" for note in service.notes]
+    for line in [*lines, "", *stack.notes]:
+        click.echo(printable(line))
+
+
+def placeholders_in(entries: Entries, names: t.Iterable[str]) -> list[str]:
+    return [name for name in names if f"'{PLACEHOLDER}'" in (entries.written(name, "image") or "")]
+
+
+def write(project: Project, given: Stack, choices: Choices, hosts: str, replace: bool, dry_run: bool) -> None:
+    with opened(project) as store:
+        target, names = target_of(store.inventory, hosts), store.inventory.applications()
+        placeholders = placeholders_in(store.entries, names)
+        if target.at_root in placeholders:
+            target = dataclasses.replace(target, at_root="")
+        stack = translation.translate(given, target, choices)
+        if not stack.apps:
+            report(stack)
+            raise Failure("No service of the file becomes an application.", "Nothing was changed.")
+        entries = {service.app: store.hidden(service.app, [], service.entry) for service in stack.apps}
+        there = {name.replace("-", "_"): name for name in names if name not in placeholders}
+        for app, entry in entries.items():
+            twin = there.get(app.replace("-", "_"))
+            if twin and (twin != app or not (replace or dry_run)):
+                advice = "Rename the service, or use --skip. --replace replaces an entry of the same name."
+                raise Failure(f"platform_apps already has {twin}.", advice)
+            store.entries.set(app, [], entry)
+        for name in set(placeholders) - set(entries):
+            store.entries.unset(name, [])
+        if not dry_run:
+            store.save()
+    if dry_run:
+        click.echo("platform_apps:" + yaml_tree.block(yaml_tree.tagged(entries), "\n") + "\n")
+    report(stack)
+    done = f"Wrote {os.path.relpath(store.entries.path)}. Check it and the notes, and run {project.command('deploy')}."
+    click.echo("Nothing was changed." if dry_run else done)

@@ -1,0 +1,159 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides what each service is: an application, a data service of the platform, or nothing."""
+
+from __future__ import annotations
+
+import copy
+import re
+import typing as t
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
+from corrente.compose import builds, container, stores
+from corrente.compose.model import Choices, Service, Stack, Target, listed, reading
+from corrente.errors import Failure
+from corrente.user_text import printable
+
+LEFT_OUT = {
+    "traefik|nginx-proxy|acme-companion|certbot": "the edge has the routes and certificates",
+    "watchtower|autoheal": "the platform updates and restarts containers",
+}
+CLIENTS = re.compile(
+    r"\b(psql|pg_(dump|dumpall|restore|isready)|createdb|(redis|valkey)-cli|mongo(sh|dump|restore|import)?|mc"
+    r"|(mysql|mariadb)(-?dump|-?admin)?|rabbitmq(ctl|admin)|cypher-shell|clickhouse[- ]client|rpk|kafka-topics\S*) "
+    r"|\b(sleep|crond?)\b|(backup|dump|seed|migrat|init)[\w-]*\.sh"
+)
+SERVERS = re.compile(
+    r"entrypoint\.sh|(^|exec |[;&\n] *)postgres\b|-server\b|\b(mongod|mysqld|mariadbd)\b|\bserver |redpanda start|^-"
+)
+
+
+def app_name(name: str, taken: t.Container[str]) -> str:
+    found = name if spec.NAME.fullmatch(name) else re.sub(r"[^a-z0-9]+", "-", name.lower())[:24].strip("-")
+    if not found[:1].isalpha():
+        found = f"app-{found}".rstrip("-")
+    return f"{found}-app" if found in taken or found.endswith(("-b", "_b", "-job", "-once")) else found
+
+
+def waiting_for(service: Service, stack: Stack) -> list[Service]:
+    """The services that start when this one has ended."""
+    ended = "service_completed_successfully"
+    return [other for other in stack.services if other.depends_on.get(service.name, {}).get("condition") == ended]
+
+
+def program_of(service: Service) -> str:
+    words = [*listed(service.rest.get("entrypoint")), *listed(service.rest.get("command"))]
+    return " ".join(words) or re.sub(r'[][",]', "", " ".join(builds.arguments(service, "ENTRYPOINT", "CMD")))
+
+
+def describe(service: Service, stack: Stack) -> None:
+    # No registry has an image that another service builds.
+    for other in stack.services:
+        if service.image and other.image == service.image and other.rest.get("build"):
+            service.rest.setdefault("build", copy.deepcopy(other.rest["build"]))
+    service.instructions = builds.instructions(service, stack)
+    service.base = (
+        next(iter(builds.arguments(service, "FROM")), "scratch") if service.rest.get("build") else service.image
+    )
+    program = program_of(service)
+    service.is_client = bool(CLIENTS.search(f"{program} ") and not SERVERS.search(program))
+
+
+def reason_to_leave_out(service: Service, stack: Stack, choices: Choices) -> str:
+    own = listed(service.take("profiles"))
+    profiles = choices.profiles or [name.strip() for name in stack.values.get("COMPOSE_PROFILES", "").split(",")]
+    if service.name in choices.skip:
+        return "--skip names it"
+    if own and not {*own, "*"} & set(profiles):
+        return f"it needs --profile {own[0]}"
+    if "0" in (service.rest.get("scale"), (service.rest.get("deploy") or {}).get("replicas")):
+        return "it has no replicas"
+    return next((reason for images, reason in LEFT_OUT.items() if re.fullmatch(images, service.product)), "")
+
+
+def runs_once(service: Service, stack: Stack) -> bool:
+    policy = ((service.rest.get("deploy") or {}).get("restart_policy") or {}).get("condition", "no")
+    restarts = service.rest.get("restart", policy) in ("always", "unless-stopped", "any")
+    is_named_so = re.search(r"(?i)(\b|_)(init|setup|migrat\w+|seed\w*|create\w*|configurator)(\b|_)", service.name)
+    is_tool = service.is_client and (service.product == "mc" or stores.kind_of(service))
+    lasts = re.search(r"while (true|:)|infinity|tail -f|cron|backup", program_of(service)) or service.published
+    return bool(waiting_for(service, stack) or ((is_named_so or is_tool) and not restarts and not lasts))
+
+
+def as_before_deploy(service: Service, stack: Stack) -> bool:
+    """A service that runs once before others with its image, variables and volumes, as a migration does."""
+
+    def fits(other: Service) -> bool:
+        is_same = all(other.rest.get(key) == service.rest.get(key) for key in ("build", "entrypoint", "user"))
+        has_volumes = all(each in listed(other.rest.get("volumes")) for each in listed(service.rest.get("volumes")))
+        has_variables = service.environment.items() <= other.environment.items()
+        is_free = other.app and not other.entry.keys() & {"once", "before_deploy"}
+        return bool(other.image == service.image and is_same and has_volumes and has_variables and is_free)
+
+    first = next(filter(fits, waiting_for(service, stack)), None)
+    if not first or not service.rest.get("command"):
+        return False
+    first.entry["before_deploy"] = container.words_of(service.rest["command"], "before_deploy", first, stack)
+    first.depends_on = service.depends_on | first.depends_on
+    for other in waiting_for(service, stack):
+        other.after += [] if other is first else [first]
+    service.note(f"Its command is before_deploy of {first.app}, and runs with the variables and mounts of that.")
+    return True
+
+
+def as_buckets(service: Service, stack: Stack) -> bool:
+    """MinIO's client, where it only sets up a server that the platform replaces."""
+    servers = [each for each in stack.services if each.kind == "s3"]
+    if not servers or not (service.product in ("mc", "minio") and service.is_client):
+        return False
+    program = re.sub(r"\$\{?(\w+)\}?", lambda match: service.environment.get(match[1], ""), program_of(service))
+    servers[0].buckets += re.findall(r"\bmb +(?:-\S+ +)*[\"']?[\w-]+/([a-z0-9][a-z0-9.-]+)", program)
+    service.note("Left out: `uses` creates the buckets. They are private, whatever policy it has set.")
+    return True
+
+
+def check_choices(stack: Stack, choices: Choices) -> None:
+    servers = [each.name for each in stack.services if stores.kind_of(each)]
+    everyone = [each.name for each in stack.services]
+    options = {"--skip": choices.skip, "--keep": choices.keep, "--to-platform": choices.to_platform}
+    for option, given in options.items():
+        names = everyone if option == "--skip" else servers
+        for name in sorted(set(given) - set(names)):
+            advice = f"Accepted for {option} is one of {', '.join(names) or 'the databases, and the file has none'}."
+            raise Failure(f"There is no {'service' if option == '--skip' else 'database'} {name!r}.", printable(advice))
+    for name in sorted(set(choices.keep) & set(choices.to_platform)):
+        raise Failure(f"Both --keep and --to-platform name {name!r}.", "Remove one of them.")
+
+
+def decide(service: Service, stack: Stack, target: Target, choices: Choices) -> None:
+    if reason := reason_to_leave_out(service, stack, choices):
+        service.note(f"Left out: {reason}.")
+        return
+    if runs_once(service, stack):
+        service.entry["once"] = True
+    elif (kind := stores.kind_of(service)) and not service.is_client:
+        obstacle = "--keep names it" if service.name in choices.keep else service.obstacle or stores.addition(service)
+        if not obstacle or service.name in choices.to_platform:
+            service.kind = kind
+            return
+        more = " Name its extensions in uses.postgresql.extensions then." if kind == "postgresql" else ""
+        service.note(f"It stays a service of its own, because {obstacle}.")
+        service.note(f"For the platform's {kind} instead, import with --to-platform {service.name}.{more}")
+    service.app = app_name(service.name, target.reserved)
+
+
+def classify(stack: Stack, target: Target, choices: Choices) -> None:
+    for service in stack.services:
+        with reading(service.name, "build or command"):
+            describe(service, stack)
+    check_choices(stack, choices)
+    for service in stack.services:
+        with reading(service.name, "keys"):
+            decide(service, stack, target, choices)
+    for service in stack.apps:
+        with reading(service.name, "command"):
+            if as_buckets(service, stack) or (service.entry.get("once") and as_before_deploy(service, stack)):
+                service.app, service.entry = "", {}
+    owners: dict[str, Service] = {}
+    for service in stack.apps:
+        if (twin := owners.setdefault(service.app.replace("-", "_"), service)) is not service:
+            raise Failure(f"The services {twin.name!r} and {service.name!r} would get one name.", "Rename one of them.")

@@ -1,0 +1,99 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds which services name which, and lets them reach each other as they did in Compose's network."""
+
+from __future__ import annotations
+
+import re
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import calls, host_names, service_keys
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
+from corrente.compose import builds, stores
+from corrente.compose.model import Call, Service, Stack, Target, mapping
+
+# Directives of nginx, Apache and Caddy before an address that speaks no HTTP.
+NOT_HTTP = re.compile(r"\b(?:(?:fastcgi|uwsgi|scgi|grpc)_pass|php_fastcgi)\s+(?:\w+://)?")
+
+
+def collect(text: str, place: str, service: Service, stack: Stack) -> None:
+    """``place`` is a variable, a key or a path."""
+    text = NOT_HTTP.sub("tcp://", re.sub(r"(?m)^[ \t]*#.*", "", text))
+    upstreams = re.findall(r"\bupstream\s+([\w.-]+)", text)
+    for host, port, scheme in host_names.mentions(text, place):
+        other = stack.named(host)
+        if not other or other is service or scheme in ("s3", "file") or (scheme and host in upstreams):
+            continue
+        stated = service.environment.get(host_names.HOST_VARIABLE.sub("PORT", place), "")
+        service.calls.append(Call(other, port or (int(stated) if stated.isdecimal() else 0), scheme, place))
+
+
+def collect_all(service: Service, stack: Stack, target: Target) -> None:
+    for name, value in service.environment.items():
+        collect(value, name, service, stack)
+    if build := service.entry.get("build"):
+        names = [re.escape(name) for each in stack.services if each is not service for name in each.host_names]
+        lines = re.compile(rf"(?m)^.{{0,300}}\b(?:{'|'.join(names)})\b.{{0,300}}$")
+        for text in builds.sources(target.root / (build["context"] if isinstance(build, dict) else build)):
+            collect("\n".join(lines.findall(text)), "", service, stack)
+
+
+def needed_by(service: Service, stack: Stack) -> list[Service]:
+    found = [*(call.other for call in service.calls), *map(stack.named, service.depends_on)]
+    # The name of a variable need not tell that it has a host.
+    for value in service.environment.values():
+        other = stack.named(value)
+        found += [other] if other and other.app and "routes" not in other.entry else []
+    return [other for other in dict.fromkeys(found) if other and other is not service]
+
+
+def has_ports(service: Service) -> bool:
+    return bool(service.app and service.entry.keys() & {"port", "ports"})
+
+
+def share_network(one: Service, other: Service) -> bool:
+    first, second = (set(mapping(each.rest.get("networks")) or ["default"]) for each in (one, other))
+    return bool(first & second)
+
+
+def connect(service: Service, stack: Stack, _target: Target) -> None:
+    for other in needed_by(service, stack):
+        if has_ports(other) and share_network(service, other):
+            stores.use(service, other)
+        elif other.app:
+            service.after += [other] if other.name in service.depends_on else []
+            if not other.entry.get("once") and not has_ports(other):
+                advice = f"If it connects, add `ports` to {other.app}, and {other.app} to `uses` here."
+                service.note(f"It depends on {other.name}, whose port is not known, so it cannot reach it. {advice}")
+        elif not other.kind and any(call.other is other and call.place for call in service.calls):
+            service.note(f"It names the service {other.name}, which is left out.")
+    for call in service.calls:
+        if call.other.kind and call.place and call.place not in service.rewritten:
+            hint = f"Use {stores.reference(call.other, 'url')} in env or a file."
+            service.note(f"{call.place} names the service {call.other.name}, and is not rewritten. {hint}")
+            call.other.hinder(f"{call.place} of {service.name} has its address in a form that cannot be rewritten")
+
+
+def connect_unnamed(servers: list[Service], stack: Stack) -> None:
+    """A server that nobody names is one that an image has as its default."""
+    for server in servers:
+        users = [each for each in stack.apps if each not in servers and share_network(each, server)]
+        if users and has_ports(server) and not any(server.app in each.used for each in stack.apps):
+            server.note(f"No service names it, so it is in `uses` of {', '.join(each.app for each in users)}.")
+            for user in users:
+                stores.use(user, server)
+
+
+def aliases(service: Service, _stack: Stack, _target: Target) -> None:
+    for name in sorted(service.host_names - {service.app}) if has_ports(service) else ():
+        try:
+            service.entry["aliases"] = [*service.entry.get("aliases", ()), service_keys.ALIAS(name)]
+        except Problem:
+            service.note(f"The host name {name} is left out.")
+
+
+def set_orders(stack: Stack) -> None:
+    """Only where `uses` does not give the order that `depends_on` gave."""
+    graph = {each.app: {"order": 0, "uses": [*each.used, *(one.app for one in each.after)]} for each in stack.apps}
+    orders = calls.orders_of(graph)
+    for service in stack.apps:
+        if service.after and orders[service.app]:
+            service.entry["order"] = orders[service.app]
