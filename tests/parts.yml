@@ -56,6 +56,8 @@ programs: pytest tests/e2e/apps/test_unchanged_programs.py
 behaviour: pytest tests/e2e/apps/test_behaviour.py
 data-services: pytest tests/e2e/apps/test_data_services.py
 recipes: pytest tests/e2e/apps/test_recipes.py
+wordpress: pytest tests/e2e/compose/test_wordpress.py
+stateful-services: pytest tests/e2e/compose/test_services.py
 volumes: pytest tests/e2e/backup/test_volumes.py
 migrations: pytest tests/e2e/data/test_migrations.py
 changed-settings: pytest tests/e2e/data/test_changed_settings.py

@@ -24,6 +24,7 @@ DOCKER = """#!/bin/sh
 case "$1 $2" in
   "ps --all") echo app ;;
   ps*) [ -e "$HOME/stopped" ] || echo app ;;
+  inspect*) cat "$HOME/pid" ;;
   stop*) touch "$HOME/stopped" ;;
   start*) rm -f "$HOME/stopped" ;;
   exec*) seconds=$5 script=$9; shift 13; exec timeout "$seconds" setsid sh -c "$script" sh "$@" ;;
@@ -42,6 +43,7 @@ class VolumeHost:
             "HOME": str(home),
             "PYTHONPATH": str(COLLECTIONS),
         }
+        self.pauses: dict[str, float] = {}
         self.data.mkdir(parents=True)
         (self.data.parent / "current").mkdir()
         (home / "docker").write_text(DOCKER)
@@ -59,6 +61,7 @@ class VolumeHost:
             "clients": CLIENT[1:],
             "password_digest": hashlib.sha256(PASSWORD.encode()).hexdigest(),
             "apps": {"shop": volumes},
+            "pauses": self.pauses,
         }
         self.settings.write_text(json.dumps(settings))
 

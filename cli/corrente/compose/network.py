@@ -14,33 +14,10 @@ from corrente.compose.model import Port, Service, Stack, Target, is_true, listed
 USUAL_HTTP = (80, 8080, 8000, 3000, 5000)
 DEBUGGERS, TLS = (2345, 5005, 9003, 9229, 9230), (443, 8443, 9443)
 DATABASES = (1433, 2181, 3306, 4222, 5432, 5672, 6379, 6432, 7687, 9042, 9092, 11211, 26257, 27017)
-# FTP, SSH, mail, DNS, DHCP, LDAP, streams, MQTT, gRPC, file sharing and games.
-OTHER_PROTOCOLS = (
-    21,
-    22,
-    2022,
-    2222,
-    25,
-    110,
-    143,
-    465,
-    587,
-    993,
-    995,
-    1025,
-    2525,
-    53,
-    853,
-    67,
-    68,
-    389,
-    636,
-    554,
-    1935,
-    3478,
-)
-OTHER_PROTOCOLS_TOO = (1883, 8883, 4317, 6334, 7233, 50051, 6881, 22000, 25565)
-NOT_HTTP = {*DEBUGGERS, *TLS, *DATABASES, *OTHER_PROTOCOLS, *OTHER_PROTOCOLS_TOO}
+MAIL, GRPC = (25, 110, 143, 465, 587, 993, 995, 1025, 2525, 4190), (4317, 6334, 7233, 50051)
+# FTP, SSH, DNS, DHCP, LDAP, streams, MQTT, file sharing and Minecraft.
+OTHERS = (21, 22, 2022, 2222, 53, 853, 67, 68, 389, 636, 554, 1935, 3478, 1883, 8883, 6881, 22000, 25565)
+NOT_HTTP = {*DEBUGGERS, *TLS, *DATABASES, *MAIL, *GRPC, *OTHERS}
 PHP_FPM = 9000
 # Published for the developer. They have no login, or lead to the data.
 PRIVATE = re.compile(

@@ -22,7 +22,7 @@ PATTERNS = (
     # An option or a setting: -h db, DB_HOST="db", 'host' => 'db', <host>db, nc -z db 5432.
     re.compile(
         r"(?i:(?<!\S)-h ?|\bnc(?: -\w+)+ |@tcp\(|(?:host(?:name)?|server|reverse_proxy)[\"']?[ \t]*(?:=>|[=:,> ]))"
-        rf"[ \t]*[\"']?{HOST}(?::{PORT}|(?i:[ ;,]+(?:-p ?|-*port[ =])?)(?P<later>\d{{2,5}})\b)?(?!:)"
+        rf"[ \t]*[\"']?{HOST}(?::{PORT}|(?i:[\"']?[ ;,]+(?:-p ?|-*port[ =]+)?)(?P<later>\d{{2,5}})\b)?(?!:)"
     ),
 )
 HOST_VARIABLE = re.compile(r"(?i)(?<!ALLOWED_)(HOST(NAME)?|SERVER|ADDR(ESS)?|ENDPOINT|BROKER)S?$")

@@ -18,8 +18,8 @@ import ports
 import pytest
 from applications import BASE, catalog_with
 from authority import Authority
-from edge_servers import docker, wait_for
 from plays import REPOSITORY
+from postgresql_servers import docker, wait_for
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import links, services, spec
 

@@ -15,6 +15,7 @@ import subprocess
 import sys
 import time
 
+import control_groups
 import pytest
 from authority import Authority
 from backup_program import code
@@ -398,3 +399,70 @@ def test_an_exchange_that_is_killed_at_any_step_replaces_all_volumes_or_none(tmp
         if status == 0:
             break
     assert outcomes == sorted(outcomes) and outcomes.count(2) > 10 and (host.data / "linked").is_symlink()
+
+
+# Counts in two volumes, the first by mmap. At any instant the second is equal or one behind.
+COUNTER = """
+import mmap, os, sys, time
+first, second = (os.open(path, os.O_RDWR) for path in sys.argv[1:])
+mapped = mmap.mmap(first, 0)
+for number in range(300000):
+    mapped[:12] = b"%12d" % number
+    os.pwrite(second, b"%12d" % number, 0)
+    time.sleep(0.001)
+"""
+
+
+@pytest.fixture
+def stateful(host):
+    host.pauses = {"shop": 10}
+    host.configure()
+    (host.home / "pid").write_text("0")
+    return host
+
+
+def test_a_stateful_application_is_copied_at_one_instant(stateful, backups):
+    files, seen = [stateful.write(f"{name}/count", "0".rjust(12)) for name in ("one", "two")], 0
+    with control_groups.running([sys.executable, "-c", COUNTER, *files], control_groups.KINDS[0]) as (process, _file):
+        (stateful.home / "pid").write_text(str(process.pid))
+        for _backup in range(3):
+            time.sleep(1.5)
+            before = int(files[1].read_text())
+            backups.make()
+            first, second = (int((backups.set / f"shop/{name}/one/count").read_text()) for name in ("one", "two"))
+            assert seen < before <= second and first - second in (0, 1)
+            seen = first
+
+
+def test_a_stateful_volume_keeps_owners_links_and_odd_names(stateful, backups, tmp_path):
+    folder = stateful.write("data/sub/file", "old").parents[1]
+    backups.make()
+    shutil.rmtree(folder / "sub")
+    (folder / "sub").symlink_to(tmp_path)
+    for name in ODD:
+        file = stateful.write(f"data/deep/{name}", ascii(name))
+    os.link(file, folder / "same")
+    os.chown(file, 7, 8)
+    os.setxattr(file, "system.posix_acl_access", ACL)
+    os.setxattr(file.parent, "user.colour", b"red")
+
+    def in_milliseconds():
+        return {name: (*each[:2], each[2] // 10**6, *each[3:]) for name, each in tree(folder).items()}
+
+    before = in_milliseconds()
+    backups.make()
+    shutil.rmtree(folder / "deep")
+    backups.restore()
+    assert in_milliseconds() == before and not (tmp_path / "file").exists()
+
+
+def test_a_pause_that_is_too_short_keeps_the_last_copy(stateful, backups):
+    stateful.write("data/file", "old")
+    backups.make()
+    stateful.pauses = {"shop": 0.000001}
+    stateful.configure()
+    files = [stateful.write("data/file", "0".rjust(12))] * 2
+    with control_groups.running([sys.executable, "-c", COUNTER, *files], control_groups.KINDS[0]):
+        time.sleep(1.5)
+        backups.make("BUSY")
+    assert (backups.set / "shop/data/one/file").read_text() == "old"

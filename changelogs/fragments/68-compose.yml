@@ -1,0 +1,11 @@
+---
+minor_changes:
+  - applications - ``ports`` and ``aliases`` give private TCP under the names that a Compose file had.
+  - applications - ``stateful`` runs any image with data, with consistent backups and a place in copies. There are recipes for MariaDB and RabbitMQ.
+  - applications - the keys ``health_port``, ``once`` and ``allow_root``, and the ``port`` of a route.
+  - corrente - ``init`` offers to import a Compose file, and ``import compose`` has ``--keep`` and ``--to-platform``.
+  - validation - ``APP_HOST_NAME`` warns of a host name that will not resolve.
+bugfixes:
+  - corrente - ``import compose`` keeps databases, ports, links and one-off services, and tells servers from clients and from vendors' images.
+  - corrente - ``env import`` reads ``$$``, names alone, names that begin with a digit, and comments in Latin-1.
+  - applications - a new volume can be read by a program that has gone from root to a user of its own.
