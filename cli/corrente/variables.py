@@ -25,6 +25,8 @@ class Secret(str):
 def looks_secret(name: str, value: str) -> bool:
     if value.lower() in ("", "true", "false", "null", "none", "localhost", "127.0.0.1"):
         return False
+    if re.fullmatch(r"/run/secrets/[\w.-]+", value):
+        return False
     if SECRET_VALUE.search(value) or (SECRET_NAME.search(name) and not SETTING_NAME.search(name)):
         return True
     return any(not token.isalpha() for token in TOKEN.findall(value))

@@ -106,7 +106,8 @@ class Release:
 
     def stop(self) -> None:
         with contextlib.suppress(Failure):
-            docker("stop", "-t", "3", self.container)
+            # A newer version of a database may refuse the files of one that was killed.
+            docker("stop", "-t", "60" if self.recipe.stops_first else "3", self.container)
         self.remove()
 
     def remove(self) -> None:

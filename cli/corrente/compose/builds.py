@@ -10,7 +10,7 @@ import typing as t
 
 from corrente.compose.model import Service, Stack
 
-SETTINGS = re.compile(r"(?!.*compose|.*lock\b).*(\.(conf|cfg|ini|toml|ya?ml|properties|template|json|sh)|file)")
+SETTINGS = re.compile(r"(?!.*compose|.*lock\b)([^.]+|.*\.(conf|cfg|ini|toml|ya?ml|properties|template|json|sh))")
 CODE = {".py", ".js", ".jsx", ".ts", ".tsx", ".vue", ".rb", ".php", ".go", ".rs", ".java", ".cs", ".ex"}
 SKIPPED = re.compile(r"\..*|node_modules|vendor|venv|inventories|playbooks|tests?|docs?|dist|target")
 MOST_FILES, LARGEST = 2000, 100_000

@@ -17,10 +17,18 @@ NOT_HTTP = re.compile(r"\b(?:(?:fastcgi|uwsgi|scgi|grpc)_pass|php_fastcgi)\s+(?:
 def collect(text: str, place: str, service: Service, stack: Stack) -> None:
     """``place`` is a variable, a key or a path."""
     text = NOT_HTTP.sub("tcp://", re.sub(r"(?m)^[ \t]*#.*", "", text))
-    upstreams = re.findall(r"\bupstream\s+([\w.-]+)", text)
+    upstreams = dict(re.findall(r"\bupstream\s+([\w.-]+)\s*(\{[^}]*)", text))
+    for name, servers in upstreams.items():
+        if f"tcp://{name};" in text:
+            text = text.replace(servers, re.sub(r"\bserver\s+", "tcp://", servers))
     for host, port, scheme in host_names.mentions(text, place):
         other = stack.named(host)
-        if not other or other is service or scheme in ("s3", "file") or (scheme and host in upstreams):
+        if (
+            not other
+            or other is service
+            or scheme in ("s3", "file")
+            or (host in upstreams and f"{host}:{port}" not in text)
+        ):
             continue
         stated = service.environment.get(host_names.HOST_VARIABLE.sub("PORT", place), "")
         service.calls.append(Call(other, port or (int(stated) if stated.isdecimal() else 0), scheme, place))

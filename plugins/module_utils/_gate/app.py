@@ -181,7 +181,7 @@ def unready(proxy: Proxy) -> t.Iterator[Reason]:
             yield Reason("CONTAINER_NOT_READY", WAIT if passing else FAIL, f"answers {health.status} on the path of the key health; accepted is 2xx.", name)
         elif not health.passed:
             text = f"is not healthy yet ({health.result or 'not checked'}). "
-            text += "It must listen on the key port (or health_port, or the first of ports), on all addresses (0.0.0.0)."
+            text += "It must listen on the key port (or health_port, or ports), on all addresses (0.0.0.0)."
             yield Reason("CONTAINER_NOT_READY", WAIT, text, name)
         elif smoke.result == STATUS:
             text = f"is healthy, but answers {smoke.status} to {smoke.step or 'the smoke test'}. The key probe has the paths that must work."

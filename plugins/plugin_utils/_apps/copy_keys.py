@@ -11,7 +11,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
-ENV = v.dict_of(v.matching(r"[A-Za-z0-9_][\w.-]*", "a name of letters, digits and ._-, not beginning with . or -"), v.variable)
+VARIABLE = v.matching(r"[A-Za-z0-9_][\w.-]*", "a name of letters, digits and ._-, not beginning with . or -")
+ENV = v.dict_of(VARIABLE, v.variable)
 HOST = v.matching(rf"(?![\d.]+$){v.HOST_NAME}", "a host name and a port, such as mail.example.org:587")
 TEST = v.record(
     required=(v.boolean, True),

@@ -79,7 +79,8 @@ def problems(app: App, apps: t.Mapping[str, App], providers: services.Providers)
     ports: dict[str, set[int]] = {}
     for link in links.links_of(app, providers).values():
         ports.update(dict.fromkeys(link["names"], links.ports_of(link)))
-    known = {*app["names"], *(services.alias_of(providers[each]["offers"]) for each in services.proxied(app, providers))}
+    known = {services.alias_of(providers[each]["offers"]) for each in services.proxied(app, providers)}
+    known.update(app["names"])
     owners = {name: other["name"] for other in apps.values() for name in other.get("names", ())}
     for key, variable, text in texts_of(app):
         # nginx has names of its own.

@@ -10,7 +10,10 @@ import typing as t
 from .._base import readers as v
 from .target import Fault
 
-ALIAS = v.matching(r"(?!localhost$|[\d.]+$|.*\.invalid$)[a-z0-9][a-z0-9_.-]{0,62}", "a host name of small letters, digits and ._-")
+ALIAS = v.matching(
+    r"(?!localhost$|[\d.]+$|.*\.invalid$)[a-z0-9][a-z0-9_.-]{0,62}",
+    "a host name of small letters, digits and ._-",
+)
 STATEFUL = v.record(max_pause_seconds=(v.number(1, 600), 10))
 # Keys of a web application that also fit one without HTTP.
 WITHOUT_HTTP = ("health", "health_port", "aliases", "tcp_ports", "drain_seconds", "host_port")

@@ -13,7 +13,17 @@ import re
 import typing as t
 import zlib
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import build, copy_keys, external, probe, routes, service_keys, target, volumes, words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import (
+    build,
+    copy_keys,
+    external,
+    probe,
+    routes,
+    service_keys,
+    target,
+    volumes,
+    words,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 

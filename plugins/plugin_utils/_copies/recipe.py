@@ -138,7 +138,8 @@ def recipe_of(
     site = dataclasses.replace(site, vault=vault, logins=logins)
     usernames: dict[str, str] = {}
     present = {each.app["name"] for each in members}
-    own, *others = [part_of(copy_of(each, site, host_name, usernames), each, site, host_name, present) for each in members]
+    parts = [part_of(copy_of(each, site, host_name, usernames), each, site, host_name, present) for each in members]
+    own, *others = parts
     stores = {store["service"]: store for store in own["stores"]}
     for other in others:
         for store in other["stores"]:
@@ -151,7 +152,13 @@ def kind_of(app: App) -> str:
     return "job" if app["once"] else "worker" if app["protocol"] != "http" else str(app["kind"])
 
 
-def part_of(copy: compose.Member, member: compose.Member, site: Site, host_name: str, present: set[str]) -> dict[str, t.Any]:
+def part_of(
+    copy: compose.Member,
+    member: compose.Member,
+    site: Site,
+    host_name: str,
+    present: set[str],
+) -> dict[str, t.Any]:
     """The recipe of one application. ``present`` names all that the copy has."""
     app, stores, service = copy.app, stores_of(copy), service_of(copy)
     is_masked = bool(host_name and app["copies"]["mask"]) or not (stores or copy.volumes or len(present) > 1)

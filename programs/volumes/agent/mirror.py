@@ -83,7 +83,7 @@ def update(source: t.BinaryIO, size: int, target: pathlib.Path) -> None:
 
 
 class Mirror:
-    """``copied`` has by inode the version of its copy, or an empty list if that is not certain, and when it was made."""
+    """``copied`` has by inode the version of its copy, which is empty if it is not certain, and when it was made."""
 
     def __init__(self, volume: Volume) -> None:
         self.volume, self.cache = volume, volume.work / "snapshot-cache"

@@ -57,7 +57,7 @@ def shop():
             made.init()
             made.edit(add_recipes)
             made.site.write(passwords={"vault_mariadb_password": PASSWORD, "vault_rabbitmq_password": PASSWORD})
-        made.deploy()
+            made.deploy()
         yield made
 
 

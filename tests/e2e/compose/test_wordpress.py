@@ -36,7 +36,7 @@ def blog():
             for folder, image in (("web", "plain-nginx:1"), ("app", "wordpress:6"), ("db", "mariadb:1")):
                 made.use_image(folder, image)
             made.init(DB_PASSWORD=PASSWORD)
-        assert "hush" not in made.deploy()
+            assert "hush" not in made.deploy()
         yield made
 
 

@@ -22,8 +22,8 @@ class Imported(Installed):
     def init(self, **variables):
         """The only answer that a user would not give is where the lab has its images."""
         write_files(self.machine.home, {"answers.yml": {"init_sources": user_project.sources()}})
-        where = (f"--hosts=operator@{self.site.address}", f"--domain={user_project.DOMAIN}")
-        self.corrente("init", *where, "--compose=compose.yaml", f"--answers={self.machine.home}/answers.yml", **variables)
+        where = (f"--hosts=operator@{self.site.address}", f"--domain={user_project.DOMAIN}", "--compose=compose.yaml")
+        self.corrente("init", *where, f"--answers={self.machine.home}/answers.yml", **variables)
 
     def edit(self, change):
         self.project.edit("group_vars/all/apps.yml", lambda content: change(content["platform_apps"]))

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Two real HAProxies, with the configurations of a caller and of the application that it uses."""
 
-import concurrent.futures
 import contextlib
 import http.client
 import http.server
@@ -11,6 +10,7 @@ import socketserver
 import ssl
 import threading
 import types
+from concurrent.futures import ThreadPoolExecutor
 
 import edge_servers
 import jinja2
@@ -105,7 +105,7 @@ def tell(port, command):
 @pytest.mark.parametrize("size", [0, 1, 3_000_000])
 def test_all_bytes_pass_whoever_speaks_first(pair, size):
     for _connection in range(20):
-        with socket.create_connection((CALLER, pair.tcp), 20) as stream, concurrent.futures.ThreadPoolExecutor() as pool:
+        with socket.create_connection((CALLER, pair.tcp), 20) as stream, ThreadPoolExecutor() as pool:
             pool.submit(stream.sendall, b"x" * size)
             assert stream.makefile("rb").read(5 + size) == b"hello" + b"x" * size
 

@@ -29,7 +29,7 @@ def values(entries, wanted):
 def written(folder, services):
     files = {
         "compose.yaml": yaml.safe_dump({"services": yaml.safe_load(services), "secrets": {"npm": {"file": "token"}}}),
-        "site.conf": "upstream php { server app:9000; }\nfastcgi_pass php;\n# server db:1234;\n",
+        "site.conf": "upstream php { server app:8000; }\nfastcgi_pass php;\n# server db:1234;\n",
         "token": "hush",
         "sql/roles.sql": "CREATE ROLE a;",
         "code/Dockerfile": "FROM python AS base\nEXPOSE 7000\nFROM base\nCOPY . .",
@@ -106,13 +106,14 @@ KINDS = {
     ),
     "a name in a mounted file": (
         "web: {image: nginx, volumes: ['./site.conf:/a.conf']}\napp: {image: x}\ndb: {image: x}",
-        {"web.uses": {"app-app": {}}, "app-app.ports": [9000], "app-app.aliases": ["app"], "app-app.port": None},
+        {"web.uses": {"app-app": {}}, "app-app.ports": [8000], "app-app.aliases": ["app"], "app-app.port": None},
     ),
     "a name in the code": ("site: {build: code}\ncache: {image: x}", {"cache.ports": [11212], "site.ports": None}),
     "a port in the Dockerfile": ("site: {image: x, links: ['api:back']}\napi: {build: code}", {"api.ports": [7000]}),
     "separate networks": ("site: {image: x, depends_on: [db]}\ndb: {image: mysql, networks: [b]}", {"site.uses": None}),
     "a port for the health check": (
-        "id: {image: x, ports: ['9000:9000', '8080:8080'], healthcheck: {test: 'exec 3<>/dev/tcp/localhost/9000; echo GET /health/ready >&3'}}",
+        """id: {image: x, ports: ['9000:9000', '8080:8080'],
+        healthcheck: {test: 'exec 3<>/dev/tcp/localhost/9000; echo GET /health/ready >&3'}}""",
         {"id.port": 8080, "id.health_port": 9000, "id.health": "/health/ready", "id.tcp_ports": None},
     ),
     "further public ports": (
@@ -122,7 +123,8 @@ KINDS = {
     "data in a volume": ("wiki: {image: x, volumes: ['a:/a']}", {"wiki.stateful": True}),
     "files in a volume": ("a: {image: x, volumes: ['a:/a']}\nmysql: {image: mysql}", {"a.stateful": None}),
     "a command that runs once": (
-        "fix: {image: busybox, volumes: ['a:/a']}\nsite: {image: x, volumes: ['a:/a'], depends_on: {fix: {condition: service_completed_successfully}}}",
+        """{fix: {image: busybox, volumes: ['a:/a']},
+        site: {image: x, volumes: ['a:/a'], depends_on: {fix: {condition: service_completed_successfully}}}}""",
         {"fix.once": True, "site.order": 1, "fix.volumes.a.from": "site"},
     ),
     "a build secret": ("site: {build: {context: code, secrets: [npm]}}", {"site.build.secrets": {"npm": "hush"}}),

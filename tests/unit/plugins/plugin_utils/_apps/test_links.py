@@ -5,7 +5,13 @@ import pytest
 import yaml
 from applications import BASE, DOMAIN, catalog_with
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, host_names, links, services, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import (
+    compose,
+    host_names,
+    links,
+    services,
+    spec,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import companions, recipe
@@ -27,7 +33,8 @@ PROVIDERS = services.providers_of(CATALOG)
 
 def member(name, user="", **keys):
     app = spec.parse(name, BASE | APPS.get(name, {}) | keys)[0]
-    uses = {each: services.fields_of(name, {}, PROVIDERS[each]["offers"], {"addresses": {}}, "", "") for each in app["uses"]}
+    settings = {"addresses": {}}
+    uses = {each: services.fields_of(name, {}, PROVIDERS[each]["offers"], settings, "", "") for each in app["uses"]}
     return compose.Member(app, ImageConfig("r/a:1", [], ["serve"], user), "a1", "", DOMAIN, PROVIDERS, uses, "haproxy")
 
 
@@ -108,7 +115,8 @@ def test_a_restore_of_the_database_holds_its_callers():
 def test_a_copy_has_the_database_and_only_its_login():
     names = companions.names_of("front", CATALOG)
     vault = {f"vault_{key}": text for name in names for key, text in APPS[name]["secrets"].items()}
-    made = recipe.recipe_of(member("front"), recipe.Site("/srv", "haproxy", "", vault, {}), "", list(map(member, names)))
+    site = recipe.Site("/srv", "haproxy", "", vault, {})
+    made = recipe.recipe_of(member("front"), site, "", list(map(member, names)))
     assert names == ["db", "php"] and "SECRET" not in str(made) and not made["outgoing"]
     assert made["companions"][1]["files"]["secrets/shared/env/URL"] == APPS["php"]["secrets"]["URL"]
     assert made["notes"][0] == "The copy has no pdf, and cannot reach that of production."
