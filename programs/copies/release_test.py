@@ -67,6 +67,7 @@ def measure(settings: Settings, running: Recipe | None, recipe: Recipe, released
         companions.start(copy, recipe)
         found.backup, found.restore_seconds = source.moment(), time.monotonic() - began
         found.notes = [*recipe.notes, *source.notes]
+        found.notes += [f"Locks in {each.app} are not measured." for each in recipe.companions if each.stops_first]
         gateway.open_outgoing(copy, recipe, outgoing)
 
         old, new = Release(copy, running, gateway.OLD) if running else None, Release(copy, recipe, gateway.NEW)

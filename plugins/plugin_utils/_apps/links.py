@@ -96,4 +96,4 @@ def problems(app: App, providers: services.Providers) -> t.Iterator[AppProblem]:
                 yield AppProblem(app["name"], f"uses.{used}", None, problem, accepted, "APP_USES")
         if app["kubernetes"] and (link["network"] != DEFAULT or min(link["ports"]) < 1024):
             accepted = "ports above 1023 that neither the application nor another of its services has"
-            yield AppProblem(app["name"], f"uses.{used}", None, "has a port that no pod can offer", accepted, "APP_PORT")
+            yield AppProblem(app["name"], f"uses.{used}", None, "has a port that fits no pod", accepted, "APP_PORT")
