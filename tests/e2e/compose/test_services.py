@@ -107,3 +107,11 @@ def test_the_queue_outlasts_a_release_and_a_power_cut(shop):
     support.wait_for("the site", lambda: shop.site.visit("/")[0] == 200, 300, 3)
     support.wait_for("the queue", lambda: amqp(shop, "get --queue=mail") == (0, "second"), 300, 3)
     assert shop.site.run_in("client", "php", "-r", "readfile(getenv('TWO'));") == (0, "two")
+
+
+def test_a_release_of_the_database_that_does_not_start_is_rolled_back(shop):
+    rows = sql(shop, "SELECT COUNT(*) FROM a")
+    shop.edit(lambda apps: apps["mariadb"].update(command="mariadbd --no-such-option"))
+    assert shop.corrente("deploy", "mariadb", status=None).returncode
+    assert int(sql(shop, "SELECT COUNT(*) FROM a")) == int(rows)
+    shop.corrente("status")
