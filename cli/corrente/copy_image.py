@@ -12,6 +12,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build, image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError, image_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.locking import build_in
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import revision_of
 from corrente.errors import Failure
 from corrente.images import locked_name, with_tag
@@ -57,8 +58,11 @@ def entry_of(inventory: Inventory, app: str, key: str) -> spec.App:
 
 def build_of(inventory: Inventory, app: str) -> tuple[str, Build | None]:
     """The name in the lock file, and how the image is built."""
-    if given := entry_of(inventory, app, "build")["build"]:
-        return image_name(app), Build(**given)
+    try:
+        if given := build_in(inventory.view(), app):
+            return image_name(app), given
+    except ImageError as error:
+        raise Failure(str(error), "Nothing was changed.") from None
     # As earlier releases of `init` wrote it.
     kind, _colon, context = str(inventory.value("registry_sources", {}).get(app)).partition(":")
     return app, Build(context) if kind == "build" and context else None

@@ -73,6 +73,8 @@ class Inventory:
             return entry
         if "uses" in entry and "secrets" not in keys:
             entry = {**entry, "uses": external.left_out(entry["uses"])}
+        if "build" in entry and "secrets" not in keys and builds.WITH_SECRETS not in keys:
+            entry = {**entry, "build": builds.without_secrets(entry["build"])}
         found = dict(entry)
         for key, value in entry.items():
             if key in keys and value is not None:

@@ -26,7 +26,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError, image_of, inspect
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, layers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import build_secrets, images, layers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import revision_of
 
 DOCKERFILES = os.path.join(os.path.dirname(ROLES), "images")
@@ -47,16 +47,19 @@ def hide(_work: str, _line: str) -> None:
     """Shows nothing."""
 
 
-def run(*argv: str, show: t.Callable[[str], None] = lambda _line: None) -> None:
+def run(*argv: str, show: t.Callable[[str], None] = lambda _line: None, **variables: str) -> None:
+    """The values of the ``variables`` are secret, and are masked in the output."""
+    environment = {**os.environ, **variables, "DOCKER_BUILDKIT": "1"} if variables else None
     try:
-        process = subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        pipe, merged = subprocess.PIPE, subprocess.STDOUT
+        process = subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=pipe, stderr=merged, env=environment)
     except FileNotFoundError:
         raise ImageError(f"the controller has no program {argv[0]}") from None
     timer, last = threading.Timer(TIMEOUT, process.kill), collections.deque[str](maxlen=15)
     try:
         timer.start()
         for line in process.stdout or ():
-            if text := line.decode(errors="replace").rstrip():
+            if text := build_secrets.masked(line.decode(errors="replace").rstrip(), variables):
                 last.append(text)
                 show(text)
         process.wait()
@@ -93,17 +96,24 @@ def build(source: Source, base: str, architecture: str, archive: str) -> None:
         raise ImageError(f"there is no {wanted.dockerfile} in {context}")
     options = [f"--file={dockerfile}", *(f"--build-arg={name}={value}" for name, value in wanted.args.items())]
     options += [f"--target={wanted.target}"] if wanted.target else []
+    mounts, variables = build_secrets.handed_over(wanted.secrets)
+    options += mounts
     try:
         run("docker", "version")
     except ImageError as error:
         raise ImageError(f"{error}. Start Docker; on Linux also run `sudo usermod --append --groups docker $USER`, and log in again") from None
     tag, show = f"novacorrente-build/{source.name}:{secrets.token_hex(4)}", source.showing("Building")
-    run("docker", "build", f"--platform=linux/{architecture}", f"--tag={tag}", *options, context, show=show)
+    run("docker", "build", f"--platform=linux/{architecture}", f"--tag={tag}", *options, context, show=show, **variables)
     try:
         # By way of a file: an old skopeo cannot talk to a new engine.
         run("docker", "save", f"--output={archive}", tag)
     finally:
         run("docker", "rmi", "--no-prune", tag)
+    if leaked := build_secrets.stored_in(archive, wanted.secrets):
+        raise ImageError(
+            f"the image contains the value of build.secrets.{leaked}, so it was not stored. Keep that value out of "
+            "copied files and of the files that RUN leaves, and clear Docker's build cache"
+        )
 
 
 def store_local(source: Source, store: str, base: str, destination: images.Destination) -> str:

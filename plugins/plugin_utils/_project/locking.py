@@ -12,7 +12,12 @@ import os
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import records, relatives, spec
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build, image_name
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import (
+    WITH_SECRETS,
+    Build,
+    build_of,
+    image_name,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import (
     REGISTRY_VARIABLES,
@@ -25,15 +30,21 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
 
 
+def build_in(inventory: Inventory, name: str) -> Build | None:
+    """An application's build, with its secrets. Raises ImageError."""
+    entry = inventory.application(name, ["build", WITH_SECRETS])
+    app, problems = spec.parse(name, entry, ["build"])
+    if wrong := [str(problem) for problem in problems if problem.key.startswith("build")]:
+        raise ImageError("\n".join(wrong))
+    return build_of(plain(entry["build"])) if app["build"] else None
+
+
 def builds_of(inventory: Inventory) -> dict[str, Build]:
     """By the name of the image."""
     found = {}
     for name in inventory.applications():
-        app, problems = spec.parse(name, inventory.application(name, ["build"]), ["build"])
-        if wrong := [str(problem) for problem in problems if problem.key.startswith("build")]:
-            raise ImageError("\n".join(wrong))
-        if app["build"]:
-            found[image_name(name)] = Build(**plain(app["build"]))
+        if build := build_in(inventory, name):
+            found[image_name(name)] = build
     return found
 
 

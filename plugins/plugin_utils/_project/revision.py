@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import hashlib
 import json
 import os
@@ -65,6 +64,6 @@ def revision_of(build: Build, base: str) -> Revision:
     changes = git(context, "status", "--porcelain", "--untracked-files=normal", "--", ".", *excluded)
     is_committed = bool(git(os.path.dirname(dockerfile), "ls-files", "--", dockerfile))
     is_dirty = not commit or bool(changes) or not is_committed
-    inputs = json.dumps([dataclasses.asdict(build), contents, is_dirty], sort_keys=True)
+    inputs = json.dumps([build.inputs(), contents, is_dirty], sort_keys=True)
     content = hashlib.sha256(inputs.encode()).hexdigest()[:16]
     return Revision(f"{commit}-dirty-{content[:8]}".lstrip("-") if is_dirty else commit, content)

@@ -73,3 +73,29 @@ def test_the_locked_build_and_three_others_stay(tmp_path):
     assert sorted(os.listdir(tmp_path / images.STORE)) == [names[0], *names[3:]]
     images_fetch.remove_old_builds(str(tmp_path), {"app-a-b": entry})
     assert os.listdir(tmp_path / images.STORE) == names[-1:]
+
+
+@pytest.mark.parametrize(
+    ("given", "keys"),
+    [
+        ({"secrets": {"npm": "s3cr3t"}}, []),
+        ({"secrets": "s3cr3t"}, ["build.secrets"]),
+        ({"secrets": {"a,src=s3cr3t": "x"}}, ["build.secrets"]),
+        ({"secrets": {"npm": ["s3cr3t"]}}, ["build.secrets.npm"]),
+        ({"secrets": {"npm": "s3cr3t\0"}}, ["build.secrets.npm"]),
+        ({"secrets": {"npm": None}}, ["build.secrets.npm"]),
+        ({"secret": {"npm": "s3cr3t"}}, ["build.secret"]),
+        ({"args": {"secrets": {"npm": "s3cr3t"}}}, ["build.args.secrets"]),
+        ([{"secrets": {"npm": "s3cr3t"}}], ["build"]),
+    ],
+)
+def test_neither_the_settings_nor_an_error_have_a_secret_of_the_build(given, keys):
+    app, problems = spec.parse("shop", {"hosts": "app", "build": given, "image": Built("a")})
+    assert [each.key for each in problems] == keys
+    assert "s3cr3t" not in repr([app, problems])
+
+
+def test_a_build_has_the_inputs_that_released_lock_files_have_hashed():
+    build = Build(".", secrets={"npm": "s3cr3t"})
+    assert build.inputs() == {"context": ".", "dockerfile": "Dockerfile", "target": "", "args": {}}
+    assert "s3cr3t" not in repr(build)
