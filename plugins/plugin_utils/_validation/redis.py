@@ -1,15 +1,21 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The majority of Redis' Sentinels, and the memory of its servers.
+"""The majority of Redis' Sentinels, the memory of its servers, and the databases that can search.
 
 Private to this collection.
 """
 
 from __future__ import annotations
 
+import contextlib
+import os
 import typing as t
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, numbered
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values, mebibytes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
@@ -23,6 +29,7 @@ REDIS_DATA_PART = 0.75
 def check_redis(findings: Findings, name: str, tier: Tier, members: t.Sequence[str], hosts: Hosts) -> None:
     for host in members:
         _check_redis_memory(findings, host, hosts.get(host, {}))
+        _check_search(findings, host, hosts.get(host, {}))
     count = len(members)
     majority = count // 2 + 1
     if count >= tier.minimum and count % 2 == 0:
@@ -52,6 +59,28 @@ def check_redis(findings: Findings, name: str, tier: Tier, members: t.Sequence[s
                 accepted=f"at most {count - majority} members of redis in one zone",
                 fix=f"Move members of redis from zone {zone} to other zones.",
             )
+
+
+def _check_search(findings: Findings, host: str, values: Values) -> None:
+    modules, apps = values.get("redis_modules"), values.get("platform_apps")
+    if not isinstance(modules, list) or not any("search" in os.path.basename(str(path)) for path in modules):
+        return
+    separate, databases = boolean(values.get("redis_separate_databases"), strict=False), {}
+    for app, entry in apps.items() if isinstance(apps, t.Mapping) else ():
+        # An entry that is wrong has a finding of its own.
+        with contextlib.suppress(Problem, KeyError, TypeError):
+            chosen = external.own_uses(entry["uses"])["redis"].get("database")
+            databases[str(app)] = numbered.name_of(str(app), "" if chosen is None else str(chosen), separate)
+    if databases and numbered.SHARED not in databases.values():
+        findings.add(
+            "REDIS_SEARCH",
+            f"The search module indexes only database 0, so it does not work for {listing(list(databases))}.",
+            host,
+            variable="redis_modules",
+            value=show(modules),
+            accepted="the search module together with an application in the database `shared`",
+            fix="Set uses.redis.database to shared for the application that searches.",
+        )
 
 
 def _check_redis_memory(findings: Findings, host: str, values: Values) -> None:

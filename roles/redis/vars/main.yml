@@ -27,3 +27,5 @@ __redis_acl:
   backup:
     queue: >-
       ~platform:ledger resetchannels -@all +hello +auth +ping +client|setname +client|setinfo +info +sync +psync +replconf +rpush +ltrim +lrange +wait
+# With the search module, FLUSHDB in any database drops the indexes of database 0.
+__redis_search_rules: "{{ ['-flushdb'] if redis_modules | select('search', 'search[^/]*$') | list else [] }}"

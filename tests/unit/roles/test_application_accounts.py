@@ -78,3 +78,11 @@ def test_redis_keeps_the_account_at_the_instance_of_the_old_release(record, old,
         lines = render("redis", f"secrets/{instance}.acl", **given).splitlines()
         (line,) = [line for line in lines if "app_web" in line]
         assert {"+select|7", "+select|8"} <= set(line.split())
+
+
+@pytest.mark.parametrize("instance", ["queue", "cache"])
+@pytest.mark.parametrize(("module", "last"), [("/lib/redisearch.so", "-flushdb"), ("/research/rejson.so", "+flushdb")])
+def test_no_application_can_drop_the_search_indexes_by_flushdb(instance, module, last):
+    given = variables({"redis": {"instance": instance, "database": "8"}}, redis_modules=[module])
+    (line,) = [line for line in render("redis", f"secrets/{instance}.acl", **given).splitlines() if "app_web" in line]
+    assert line.split()[-1] == last
