@@ -49,13 +49,37 @@
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
+  vars:
+    __db_import_program: "{{ __platform_run | default('/usr/local/lib/platform/platform-run') }}"
   vars_files: [database.yml]
   roles: [novacorrente.platform.platform]
   tasks:
+    # The import itself reports a dump that cannot be read.
+    - name: Read the dump
+      ansible.builtin.command:
+        argv: ["{{ __db_import_program }}", db_inspect, "{{ {'path': db_import_file} | to_json | b64encode }}"]
+        stdin: "{{ lookup('novacorrente.platform.app', db_import_app, part='database_login', service='postgresql')
+          | to_json }}"
+      delegate_to: "{{ __db_import_host }}"
+      run_once: true
+      register: __db_import_read
+      changed_when: false
+      failed_when: false
+      check_mode: false
+      no_log: true
+      ignore_unreachable: true
+      when: __db_import_target.service == 'postgresql'
+
+    - name: List what the import leaves out
+      ansible.builtin.debug:
+        msg: "{{ __db_import_read.stdout | from_json }}"
+      run_once: true
+      when: __db_import_read.rc | default(1) == 0
+
     - name: Load the dump, back up the live data, and exchange them
       ansible.builtin.command:
         argv:
-          - "{{ __platform_run | default('/usr/local/lib/platform/platform-run') }}"
+          - "{{ __db_import_program }}"
           - db_import
           - "{{ {'path': db_import_file, 'source': db_import_from | default('')} | to_json | b64encode }}"
         stdin: "{{ lookup('novacorrente.platform.app', db_import_app, part='database_login', service=__db_import_target.service) | to_json }}"

@@ -111,6 +111,15 @@ def watched(path: str, directory: pathlib.Path) -> t.Iterator[None]:
         signal.alarm(0)
 
 
+def db_inspect(path: str) -> str:
+    """Says what an import of a dump of PostgreSQL would leave out."""
+    with opened(read_login("db inspect")) as database:
+        root = database.client.member.root
+        with watched(path, root / "data"), db_files.unpacked(path, root) as dump:
+            lines = database.inspect(dump).report()
+    return "\n- ".join(["The import leaves out:", "roles, owners, grants, tablespaces and database settings", *lines])
+
+
 def replace(database: t.Any, path: str, source: str, directory: pathlib.Path) -> pathlib.Path:
     """Returns the backup. It is made last, so that it lacks as few writes as possible."""
     try:

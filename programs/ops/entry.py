@@ -32,6 +32,7 @@ RUN = {
     "db_shell": "db",
     "db_dump": "db",
     "db_receive": "db",
+    "db_inspect": "db",
     "db_import": "db",
     "recovery_points": "backups",
 }

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """PostgreSQL. The application's account loads a dump into a new database, which then takes the live one's name.
 
-The member's own account creates and renames the databases. It runs nothing from the dump.
+The member's own account creates and renames the databases, and dumps one whose rows are hidden from the
+application. It runs nothing from the dump.
 """
 
 from __future__ import annotations
 
+import collections
 import concurrent.futures
 import contextlib
 import json
@@ -17,31 +19,47 @@ import typing as t
 import psycopg2  # type: ignore[import-untyped]
 from psycopg2.extensions import make_dsn  # type: ignore[import-untyped]
 
+from ...plugins.module_utils._postgresql.extensions import GRANT_TO_OWNER
+from ...plugins.module_utils._postgresql.settings import quoted
 from ..ops_base import db_files
 from ..ops_base.db_client import CA_FILE, Client
 from ..ops_base.session import Refusal
-from . import db_sql
+from . import db_schemas, db_sql
+from .db_adapter import Adapter, Target
 
 # Applications connect to a pooler, which would keep connections to the new database.
 SERVER_PORT = 5432
+# Those that the application could not add itself.
 EXTENSIONS = """
-SELECT format('CREATE SCHEMA IF NOT EXISTS %%I AUTHORIZATION %%I', nspname, %(owner)s), nspname,
-       format('CREATE EXTENSION IF NOT EXISTS %%I SCHEMA %%I CASCADE', extname, nspname)
-FROM pg_extension e JOIN pg_namespace n ON n.oid = extnamespace
-WHERE pg_get_userbyid(extowner) <> %(owner)s ORDER BY e.oid
+SELECT extname, nspname FROM pg_extension e JOIN pg_namespace n ON n.oid = extnamespace
+WHERE extowner <> (SELECT datdba FROM pg_database WHERE datname = current_database()) ORDER BY e.oid
 """
+POSSIBLE_EXTENSIONS = """
+SELECT name FROM pg_available_extension_versions WHERE trusted OR NOT superuser UNION SELECT extname FROM pg_extension
+"""
+HAS_HIDDEN_ROWS = """
+SELECT EXISTS (SELECT FROM pg_class WHERE relrowsecurity AND row_security_active(oid))
+    OR EXISTS (SELECT FROM pg_extension, unnest(extconfig) AS own WHERE NOT has_table_privilege(own, 'SELECT'))
+"""
+SEARCH_PATH = """
+SELECT substr(setting, 13) FROM pg_db_role_setting JOIN pg_database ON oid = setdatabase, unnest(setconfig) AS setting
+WHERE datname = %(live)s AND setrole = 0 AND starts_with(setting, 'search_path=')
+"""
+WITH_PASSWORD = 'IFS= read -r PGPASSWORD; export PGPASSWORD; exec "$@"'
+FORMATS = (
+    "Accepted are pg_dump's custom, tar and plain formats, with the schema and the data. For Supabase, use pg_dump "
+    "in place of `supabase db dump`. Give other SQL to `corrente db shell`."
+)
 GRANTS = """
 SELECT format('GRANT %%s ON DATABASE %%I TO %%s', privilege_type, %(new)s, grantee::regrole)
 FROM pg_database, aclexplode(datacl) WHERE datname = %(live)s AND grantee <> 0
 """
+# An extension may have given the new database settings already.
 SETTINGS = """
+DELETE FROM pg_db_role_setting USING pg_database WHERE oid = setdatabase AND datname = %(new)s;
 INSERT INTO pg_db_role_setting SELECT (SELECT oid FROM pg_database WHERE datname = %(new)s), setrole, setconfig
 FROM pg_db_role_setting JOIN pg_database ON oid = setdatabase WHERE datname = %(live)s
 """
-
-
-def quoted(name: str) -> str:
-    return '"' + name.replace('"', '""') + '"'
 
 
 class Database:
@@ -64,13 +82,18 @@ class Database:
         return str(make_dsn(fixed, host=hosts, port=SERVER_PORT, dbname=database, user=self.login.username))
 
     def connect(self, database: str, user: str, password: str) -> contextlib.closing[t.Any]:
-        more = {"sslrootcert": str(self.client.member.ca_file), "options": "-c search_path=pg_catalog,pg_temp"}
+        # The new database is still empty. postgis_tiger_geocoder looks for other extensions in the connection's path.
+        path = ",".join(["pg_catalog", *(["public", *db_schemas.SEARCHED] if database == self.new else []), "pg_temp"])
+        more = {"sslrootcert": str(self.client.member.ca_file), "options": f"-c search_path={path}"}
         connection = psycopg2.connect(make_dsn(self.address(database), user=user, password=password, **more))
         connection.autocommit = True
         return contextlib.closing(connection)
 
+    def member_login(self) -> dict[str, str]:
+        return dict(json.loads((self.client.member.root / "current/secrets/login.json").read_bytes()))
+
     def as_member(self, statement: str, database: str = "postgres", **values: t.Any) -> list[t.Any]:
-        login = json.loads((self.client.member.root / "current/secrets/login.json").read_bytes())
+        login = self.member_login()
         with self.connect(database, login["username"], login["password"]) as connection, connection.cursor() as cursor:
             cursor.execute(statement, values or None)
             return list(cursor) if cursor.description else []
@@ -82,16 +105,31 @@ class Database:
         strict = [] if terminal else ["--set=ON_ERROR_STOP=1"]
         return self.command("psql", self.login.database, *strict, *arguments), {}
 
+    def has_hidden_rows(self) -> bool:
+        """Whether the application cannot read all rows, as with FORCE ROW LEVEL SECURITY."""
+        login = self.login
+        with self.connect(login.database, login.username, login.password) as connection, connection.cursor() as cursor:
+            cursor.execute(HAS_HIDDEN_ROWS)
+            return bool(cursor.fetchone()[0])
+
     def dump(self, output: t.IO[bytes], plain: bool = False) -> None:
         form = ["--no-owner", "--no-privileges"] if plain else ["--format=custom"]
-        self.client.run(self.command("pg_dump", self.login.database, *form), output)
+        if not self.has_hidden_rows():
+            self.client.run(self.command("pg_dump", self.login.database, *form), output)
+            return
+        login = self.member_login()
+        address = make_dsn(self.address(self.login.database), user=login["username"])
+        words = [f"{self.programs}/pg_dump", "--no-password", f"--dbname={address}", "--no-subscriptions", *form]
+        shell = ["sh", "-c", WITH_PASSWORD, "sh"]
+        with self.client.running([*shell, *words], stdin=subprocess.PIPE, stdout=output) as process:
+            process.communicate(f"{login['password']}\n".encode())
 
     def tidy(self) -> None:
         pattern = f"^{self.login.database}-(import|former)-[0-9a-f]{{6}}$"
         for (name,) in self.as_member("SELECT datname FROM pg_database WHERE datname ~ %(pattern)s", pattern=pattern):
             self.as_member(f"DROP DATABASE {quoted(name)} WITH (FORCE)")
 
-    def create(self) -> None:
+    def create(self, dumped: db_schemas.Schemas) -> None:
         """An empty database like the live one, with the extensions that the application could not add itself."""
         live = self.login.database
         query = "SELECT pg_get_userbyid(datdba) FROM pg_database WHERE datname = %(live)s"
@@ -99,34 +137,63 @@ class Database:
         self.as_member(f"CREATE DATABASE {quoted(self.new)} OWNER {quoted(owner)} TEMPLATE template0")
         statements = [f"REVOKE ALL ON DATABASE {quoted(self.new)} FROM PUBLIC"]
         statements += [grant for (grant,) in self.as_member(GRANTS, live=live, new=self.new)]
-        for add_schema, schema, add_extension in self.as_member(EXTENSIONS, live, owner=owner):
-            statements += [add_extension] if schema.startswith("pg_") else [add_schema, add_extension]
-        self.as_member("; ".join(statements), self.new)
+        # A dump of Heroku may name the schema of an extension without creating it.
+        extensions = db_schemas.placed(dict(self.as_member(EXTENSIONS, live)), dumped)
+        for schema in sorted({*extensions.values(), *dumped.values()}):
+            if not schema.startswith("pg_"):
+                statements.append(f"CREATE SCHEMA IF NOT EXISTS {quoted(schema)} AUTHORIZATION {quoted(owner)}")
+        for name, schema in extensions.items():
+            statements.append(f"CREATE EXTENSION IF NOT EXISTS {quoted(name)} SCHEMA {quoted(schema)} CASCADE")
+        self.as_member("; ".join([*statements, GRANT_TO_OWNER]), self.new)
 
-    def statements_of(self, dump: t.IO[bytes]) -> t.Iterator[bytes]:
-        words = [f"{self.programs}/pg_restore", "--no-owner", "--no-privileges", "--file=-"]
-        with self.client.running(words, stdin=dump, stdout=subprocess.PIPE) as process:
-            yield from t.cast(t.IO[bytes], process.stdout)
+    def copy_settings(self, dumped: db_schemas.Schemas) -> None:
+        live = self.login.database
+        self.as_member(SETTINGS, live=live, new=self.new)
+        ((before,),) = self.as_member(SEARCH_PATH, live=live) or [(db_schemas.DEFAULT_PATH,)]
+        path = db_schemas.search_path(before, dict(self.as_member(EXTENSIONS, live)), dumped)
+        if path != before:
+            store = f"ALTER DATABASE {quoted(self.new)} SET search_path FROM CURRENT"
+            self.as_member(f"SELECT set_config('search_path', %(path)s, false); {store}", path=path)
+
+    def lines_of(self, dump: t.IO[bytes], *options: str) -> t.Iterator[bytes]:
+        """The dump as SQL. The ``options`` are for pg_restore, if it is an archive."""
+        start = os.pread(dump.fileno(), 4096, 0)
+        if start.startswith((b"PGDMP", b"toc.dat\0")):
+            dump.seek(0)
+            words = [f"{self.programs}/pg_restore", "--no-owner", "--no-privileges", "--file=-", *options]
+            with self.client.running(words, stdin=dump, stdout=subprocess.PIPE) as process:
+                yield from t.cast(t.IO[bytes], process.stdout)
+        elif start.startswith(b"SET session_replication_role"):
+            raise Refusal(f"The dump has only data. {FORMATS}")
+        elif {db_sql.HEADER, db_sql.CLUSTER_HEADER}.intersection(start.splitlines()):
+            yield from db_files.buffered(dump)
+        else:
+            raise Refusal(f"This is not a dump of PostgreSQL. {FORMATS}")
+
+    def inspect(self, dump: t.IO[bytes]) -> Adapter:
+        """Reads the dump without loading it. Raises Refusal."""
+        roles = {name for (name,) in self.as_member("SELECT rolname FROM pg_roles")}
+        possible = {name for (name,) in self.as_member(POSSIBLE_EXTENSIONS, self.login.database)}
+        adapter = Adapter(Target(roles, possible))
+        collections.deque(db_sql.portable(self.lines_of(dump, "--schema-only"), adapter), maxlen=0)
+        if adapter.missing:
+            raise Refusal(
+                f"The dump has extensions that this database lacks: {adapter.missing}. Add them to "
+                f"platform_apps.{self.login.app}.uses.postgresql.extensions, and run `corrente deploy`. "
+                "If the data does not need one, dump again with `pg_dump --exclude-extension`."
+            )
+        return adapter
 
     def stage(self, dump: t.IO[bytes], _source: str) -> None:
-        start = os.pread(dump.fileno(), 4096, 0)
-        is_custom = start.startswith(b"PGDMP")
-        if not is_custom and db_sql.HEADER not in start.splitlines():
-            raise Refusal("This is not a dump of PostgreSQL. Accepted are pg_dump's custom and plain formats. Give other SQL to `corrente db shell`.")
-        self.create()
-        lines = self.statements_of(dump) if is_custom else db_files.buffered(dump)
+        inspected = self.inspect(dump)
+        self.create(inspected.extensions)
         # Without the details, which would put rows into a job's log.
         options = ["--quiet", "--set=ON_ERROR_STOP=1", "--set=VERBOSITY=terse", "--file=-"]
         # DISCARD fails in a transaction, which the dump would have left open and the server would roll back.
         options += ["--command=DISCARD ALL", "--command=ANALYZE"]
-        try:
-            self.client.feed(self.command("psql", self.new, *options), db_sql.portable(lines))
-        except Refusal as error:
-            if "to create extension" not in str(error):
-                raise
-            place = f"platform_apps.{self.login.app}.uses.postgresql.extensions"
-            raise Refusal(f"{error}\nAdd the extension to {place}, and run `corrente deploy`.") from None
-        self.as_member(SETTINGS, live=self.login.database, new=self.new)
+        statements = db_sql.portable(self.lines_of(dump), Adapter(inspected.target))
+        self.client.feed(self.command("psql", self.new, *options), statements)
+        self.copy_settings(inspected.extensions)
 
     def exchange(self) -> None:
         """One transaction. It keeps new connections out, and the open ones are ended while it waits."""

@@ -3,12 +3,16 @@
 
 from __future__ import annotations
 
+import collections
 import re
 import typing as t
 
 from ..ops_base.session import Refusal
+from .db_adapter import Adapter, Target
 
 HEADER, TRAILER = b"-- PostgreSQL database dump", b"-- PostgreSQL database dump complete"
+# Of pg_dumpall, whose format the backups of Supabase have.
+CLUSTER_HEADER, CLUSTER_TRAILER = b"-- PostgreSQL database cluster dump", b"-- PostgreSQL database cluster dump complete"
 TRUNCATED = "The dump is truncated: it does not end with pg_dump's closing comment."
 TOKEN = re.compile(rb"""--.*|/\*|[eE]?'|"|\$(?:[a-zA-Z_\x80-\xff][\w\x80-\xff]*)?\$|[\w\x80-\xff][\w$\x80-\xff]*|\S""")
 ESCAPED_END = re.compile(rb"(?:[^'\\]|\\.|'')*+'", re.DOTALL)
@@ -24,6 +28,7 @@ ALL_SCHEMAS = b"""
 SELECT set_config('search_path', string_agg(quote_ident(nspname), ',' ORDER BY nspname <> 'public', nspname), false)
 FROM pg_namespace WHERE nspname !~ '^pg_';
 """
+NO_SCHEMAS = b"SET search_path = '';\n"
 
 
 class Reader:
@@ -33,7 +38,7 @@ class Reader:
         self.lines = iter(lines)
         self.line, self.position, self.start = b"", 0, 0
         self.text: list[bytes] = []
-        self.is_complete = False
+        self.is_complete = self.is_cluster = False
         self.dumps = 0
 
     def next_line(self) -> bool:
@@ -58,7 +63,8 @@ class Reader:
         """A token in capitals. What is quoted is read to its end, and becomes `?`. A comment is empty."""
         if token.startswith(b"--"):
             self.dumps += token.rstrip() == HEADER
-            self.is_complete |= token.rstrip() == TRAILER
+            self.is_cluster |= token.rstrip() == CLUSTER_HEADER
+            self.is_complete |= token.rstrip() == (CLUSTER_TRAILER if self.is_cluster else TRAILER)
         elif token == b"/*":
             depth = 1
             while depth:
@@ -102,23 +108,41 @@ class Reader:
         raise Refusal(TRUNCATED)
 
 
-def portable(lines: t.Iterable[bytes]) -> t.Iterator[bytes]:
-    """Raises Refusal, at the latest after the last line."""
-    reader, has_created, has_no_path = Reader(lines), False, False
+def of_one_database(reader: Reader) -> t.Iterator[tuple[bytes, bytes]]:
+    """The statements that fill an empty database. Of pg_dumpall's databases, only one may have objects."""
+    filled: set[int] = set()
     for words, text in reader.statements():
-        if reader.dumps > 1 or ABOUT_ROLES.match(words):
+        if not reader.is_cluster and (reader.dumps > 1 or ABOUT_ROLES.match(words)):
             raise Refusal("The dump has roles or several databases. Accepted is what pg_dump writes of one database.")
         if words.startswith(b"SET STANDARD_CONFORMING_STRINGS") and b"off" in text:
             raise Refusal("The dump needs standard_conforming_strings = off. Make it again with that setting on.")
         # pg_dump --clean begins by removing what an empty database does not have.
         cleans = words.startswith((b"DROP ", b"ALTER ", b"CREATE OR REPLACE VIEW ", b"SELECT PG_CATALOG . LO_UNLINK"))
-        if LEFT_OUT.match(words) or (cleans and not has_created):
+        is_global = not reader.dumps or ABOUT_ROLES.match(words) or words.startswith(b"UPDATE PG_CATALOG . PG_DATABASE")
+        if LEFT_OUT.match(words) or (cleans and not filled) or (reader.is_cluster and is_global):
             continue
-        has_created |= words.startswith(b"CREATE ")
+        if words.startswith(b"CREATE "):
+            filled.add(reader.dumps)
+        if len(filled) > 1:
+            raise Refusal("The dump has several databases. Accepted is what pg_dump writes of one database.")
+        yield words, text
+    if reader.is_cluster and not filled:
+        raise Refusal("The dump has only roles or empty databases. Accepted is what pg_dump writes of one database.")
+
+
+def portable(lines: t.Iterable[bytes], adapter: Adapter | None = None) -> t.Iterator[bytes]:
+    """Raises Refusal, at the latest after the last line."""
+    reader, adapter, has_no_path = Reader(lines), adapter or Adapter(Target()), False
+    for words, written in of_one_database(reader):
+        text = adapter.adapted(words, written)
         has_no_path |= text.startswith(b"SELECT pg_catalog.set_config('search_path', '',")
-        if words.startswith(b"COPY ") and b" FROM STDIN " in words:
-            yield ALL_SCHEMAS + text if has_no_path else text
-            yield from reader.rows()
-            yield b"SET search_path = '';\n" if has_no_path else b""
-        else:
+        if not (words.startswith(b"COPY ") and b" FROM STDIN " in words):
             yield re.sub(rb"^CREATE SCHEMA (?!IF NOT )", b"CREATE SCHEMA IF NOT EXISTS ", text)
+        elif text:
+            before, after = adapter.around_rows(text)
+            yield ALL_SCHEMAS + before if has_no_path else before
+            yield from reader.rows()
+            yield after + NO_SCHEMAS if has_no_path else after
+        else:
+            collections.deque(reader.rows(), maxlen=0)
+    yield from adapter.deferred

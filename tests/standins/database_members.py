@@ -135,8 +135,8 @@ class Site:
         return self.run("docker", "ps", "--all", "--quiet", "--filter=label=novacorrente.db-client").stdout.split()
 
     @contextlib.contextmanager
-    def server(self, tier, script, files):
-        image = os.environ.get(f"{tier.upper()}_TEST_IMAGE", f"novacorrente-lab/{tier}:latest")
+    def server(self, tier, script, files, image=""):
+        image = image or os.environ.get(f"{tier.upper()}_TEST_IMAGE", f"novacorrente-lab/{tier}:latest")
         if self.machine.run("docker", "image", "inspect", image)[0]:
             pytest.skip(f"needs the image {image}")
         root, leaf = self.home / "srv" / tier, self.authority.leaf(ADDRESS)

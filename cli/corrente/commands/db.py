@@ -145,6 +145,7 @@ def play_import(project: Project, held: t.IO[bytes], variables: dict[str, str]) 
 @click.option("-f", "--file", type=click.File("rb"), help="The dump. Default: standard input.")
 @click.option("--host-file", metavar="PATH", default="", help="A dump that is on the member already.")
 @click.option("--from-database", metavar="NAME", default="", help="For an archive of MongoDB that has several.")
+@click.option("--dry-run", is_flag=True, help="Only list what the import of a dump of PostgreSQL would leave out.")
 @click.option("-y", "--yes", is_flag=True, help="Do not ask.")
 @about_a_database
 def import_dump(project: Project, app: str, service: str, host: str | None, **options: t.Any) -> None:
@@ -160,10 +161,16 @@ def import_dump(project: Project, app: str, service: str, host: str | None, **op
         raise Failure(f"--host-file is {path!r}.", "Accepted is an absolute path, and no --file beside it.")
     if not path and stream.isatty():
         raise Failure("There is no dump to import.", "Add `-f FILE`, or use a pipe.")
-    if not options["yes"]:
+    if options["dry_run"] and login["service"] != "postgresql":
+        raise Failure(f"--dry-run does not read dumps of {login['service']}.", "Accepted is a dump of postgresql.")
+    if not options["yes"] and not options["dry_run"]:
         what = f"the {login['service']} database {login['database']} of {project.environment}"
         confirm(f"This replaces all data in {what}.", database.platform)
     with database.held("db_receive", [] if path else framed(stream), tier=login["tier"], path=path) as (name, held):
+        if options["dry_run"]:
+            with database.held("db_inspect", [line(login)], path=name) as (report, _stream):
+                click.echo(report)
+            return
         variables = {
             "db_import_app": app,
             "db_import_service": login["service"],

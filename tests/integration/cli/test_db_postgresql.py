@@ -14,21 +14,10 @@ import signal
 import psycopg2
 import pytest
 from database_members import ADDRESS, Site, account, eventually
-
-from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import settings
+from postgresql_member import FILES, START, add_accounts, sql
 
 pytestmark = pytest.mark.servers
 
-START = f"""
-initdb --no-sync --username=member --pwfile=/live/password --encoding=UTF8 /data/pg
-exec postgres -D /data/pg -h {ADDRESS} -k /tmp --fsync=off --hba_file=/live/hba \
-  --ssl=on --ssl_cert_file=/live/tls/crt --ssl_key_file=/live/tls/key
-"""
-FILES = {
-    "live/password": "secret",
-    "live/hba": "local all all trust\nhostssl all all all scram-sha-256\n",
-    "current/secrets/login.json": json.dumps({"username": "member", "password": "secret"}),
-}
 DATA = r"""
 CREATE EXTENSION citext; CREATE SCHEMA "other; one";
 CREATE FUNCTION zero() RETURNS int BEGIN ATOMIC SELECT 0; END;
@@ -50,24 +39,11 @@ SLEEPING = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
 TRAILER = b"-- PostgreSQL database dump complete"
 
 
-def sql(statement, database="postgres", as_app=False):
-    login = account(database, "postgresql")[0] if as_app else {"name": "member", "password": "secret"}
-    connection = psycopg2.connect(host=ADDRESS, dbname=database, user=login["name"], password=login["password"])
-    connection.autocommit = True
-    with contextlib.closing(connection), connection.cursor() as cursor:
-        cursor.execute(statement)
-        return cursor.fetchall() if cursor.description else []
-
-
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
     site = Site(tmp_path_factory.mktemp("postgresql"))
     with site.server("postgresql", START, FILES) as site.container:
-        eventually(lambda: sql("SELECT 1"))
-        sql("CREATE ROLE postgres SUPERUSER")
-        users = [{**account(app, "postgresql")[0], "kind": "owner"} for app in ("shop", "blog")]
-        for change in settings.changes(users, {}, {}, str):
-            sql(change.statement.removesuffix(" GRANTED BY postgres"))
+        add_accounts()
         for app in ("shop", "blog"):
             sql("CREATE EXTENSION pgstattuple", app)
         sql("ALTER DATABASE blog SET work_mem = '7MB'")

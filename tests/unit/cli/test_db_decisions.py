@@ -77,6 +77,15 @@ def test_sql_that_is_cut_anywhere_is_refused():
             portable(dump[:length])
 
 
+@pytest.mark.parametrize(
+    ("databases", "end", "message"),
+    [(0, db_sql.CLUSTER_TRAILER, "only roles"), (2, db_sql.CLUSTER_TRAILER, "several"), (1, b"", "truncated")],
+)
+def test_a_dump_of_a_cluster_must_be_whole_and_have_one_database(databases, end, message):
+    with pytest.raises(Refusal, match=message):
+        portable(b"\n".join([db_sql.CLUSTER_HEADER, b"CREATE ROLE a;", *[dump_with(b"")] * databases, end]))
+
+
 def test_an_archive_that_is_cut_anywhere_is_refused():
     name, archive = {"db": "shop", "collection": "a"}, db_archive.MAGIC
     for block in ([{}, name], [{**name, "EOF": False}, {"_id": -1}], [{**name, "EOF": True}]):
