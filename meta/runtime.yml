@@ -35,6 +35,7 @@ plugin_routing:
     neo4j_settings: {action_plugin: novacorrente.platform.cached}
     postgresql_drain: {action_plugin: novacorrente.platform.cached}
     postgresql_gate: {action_plugin: novacorrente.platform.cached}
+    postgresql_image: {action_plugin: novacorrente.platform.cached}
     postgresql_settings: {action_plugin: novacorrente.platform.cached}
     redis_failover: {action_plugin: novacorrente.platform.cached}
     redis_gate: {action_plugin: novacorrente.platform.cached}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# PostgreSQL with what the role postgresql runs around it. A site that needs another extension adds its package here.
+# PostgreSQL with what the role postgresql runs around it. Dockerfile.extensions adds a project's extensions.
 # All programs are Debian 13's, except Patroni: Debian's 4.0.7 can stop a healthy primary when etcd elects a leader.
 FROM debian:trixie-slim AS patroni
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends python3-pip

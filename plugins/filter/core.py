@@ -37,7 +37,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.dashboards import dashboard_of, definitions
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.healing import tiers_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.uptime import targets
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql.parameters import config
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql.extensions import with_libraries
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql.parameters import PRELOADED, config
 
 
 def alert_routing(catalog: t.Any, *, channels: t.Any, oncall: t.Any, heartbeat: str) -> dict[str, t.Any]:
@@ -122,6 +123,10 @@ def postgresql_config(
     return config(parameters, members, size_in_bytes(memory), cpus, connections, size_in_bytes(wal_limit), ttl, backed_up)
 
 
+def postgresql_preload(parameters: t.Any, *, extensions: t.Any, locked: t.Any) -> dict[str, t.Any]:
+    return with_libraries(parameters, extensions, locked, PRELOADED)
+
+
 def probe_plan(catalog: t.Any, *, rates: t.Any = None, budget: t.Any = None, planned: t.Any = None) -> dict[str, t.Any]:
     return probes.probe_plan(catalog, rates or {}, budget or {}, planned or {})
 
@@ -161,6 +166,7 @@ class FilterModule:
             "monitoring": monitoring,
             "people_accounts": people_accounts,
             "postgresql_config": postgresql_config,
+            "postgresql_preload": postgresql_preload,
             "probe_plan": probe_plan,
             "size_in_bytes": size_in_bytes,
             "tier_certificates": tier_certificates,

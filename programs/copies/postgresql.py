@@ -9,7 +9,9 @@ import os
 import re
 import typing as t
 
+from ...plugins.module_utils._postgresql.extensions import creation
 from ..backup_base.containers import self_signed
+from ..backup_base.settings import Failure
 from ..postgresql import restore as postgresql_restore
 from ..postgresql.client import Endpoint, quoted
 from ..postgresql.restore import UID, Copy
@@ -64,8 +66,12 @@ def add_account(endpoint: Endpoint, store: Store, password: str) -> None:
         if database not in server.column("SELECT datname FROM pg_database"):
             server.rows(f"CREATE DATABASE {quoted(database)} OWNER {quoted(owner)} TEMPLATE template0")
     with endpoint.connect(database) as server:
+        available = server.column("SELECT name FROM pg_available_extensions")
         for extension in store["options"]["extensions"]:
-            server.rows(f"CREATE EXTENSION IF NOT EXISTS {quoted(extension)} CASCADE")
+            if extension not in available:
+                advice = "Deploy the extension first, and then the release that uses it."
+                raise Failure("NOT_THERE", f"The deployed PostgreSQL lacks the extension {extension}. {advice}")
+            server.rows(creation(extension))
 
 
 def admit(copy: Copy, store: Store) -> None:

@@ -164,7 +164,7 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
                     raise
                 # The log alone still reaches the first mark.
                 found["failed"] = f"No new base: {exc}"
-        databases = server.column(DATABASES)
+        databases, found["architecture"] = server.column(DATABASES), server.architecture()
     if previous and broken:
         found.update(gap=bases[0]["ended"], notes=[f"What was between {iso(previous['to'])} and {iso(bases[0]['ended'])} cannot be restored: {broken}."])
     span = {"from": min(base["ended"] for base in bases), "to": moment.time, "mark": moment.position}

@@ -73,6 +73,10 @@ class Server:
     def major(self) -> int:
         return int(self.connection.server_version) // 10000
 
+    def architecture(self) -> str:
+        """Such as x86_64 or aarch64."""
+        return str(self.value("SELECT version()")).partition(" on ")[2].partition("-")[0]
+
 
 def quoted(name: str) -> str:
     return '"' + name.replace('"', '""') + '"'

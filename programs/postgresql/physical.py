@@ -30,6 +30,11 @@ MEMBERSHIPS = """
 SELECT format('REVOKE %s FROM %s GRANTED BY %s CASCADE', roleid::regrole, member::regrole, grantor::regrole), rolname
 FROM pg_auth_members JOIN pg_roles ON pg_roles.oid = member
 """
+TRIGRAM_INDEXES = """
+SELECT DISTINCT indexrelid::regclass::text FROM pg_index
+JOIN pg_class c ON c.oid = indexrelid JOIN pg_opclass o ON o.oid = ANY (indclass)
+WHERE opcname IN ('gin_trgm_ops', 'gist_trgm_ops') AND relkind = 'i' AND relpersistence <> 't' AND indisvalid
+"""
 # The roles exist already.
 DUMP_USERS = """
 set -euo pipefail
@@ -58,6 +63,18 @@ def adopt_users(copy: Copy, source: Endpoint) -> None:
     copy.run_file("users.sql")
     # The members' superuser may have a password, which has replaced that of the throw-away server.
     copy.run_file("password.sql")
+
+
+def rebuild_trigram_indexes(copy: Copy) -> None:
+    """For a backup that may be from another architecture, on which pg_trgm sorts characters beyond ASCII otherwise."""
+    with copy.endpoint.connect() as server:
+        databases = server.column("SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2")
+    for database in databases:
+        with copy.endpoint.connect(database) as server:
+            for index in server.column(TRIGRAM_INDEXES):
+                # An index that cannot be built again, as one of a damaged table, must not stop the restore.
+                with contextlib.suppress(Failure):
+                    server.rows(f"REINDEX INDEX {index}")
 
 
 def shut_down(copy: Copy, live: Endpoint) -> str:

@@ -35,6 +35,7 @@ class Situation:
     port_problems: t.Sequence[str] = ()
     newer: t.Sequence[str] = ()
     rebuilt: bool = False
+    other_architecture: bool = False
 
 
 def why_logical(situation: Situation) -> str:
@@ -43,6 +44,9 @@ def why_logical(situation: Situation) -> str:
         return "the other databases stay"
     if not situation.opens:
         return "the tier's image does not have the backup's major version"
+    # The order in some indexes depends on whether the processor's `char` is signed.
+    if situation.other_architecture:
+        return "the backup is from another processor architecture"
     if situation.unready:
         return f"{', '.join(situation.unready)} cannot take a data directory now"
     if situation.port_problems:
@@ -115,6 +119,7 @@ def bring(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, log
             port_problems=[] if only else port_problems(config, members),
             newer=[name for name in server.column(DATABASES) if name not in databases],
             rebuilt=config["recovery"] and server.value(system) != restored.value(system),
+            other_architecture=copy.architecture not in ("", server.architecture()),
         )
     if reason := why_logical(situation):
         kept = replace_databases(config, copy, live, databases, names_in(only) or list(databases))
@@ -142,6 +147,8 @@ def replace_databases(config: Json, copy: Copy, live: Endpoint, databases: t.Map
 
 def replace_cluster(config: Json, copy: Copy, live: Endpoint, newer: t.Sequence[str]) -> int:
     members, number = members_of(config, live.ca_file), int(time.time())
+    if not copy.architecture:
+        physical.rebuild_trigram_indexes(copy)
     physical.adopt_users(copy, live)
     for name in newer:
         logical.transfer(copy, config["image"], live, copy.endpoint, name)

@@ -25,7 +25,10 @@ NAME = "postgresql"
 
 @dataclasses.dataclass(frozen=True)
 class Copy:
-    """A restored cluster. `base` is its data directory in `home`, and `image` has its major version."""
+    """A restored cluster. `base` is its data directory in `home`, and `image` has its major version.
+
+    `architecture` is that of the server that wrote the data. Earlier releases did not record it.
+    """
 
     scratch: Scratch
     home: pathlib.Path
@@ -33,6 +36,7 @@ class Copy:
     image: str
     major: int
     endpoint: Endpoint
+    architecture: str = ""
 
     def execute(self, program: str, *arguments: str) -> str:
         """Run a client in the server's container, as the superuser."""
@@ -119,7 +123,8 @@ def start(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, mo
     command = ["-c", script, "postgres", "-D", data, "--config_file=/set/postgresql.conf"]
     options = [*server_options(home), "--volume=/var/tmp", "--stop-signal=SIGINT"]
     address = scratch.start(NAME, image, *command, options=options, entrypoint="sh")
-    return Copy(scratch, home, name, image, major, Endpoint(f"{address}:{config['port']}", "postgres", scratch.password))
+    endpoint = Endpoint(f"{address}:{config['port']}", "postgres", scratch.password)
+    return Copy(scratch, home, name, image, major, endpoint, manifest.get("architecture", ""))
 
 
 def await_replay(copy: Copy) -> None:
@@ -145,12 +150,22 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, m
     repaired = []
     for name in ["postgres", *(name for name in databases if name not in closed)]:
         try:
-            if finding := check_and_repair(copy, name):
+            if finding := missing_extensions(copy, name):
+                damaged[name] = finding
+            elif finding := check_and_repair(copy, name):
                 repaired.append(f"the database {name} had a damaged index, which was rebuilt in the restored copy: {finding}")
         except Failure as exc:
             damaged[name] = f"pg_amcheck has found damage in the database {name}: {exc}"
     found = entries(copy) if ledger.DATABASE in databases and ledger.DATABASE not in damaged else []
     return Revived(copy.endpoint.address.rpartition(":")[0], [], found, scratch.password, damaged=damaged, repaired=tuple(repaired), detail=copy)
+
+
+def missing_extensions(copy: Copy, database: str) -> str:
+    """Without its extension a table cannot be read, though pg_amcheck finds no damage in it."""
+    with copy.endpoint.connect(database) as server:
+        names = server.column("SELECT extname FROM pg_extension EXCEPT SELECT name FROM pg_available_extensions")
+    advice = "add that as docs/guides/postgresql-extensions.md shows, deploy, and try again"
+    return f"the database {database} uses {', '.join(sorted(names))}, which the image lacks: {advice}" if names else ""
 
 
 def entries(copy: Copy) -> list[str]:

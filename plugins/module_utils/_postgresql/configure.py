@@ -17,6 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.
     Session,
     wait_until,
 )
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.extensions import creation
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.settings import quoted
 
 ELECTION_TIMEOUT = 120.0
@@ -89,10 +90,8 @@ class Settings:
     def add_extensions(self, database: str, names: t.Sequence[str]) -> None:
         with self.session(database) as session:
             have = {row["extname"] for row in session.rows("SELECT extname FROM pg_extension")}
-            # The first schema is where an extension goes, unless it names its own. pg_catalog is still searched before it.
-            session.rows("SET search_path = public")
             for name in (name for name in names if name not in have):
-                self.change(f"database {database}: extension {name}", session.rows, f"CREATE EXTENSION IF NOT EXISTS {quoted(name)} CASCADE")
+                self.change(f"database {database}: extension {name}", session.rows, creation(name))
 
     def remove_user(self, session: Session, name: str, databases: t.Mapping[str, settings.Database]) -> None:
         session.rows(f"ALTER ROLE {quoted(name)} NOLOGIN")

@@ -14,6 +14,7 @@ import typing as t
 MIB = 2**20
 # The backup host collects the write-ahead log through it.
 BACKUP_SLOT = "backup"
+PRELOADED = "pg_stat_statements"
 # Patroni takes these from etcd only, since all members must agree on them.
 SHARED = ("max_locks_per_transaction", "max_prepared_transactions", "max_worker_processes", "max_wal_senders", "max_replication_slots", "wal_keep_size",
           "track_commit_timestamp")  # fmt: skip
@@ -61,7 +62,7 @@ def config(
     given = {str(name).lower(): spelled(value) for name, value in parameters.items()}
     defaults = {
         **sized(memory, cpus, connections),
-        "shared_preload_libraries": "pg_stat_statements",
+        "shared_preload_libraries": PRELOADED,
         "random_page_cost": 1.1,
         "wal_compression": "lz4",
         "log_lock_waits": "on",

@@ -17,7 +17,9 @@ import yaml
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError, image_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql import extensions
 
 LOCK_FILE = places.LOCK_FILE
 # Below the inventory's directory: the images that were built, as OCI layouts.
@@ -43,8 +45,10 @@ PUSH_TO = re.compile(r"[a-z0-9-]+[.:][a-z0-9.:-]+(/[a-z0-9][a-z0-9._-]*)*")
 OWN_REGISTRY = '{{ lookup("novacorrente.platform.hosts", "registry") }}'
 HEADER = "# Written by the playbook novacorrente.platform.images. Commit it, and do not edit it.\n"
 # The keys of a locked image that are no input. Only an application's `build` has a tag and a content.
-RESULTS = ("digest", "tag", "content")
-Locked = t.Mapping[str, t.Mapping[str, str]]
+# PostgreSQL's image has the extensions that were `added` to its source.
+RESULTS = ("digest", "tag", "content", "added")
+Entry = t.Mapping[str, t.Any]
+Locked = t.Mapping[str, Entry]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -151,8 +155,10 @@ def locked_in(text: str, path: str, registry: str = "") -> tuple[Locked, t.Any]:
     try:
         content = yaml.safe_load(text) or {"registry_locked": {}, "platform_images": {}}
         if all(is_source(entry["source"]) and re.fullmatch("sha256:[0-9a-f]{64}", entry["digest"]) for entry in content["registry_locked"].values()):
+            for name, added in content["registry_locked"].get("postgresql", {}).get("added", {}).items():
+                extensions.ENTRY({"name": name, "packages": added["packages"], "preload": added["preload"]})
             written = content["platform_images"].items()
             return content["registry_locked"], {name: image.replace(OWN_REGISTRY, registry) for name, image in written}
-    except (yaml.YAMLError, KeyError, TypeError, AttributeError):
+    except (yaml.YAMLError, KeyError, TypeError, AttributeError, Problem):
         pass
     raise ImageError(f"{path} is not a lock file. Restore it from version control, or delete it to resolve all images again.")

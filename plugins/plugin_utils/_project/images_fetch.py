@@ -43,6 +43,16 @@ TESTED = f"{images.STORE}/tested"
 Show = t.Callable[[str, str], None]
 
 
+class Extender(t.Protocol):
+    """Adds to an image what its source lacks, as postgresql_image.py does."""
+
+    def is_due(self, locked: images.Entry) -> bool: ...
+
+    def needs_source(self, locked: images.Entry) -> bool: ...
+
+    def extended(self, entry: images.Entry, locked: images.Entry) -> images.Entry: ...
+
+
 def hide(_work: str, _line: str) -> None:
     """Shows nothing."""
 
@@ -211,6 +221,7 @@ def lock(
     builds: t.Mapping[str, Build] | None = None,
     only: t.Collection[str] = (),
     show: Show = hide,
+    extenders: t.Mapping[str, Extender] | None = None,
 ) -> dict[str, t.Any]:
     """Brings the lock file of the directory ``inventory`` up to date. Paths are relative to ``base``. ``in_use`` is the inventory's platform_images.
 
@@ -228,8 +239,11 @@ def lock(
             revisions[name] = revision_of(wanted, base)._asdict()
             if name not in due and locked[name].get("content") != revisions[name]["content"]:
                 due.append(name)
-    if dry_run and due:
-        return {"changed": True, "resolved": due, "images": references}
+    extending = {name: each for name, each in (extenders or {}).items() if name in due or each.is_due(locked[name])}
+    due += [name for name, each in extending.items() if name not in due and each.needs_source(locked[name])]
+    resolved = list(dict.fromkeys([*due, *extending]))
+    if dry_run and resolved:
+        return {"changed": True, "resolved": resolved, "images": references}
     # Tags first: a typing error in one shows before a build of several minutes.
     order = sorted(due, key=lambda name: images.is_local(sources[name]))
     entries = {name: locked.get(name, {}) for name in sources}
@@ -245,13 +259,15 @@ def lock(
             source = as_tested(source, tested_store(inventory, name, revision["content"], destination))
         digest = digest_of(source, inventory, base, destination, access)
         entries[name] = {**images.inputs_of(sources[name], destination), **revision, "digest": digest}
+    for name, extender in extending.items():
+        entries[name] = extender.extended(entries[name], locked.get(name, {}))
     variables = images.variables_of(entries, destination)
     text = images.text_of(entries, destination)
     if text != before and not dry_run:
         os.makedirs(os.path.dirname(path), exist_ok=True)
         write_file(path, TreeFile(os.path.basename(path), text.encode(), "0644"), None)
-    if due:
+    if resolved:
         remove_old_builds(inventory, entries)
     for name in builds.keys() & due:
         remove_tested(inventory, name)
-    return {"changed": text != before, "resolved": due, "images": variables["platform_images"]}
+    return {"changed": text != before, "resolved": resolved, "images": variables["platform_images"]}

@@ -25,8 +25,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.invent
     outline_of,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, survey
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql import extensions
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch, postgresql_image
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
 
 
@@ -46,6 +48,17 @@ def builds_of(inventory: Inventory) -> dict[str, Build]:
         if build := build_in(inventory, name):
             found[image_name(name)] = build
     return found
+
+
+def extensions_of(inventory: Inventory, member: str) -> tuple[list[str], extensions.Additions]:
+    """Those that are asked for, and postgresql_extensions, as a member of PostgreSQL has them. Raises ImageError."""
+    values = inventory.variables["hostvars"][member]
+    apps = {name: inventory.application(name, ["uses"]) for name in inventory.applications()}
+    try:
+        stated = extensions.stated_in(plain(values.get(extensions.VARIABLE)))
+    except Problem as refused:
+        raise ImageError("\n".join(map(str, refused.each()))) from None
+    return list(extensions.asked_in(apps, values.get("postgresql_accounts"))), stated
 
 
 def lock_images(
@@ -74,5 +87,10 @@ def lock_images(
     choices = images.choices_of(catalog, in_use, [*update, *args["sources"]])
     sources = images.wanted(choices, {**args["sources"], **images.sources_of(builds)}, destination)
     update += [name for name in args.get("lost", ()) if name in sources]
-    given = (sources, destination, access, update, in_use, dry, builds, only, show)
+    extenders, members = {}, catalog.get("postgresql", {}).get("hosts")
+    # An image from a registry is taken as it is.
+    if members and images.is_local(sources.get("postgresql", "")):
+        asked, stated = extensions_of(inventory, members[0])
+        extenders["postgresql"] = postgresql_image.Extender(asked, stated, args["inventory"], destination, show)
+    given = (sources, destination, access, update, in_use, dry, builds, only, show, extenders)
     return images_fetch.lock(args["inventory"], os.getcwd(), *given)

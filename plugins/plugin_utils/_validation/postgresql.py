@@ -21,7 +21,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 
 LEAST_MIB = {"postgresql_memory_limit": 256, "postgresql_wal_keep_limit": 256}
 # The first member's values are stored in etcd for all.
-CLUSTER_WIDE = ("postgresql_max_connections", "postgresql_leader_ttl", "postgresql_accounts")
+CLUSTER_WIDE = ("postgresql_max_connections", "postgresql_leader_ttl", "postgresql_accounts", "postgresql_extensions")
 OWN_USERS = ("admin", "backup", *(name + login for name in ("member", "pooler", "monitor") for login in ("", "_b")))
 
 

@@ -50,6 +50,7 @@ from .names import check_names
 from .needs import all_roles, all_secrets, required_variables
 from .notices import check_missing_images, check_protections
 from .people import check_people
+from .postgresql_extensions import check_extensions
 from .preflight import with_preflight
 from .prometheus import check_monitored_names
 from .report import count_levels, report, summary
@@ -176,6 +177,7 @@ class Validation:
         check_ports(findings, hosts, tiers)
         locked = plain(inventory.value("registry_locked", {}))
         check_image_sources(findings, hosts, tiers, online, bool(locked))
+        check_extensions(findings, hosts, locked)
         check_ca_files(findings, hosts)
         check_edge_certificate(findings, hosts, datetime.datetime.now(datetime.UTC))
         check_risks(findings, hosts, tiers_of({**self._known, **catalog}))

@@ -71,7 +71,11 @@ __backup_drivers:
     restore_port: 5433
     # Of the throw-away server, which needs the same libraries to read the data.
     port: 5432
-    libraries: "{{ hostvars[__backup_tiers.postgresql.hosts[0]].postgresql_parameters.shared_preload_libraries | default('') }}"
+    libraries: >-
+      {{ (hostvars[__backup_tiers.postgresql.hosts[0]].postgresql_parameters | default({})
+          | novacorrente.platform.postgresql_preload(
+              extensions=hostvars[__backup_tiers.postgresql.hosts[0]].postgresql_extensions | default([]),
+              locked=registry_locked | default({}))).shared_preload_libraries }}
     username: backup
     password: "{{ backup_postgresql_password }}"
     base_hours: 24

@@ -11,6 +11,7 @@ postgresql_cpu_limit: 2.0
 postgresql_max_connections: 200
 postgresql_pool_size: 20
 postgresql_parameters: {}
+postgresql_extensions: []
 postgresql_accounts: []
 postgresql_wal_keep_limit: 4g
 postgresql_leader_ttl: 20

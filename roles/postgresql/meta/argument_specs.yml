@@ -55,6 +55,28 @@ argument_specs:
         description: >-
           Parameters of PostgreSQL, which replace the derived ones, such as C({work_mem: 16MB}). A change restarts the members one at a time. Those that
           failover and backups rely on are refused.
+      postgresql_extensions:
+        type: list
+        elements: dict
+        default: []
+        description: >-
+          Extensions to add to the image, beside those that the platform knows by name. See
+          C(docs/guides/postgresql-extensions.md).
+        options:
+          name:
+            type: str
+            required: true
+            description: Name of the extension, as in C(CREATE EXTENSION).
+          packages:
+            type: list
+            elements: str
+            required: true
+            description: Its packages in Debian 13. An empty list takes them out of the image.
+          preload:
+            type: list
+            elements: str
+            default: []
+            description: Libraries to append to C(shared_preload_libraries).
       postgresql_accounts:
         type: list
         elements: dict

@@ -47,7 +47,7 @@ offers:
       default: "{app}"
       pattern: (?!(postgres|template0|template1|pgbouncer|ledger)$)[a-z][a-z0-9_]{0,47}
       accepted: at most 48 small letters, digits and _, beginning with a letter, other than postgres, template0, template1, pgbouncer and ledger
-    extensions: {default: [], pattern: "[a-z][a-z0-9_-]{0,62}", accepted: "names of extensions that the image has, such as pg_trgm or vector"}
+    extensions: {default: [], pattern: "[a-z][a-z0-9_-]{0,62}", accepted: "names of extensions, such as pg_trgm, vector or postgis"}
     pooling:
       default: session
       pattern: session|transaction

@@ -28,6 +28,7 @@ IMAGES: dict[str, dict[str, str]] = {
     "go-httpbin:crashing": {"VERSION": "2.18.3", "MAX_DURATION": "never"},
     "celery:5.5.3": {"VERSION": "5.5.3"},
     "flower:2": {},
+    "tipg:1": {},
     "notes:1": {},
     "tasks:1": {},
     "wagtail:7": {"VERSION": "7.4.5"},
