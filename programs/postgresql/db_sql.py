@@ -12,7 +12,8 @@ from .db_adapter import Adapter, Target
 
 HEADER, TRAILER = b"-- PostgreSQL database dump", b"-- PostgreSQL database dump complete"
 # Of pg_dumpall, whose format the backups of Supabase have.
-CLUSTER_HEADER, CLUSTER_TRAILER = b"-- PostgreSQL database cluster dump", b"-- PostgreSQL database cluster dump complete"
+CLUSTER_HEADER = b"-- PostgreSQL database cluster dump"
+CLUSTER_TRAILER = CLUSTER_HEADER + b" complete"
 TRUNCATED = "The dump is truncated: it does not end with pg_dump's closing comment."
 TOKEN = re.compile(rb"""--.*|/\*|[eE]?'|"|\$(?:[a-zA-Z_\x80-\xff][\w\x80-\xff]*)?\$|[\w\x80-\xff][\w$\x80-\xff]*|\S""")
 ESCAPED_END = re.compile(rb"(?:[^'\\]|\\.|'')*+'", re.DOTALL)

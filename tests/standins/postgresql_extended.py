@@ -14,7 +14,7 @@ BASE, TAG = os.environ.get("POSTGRESQL_TEST_IMAGE", ""), "novacorrente-lab/postg
 
 
 @functools.cache
-def image():
+def image() -> str:
     if not BASE:
         pytest.skip("needs POSTGRESQL_TEST_IMAGE")
     folder = REPOSITORY / "images/postgresql"

@@ -107,13 +107,13 @@ def build(source: Source, base: str, architecture: str, archive: str) -> None:
     options = [f"--file={dockerfile}", *(f"--build-arg={name}={value}" for name, value in wanted.args.items())]
     options += [f"--target={wanted.target}"] if wanted.target else []
     mounts, variables = build_secrets.handed_over(wanted.secrets)
-    options += mounts
+    options += [*mounts, f"--platform=linux/{architecture}"]
     try:
         run("docker", "version")
     except ImageError as error:
         raise ImageError(f"{error}. Start Docker; on Linux also run `sudo usermod --append --groups docker $USER`, and log in again") from None
     tag, show = f"novacorrente-build/{source.name}:{secrets.token_hex(4)}", source.showing("Building")
-    run("docker", "build", f"--platform=linux/{architecture}", f"--tag={tag}", *options, context, show=show, **variables)
+    run("docker", "build", f"--tag={tag}", *options, context, show=show, **variables)
     try:
         # By way of a file: an old skopeo cannot talk to a new engine.
         run("docker", "save", f"--output={archive}", tag)

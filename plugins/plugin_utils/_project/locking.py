@@ -28,7 +28,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql import extensions
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch, postgresql_image
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.postgresql_image import Extender
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
 
 
@@ -91,6 +92,6 @@ def lock_images(
     # An image from a registry is taken as it is.
     if members and images.is_local(sources.get("postgresql", "")):
         asked, stated = extensions_of(inventory, members[0])
-        extenders["postgresql"] = postgresql_image.Extender(asked, stated, args["inventory"], destination, show)
+        extenders["postgresql"] = Extender(asked, stated, args["inventory"], destination, show)
     given = (sources, destination, access, update, in_use, dry, builds, only, show, extenders)
     return images_fetch.lock(args["inventory"], os.getcwd(), *given)

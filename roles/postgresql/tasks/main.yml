@@ -23,15 +23,26 @@
       "Waiting for .* to answer": An empty member starts only when the others answer, see docs/runbooks/postgresql-recovery.md.
   register: postgresql_release
 
-- name: Check that the image has the extensions of the databases
-  novacorrente.platform.postgresql_image:
-    image: "{{ postgresql_image }}"
-    directory: "{{ __postgresql_root }}"
-    address: "{{ __postgresql_addresses[inventory_hostname] }}:{{ __postgresql_ports.server }}"
-    extensions: >-
-      {{ (postgresql_accounts | rejectattr('state', 'defined') | list
-          + postgresql_accounts | selectattr('state', 'defined') | rejectattr('state', 'eq', 'absent') | list
-          + query('novacorrente.platform.app_accounts', 'postgresql'))
-         | selectattr('extensions', 'defined') | map(attribute='extensions') | flatten }}
-  # A dry run has not pulled the image.
+# A dry run has not pulled the image.
+- name: Check the image
   when: not ansible_check_mode
+  block:
+    - name: Check that the image has the extensions of the databases
+      novacorrente.platform.postgresql_image:
+        image: "{{ postgresql_image }}"
+        directory: "{{ __postgresql_root }}"
+        address: "{{ __postgresql_addresses[inventory_hostname] }}:{{ __postgresql_ports.server }}"
+        extensions: >-
+          {{ (postgresql_accounts | rejectattr('state', 'defined') | list
+              + postgresql_accounts | selectattr('state', 'defined') | rejectattr('state', 'eq', 'absent') | list
+              + query('novacorrente.platform.app_accounts', 'postgresql'))
+             | selectattr('extensions', 'defined') | map(attribute='extensions') | flatten }}
+  rescue:
+    # The plan would roll out every member that has a staged release.
+    - name: Forget the staged release
+      ansible.builtin.set_fact:
+        postgresql_release: {}
+
+    - name: Refuse the image
+      ansible.builtin.fail:
+        msg: "{{ ansible_failed_result.msg }}"
