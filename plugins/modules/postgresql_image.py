@@ -21,8 +21,10 @@ extends_documentation_fragment:
 attributes:
   check_mode:
     support: full
+    description: Makes the same check.
   idempotent:
     support: full
+    description: Changes nothing.
 options:
   image:
     description: An image that the host has.
