@@ -26,7 +26,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError, image_of, inspect
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, layers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import build_secrets, images, layers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import revision_of
 
 DOCKERFILES = os.path.join(os.path.dirname(ROLES), "images")
@@ -43,20 +43,33 @@ TESTED = f"{images.STORE}/tested"
 Show = t.Callable[[str, str], None]
 
 
+class Extender(t.Protocol):
+    """Adds to an image what its source lacks, as postgresql_image.py does."""
+
+    def is_due(self, locked: images.Entry) -> bool: ...
+
+    def needs_source(self, locked: images.Entry) -> bool: ...
+
+    def extended(self, entry: images.Entry, locked: images.Entry) -> images.Entry: ...
+
+
 def hide(_work: str, _line: str) -> None:
     """Shows nothing."""
 
 
-def run(*argv: str, show: t.Callable[[str], None] = lambda _line: None) -> None:
+def run(*argv: str, show: t.Callable[[str], None] = lambda _line: None, **variables: str) -> None:
+    """The values of the ``variables`` are secret, and are masked in the output."""
+    environment = {**os.environ, **variables, "DOCKER_BUILDKIT": "1"} if variables else None
     try:
-        process = subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        pipe, merged = subprocess.PIPE, subprocess.STDOUT
+        process = subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=pipe, stderr=merged, env=environment)
     except FileNotFoundError:
         raise ImageError(f"the controller has no program {argv[0]}") from None
     timer, last = threading.Timer(TIMEOUT, process.kill), collections.deque[str](maxlen=15)
     try:
         timer.start()
         for line in process.stdout or ():
-            if text := line.decode(errors="replace").rstrip():
+            if text := build_secrets.masked(line.decode(errors="replace").rstrip(), variables):
                 last.append(text)
                 show(text)
         process.wait()
@@ -93,17 +106,24 @@ def build(source: Source, base: str, architecture: str, archive: str) -> None:
         raise ImageError(f"there is no {wanted.dockerfile} in {context}")
     options = [f"--file={dockerfile}", *(f"--build-arg={name}={value}" for name, value in wanted.args.items())]
     options += [f"--target={wanted.target}"] if wanted.target else []
+    mounts, variables = build_secrets.handed_over(wanted.secrets)
+    options += [*mounts, f"--platform=linux/{architecture}"]
     try:
         run("docker", "version")
     except ImageError as error:
         raise ImageError(f"{error}. Start Docker; on Linux also run `sudo usermod --append --groups docker $USER`, and log in again") from None
     tag, show = f"novacorrente-build/{source.name}:{secrets.token_hex(4)}", source.showing("Building")
-    run("docker", "build", f"--platform=linux/{architecture}", f"--tag={tag}", *options, context, show=show)
+    run("docker", "build", f"--tag={tag}", *options, context, show=show, **variables)
     try:
         # By way of a file: an old skopeo cannot talk to a new engine.
         run("docker", "save", f"--output={archive}", tag)
     finally:
         run("docker", "rmi", "--no-prune", tag)
+    if leaked := build_secrets.stored_in(archive, wanted.secrets):
+        raise ImageError(
+            f"the image contains the value of build.secrets.{leaked}, so it was not stored. Keep that value out of "
+            "copied files and of the files that RUN leaves, and clear Docker's build cache"
+        )
 
 
 def store_local(source: Source, store: str, base: str, destination: images.Destination) -> str:
@@ -201,6 +221,7 @@ def lock(
     builds: t.Mapping[str, Build] | None = None,
     only: t.Collection[str] = (),
     show: Show = hide,
+    extenders: t.Mapping[str, Extender] | None = None,
 ) -> dict[str, t.Any]:
     """Brings the lock file of the directory ``inventory`` up to date. Paths are relative to ``base``. ``in_use`` is the inventory's platform_images.
 
@@ -218,8 +239,11 @@ def lock(
             revisions[name] = revision_of(wanted, base)._asdict()
             if name not in due and locked[name].get("content") != revisions[name]["content"]:
                 due.append(name)
-    if dry_run and due:
-        return {"changed": True, "resolved": due, "images": references}
+    extending = {name: each for name, each in (extenders or {}).items() if name in due or each.is_due(locked[name])}
+    due += [name for name, each in extending.items() if name not in due and each.needs_source(locked[name])]
+    resolved = list(dict.fromkeys([*due, *extending]))
+    if dry_run and resolved:
+        return {"changed": True, "resolved": resolved, "images": references}
     # Tags first: a typing error in one shows before a build of several minutes.
     order = sorted(due, key=lambda name: images.is_local(sources[name]))
     entries = {name: locked.get(name, {}) for name in sources}
@@ -235,13 +259,15 @@ def lock(
             source = as_tested(source, tested_store(inventory, name, revision["content"], destination))
         digest = digest_of(source, inventory, base, destination, access)
         entries[name] = {**images.inputs_of(sources[name], destination), **revision, "digest": digest}
+    for name, extender in extending.items():
+        entries[name] = extender.extended(entries[name], locked.get(name, {}))
     variables = images.variables_of(entries, destination)
     text = images.text_of(entries, destination)
     if text != before and not dry_run:
         os.makedirs(os.path.dirname(path), exist_ok=True)
         write_file(path, TreeFile(os.path.basename(path), text.encode(), "0644"), None)
-    if due:
+    if resolved:
         remove_old_builds(inventory, entries)
     for name in builds.keys() & due:
         remove_tested(inventory, name)
-    return {"changed": text != before, "resolved": due, "images": variables["platform_images"]}
+    return {"changed": text != before, "resolved": resolved, "images": variables["platform_images"]}

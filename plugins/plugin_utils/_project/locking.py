@@ -12,7 +12,12 @@ import os
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import records, relatives, spec
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build, image_name
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import (
+    WITH_SECRETS,
+    Build,
+    build_of,
+    image_name,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import (
     REGISTRY_VARIABLES,
@@ -20,21 +25,41 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.invent
     outline_of,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, survey
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql import extensions
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.postgresql_image import Extender
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
+
+
+def build_in(inventory: Inventory, name: str) -> Build | None:
+    """An application's build, with its secrets. Raises ImageError."""
+    entry = inventory.application(name, ["build", WITH_SECRETS])
+    app, problems = spec.parse(name, entry, ["build"])
+    if wrong := [str(problem) for problem in problems if problem.key.startswith("build")]:
+        raise ImageError("\n".join(wrong))
+    return build_of(plain(entry["build"])) if app["build"] else None
 
 
 def builds_of(inventory: Inventory) -> dict[str, Build]:
     """By the name of the image."""
     found = {}
     for name in inventory.applications():
-        app, problems = spec.parse(name, inventory.application(name, ["build"]), ["build"])
-        if wrong := [str(problem) for problem in problems if problem.key.startswith("build")]:
-            raise ImageError("\n".join(wrong))
-        if app["build"]:
-            found[image_name(name)] = Build(**plain(app["build"]))
+        if build := build_in(inventory, name):
+            found[image_name(name)] = build
     return found
+
+
+def extensions_of(inventory: Inventory, member: str) -> tuple[list[str], extensions.Additions]:
+    """Those that are asked for, and postgresql_extensions, as a member of PostgreSQL has them. Raises ImageError."""
+    values = inventory.variables["hostvars"][member]
+    apps = {name: inventory.application(name, ["uses"]) for name in inventory.applications()}
+    try:
+        stated = extensions.stated_in(plain(values.get(extensions.VARIABLE)))
+    except Problem as refused:
+        raise ImageError("\n".join(map(str, refused.each()))) from None
+    return list(extensions.asked_in(apps, values.get("postgresql_accounts"))), stated
 
 
 def lock_images(
@@ -63,5 +88,10 @@ def lock_images(
     choices = images.choices_of(catalog, in_use, [*update, *args["sources"]])
     sources = images.wanted(choices, {**args["sources"], **images.sources_of(builds)}, destination)
     update += [name for name in args.get("lost", ()) if name in sources]
-    given = (sources, destination, access, update, in_use, dry, builds, only, show)
+    extenders, members = {}, catalog.get("postgresql", {}).get("hosts")
+    # An image from a registry is taken as it is.
+    if members and images.is_local(sources.get("postgresql", "")):
+        asked, stated = extensions_of(inventory, members[0])
+        extenders["postgresql"] = Extender(asked, stated, args["inventory"], destination, show)
+    given = (sources, destination, access, update, in_use, dry, builds, only, show, extenders)
     return images_fetch.lock(args["inventory"], os.getcwd(), *given)
