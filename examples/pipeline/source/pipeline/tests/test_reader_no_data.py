@@ -111,6 +111,10 @@ def test_joined_files_with_byte_order_marks(tmp_path: pathlib.Path) -> None:
         ("region;men;women\n;persons;persons\n", ["region", "men persons", "women persons"]),
         ("region;Year;\n;2020;2021\n", ["region", "Year 2020", "Year 2021"]),
         ("region;Year;Year\nregion;2020;2021\n", ["region", "Year 2020", "Year 2021"]),
+        ("region;Year;\n;1991;2022\n", ["region", "Year 1991", "Year 2022"]),
+        ("region;men;women\n;2024;2024\n", ["region", "men 2024", "women 2024"]),
+        ("region;area;Ano\n;;2024\n", ["region", "area", "Ano 2024"]),
+        ("region;Year;\n;2024;\n;men;women\n", ["region", "Year 2024 men", "Year 2024 women"]),
         ("place;People;\nregion;men;women\n", ["place region", "People men", "People women"]),
         ("region;People;\n;men;women\n;(n);(n)\n", ["region", "People men (n)", "People women (n)"]),
     ],
@@ -122,6 +126,33 @@ def test_a_header_of_several_rows_is_refused_until_it_is_declared(load: Load, he
     table = load(head + BODY + head + BODY, header_rows=count)
     assert (list(table.types), table.rows) == (names, ROWS * 2)
     assert (table.report["lines"]["header"], table.report["skipped"]) == (count, {"header": count})
+
+
+@pytest.mark.parametrize(
+    ("name", "period"),
+    [("Ano", "2024"), ("Year", 2024), ("People", "2024"), ("Tons", "03/2024"), ("Mês", 202403), ("Tons", "2023/2024")],
+)
+def test_one_period_below_a_name_is_a_part_of_the_header(tmp_path: pathlib.Path, name: str, period: str | int) -> None:
+    towns = [("Alta", 7100), ("Baixa", 2010), ("Nova", 10200), ("Velha", 5800)]
+    titles = [("Table 1 - Residents",), ("Variable - Residents (persons)",)]
+    content = workbook(Sheet1=[*titles, ("town", name), (None, period), *towns, ("Source: a survey",)])
+    with pytest.raises(ReadError, match="^line 4: .* a part of the header; set header_rows: 2 "):
+        read(tmp_path / "rows.xlsx", content)
+    table = read(tmp_path / "rows.xlsx", content, header_rows=2)
+    assert (list(table.types), table.rows) == (["town", f"{name} {period}"], towns)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "name;year\n;1990\nAna;1985\nBia;2001\nCaio;0\n",
+        "name;pay\nEva;2000\nAna;150\nBia;3100\nCaio;70\n",
+        "name;pay\n;2000\nAna;150\n;3100\nCaio;70\n",
+        "code;name;pay\n;Eva;2000\nA;Ana;150\nB;Bia;3100\nC;Caio;70\n",
+    ],
+)
+def test_a_first_row_with_a_number_like_a_year_is_data(load: Load, text: str) -> None:
+    assert len(load(text).rows) == 4
 
 
 def test_sql_that_removes_a_header_row_keeps_working(tmp_path: pathlib.Path) -> None:

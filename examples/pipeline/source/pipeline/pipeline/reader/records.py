@@ -37,6 +37,8 @@ class Record(t.NamedTuple):
     line: int
     cells: list[str]
     span: int = 1
+    # Whether a workbook stores one of the cells as a number
+    has_numbers: bool = False
 
     @property
     def filled(self) -> list[str]:

@@ -15,6 +15,9 @@ from .report import Report
 # So many rows below the first may be found to be a part of the header.
 _MAX_FURTHER = 4
 _MISSING = re.compile(forms.MISSING)
+# Also a span of years, such as 2023/2024, and a month without a separator, such as 202401.
+_PERIOD = re.compile(rf"{header.PERIOD.pattern}|(?:19|20)[0-9]{{2}}(?: ?[-/] ?(?:19|20)[0-9]{{2}}|0[1-9]|1[0-2])")
+_PERIOD_NAME = re.compile(r"(?i)(?:year|a[nñ]o|month|m[eê]s|per[ií]odo?|exerc[ií]cio|safra|quarter|trimestre)\b")
 
 
 def check(head: Record, body: list[Record], options: Options, report: Report) -> None:
@@ -37,10 +40,12 @@ def check(head: Record, body: list[Record], options: Options, report: Report) ->
 
 
 def _continues(head: Record, row: Record, below: list[Record], options: Options) -> bool:
-    return _has_words(row, below, options) or _has_periods(head, row, below)
+    return _has_words(row, below, options) or _has_periods(head, row, below) or _has_only_periods(head, row, below)
 
 
 def _has_only_names(row: Record) -> bool:
+    if all(map(_PERIOD.fullmatch, row.filled)):
+        return True
     return all(header.PERIOD.fullmatch(cell) or not header.is_value(cell) for cell in row.filled)
 
 
@@ -61,6 +66,19 @@ def _has_periods(head: Record, row: Record, below: list[Record]) -> bool:
     if row.cells[0].strip() == head.cells[0].strip() != "":
         return bool(header.periods(row, below))
     return header.has_periods(row, below) and (_shares_first_name(head, row, below) or _has_groups(head, row))
+
+
+def _has_only_periods(head: Record, row: Record, below: list[Record]) -> bool:
+    """Whether the row has no first cell, and only periods above other things, as `;2024` below `town;Year`."""
+    for name, cells in header.columns(row, below):
+        fits_its_column = 2 * len(list(filter(_PERIOD.fullmatch, cells))) >= len(cells)
+        if name and (fits_its_column or not _PERIOD.fullmatch(name)):
+            return False
+    # One plain number may be an amount, unless a workbook has it as text above numbers, or its name says otherwise.
+    is_one_number = len(row.filled) == 1 and row.filled[0].isdecimal()
+    is_text = not row.has_numbers and any(other.has_numbers for other in below)
+    is_named = _PERIOD_NAME.match("".join(head.cells[row.indent : row.indent + 1]).strip()) is not None
+    return (not is_one_number or is_text or is_named) and _shares_first_name(head, row, below)
 
 
 def _shares_first_name(head: Record, row: Record, below: list[Record]) -> bool:

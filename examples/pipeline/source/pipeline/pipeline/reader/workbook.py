@@ -96,7 +96,8 @@ def _records(sheet: t.Any, formulas: _Formulas, skip: int, report: Report) -> t.
     with _refusing_damage():
         for number, row in enumerate(_rows(sheet), 1):
             report.lines_read = number
-            record = Record(number, [_text(cell) for cell in row])
+            has_numbers = any(isinstance(cell.value, (int, float)) for cell in row)
+            record = Record(number, [_text(cell) for cell in row], has_numbers=has_numbers)
             while record.cells and not record.cells[-1]:
                 record.cells.pop()
             if number <= skip:
