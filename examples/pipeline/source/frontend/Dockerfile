@@ -15,8 +15,9 @@ FROM debian:trixie-slim
 RUN apt-get update && apt-get upgrade -y && apt-get install -y --no-install-recommends nginx curl libnginx-mod-http-modsecurity modsecurity-crs \
     && rm -rf /var/lib/apt/lists/* /usr/share/nginx/html/*
 COPY nginx.conf /etc/nginx/nginx.conf
+COPY start.sh /usr/local/lib/start.sh
 COPY --from=build /src/dist /usr/share/nginx/html
 USER 10101:10101
 EXPOSE 8080
 STOPSIGNAL SIGQUIT
-CMD ["nginx", "-g", "daemon off;"]
+CMD ["sh", "/usr/local/lib/start.sh"]

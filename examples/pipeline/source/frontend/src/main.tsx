@@ -9,9 +9,13 @@ import './styles.css'
 const root = document.getElementById('root')
 if (root === null) throw new Error('The page has no element with the id "root".')
 
+// The image's nginx writes REACT_APP_API_URL into the page.
+const served = document.querySelector<HTMLMetaElement>('meta[name="api-url"]')?.content ?? ''
+const apiUrl = served === '' ? (import.meta.env.VITE_API_URL ?? '') : served
+
 createRoot(root).render(
   <StrictMode>
-    <ServicesContext value={createServices(import.meta.env.VITE_API_URL ?? '')}>
+    <ServicesContext value={createServices(apiUrl)}>
       <ErrorBoundary what="The dashboard">
         <App />
       </ErrorBoundary>

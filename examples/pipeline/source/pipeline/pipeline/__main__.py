@@ -27,6 +27,7 @@ def parser() -> argparse.ArgumentParser:
             command.add_argument("--run-id", help="default: made from the time")
     commands.add_parser("worker", help="consume the queue").add_argument("--burst", action="store_true", help="leave when the queue is empty")
     commands.add_parser("scheduler", help="enqueue a run at each scheduled time")
+    commands.add_parser("standalone", help="run all four steps at each scheduled time, without Redis or a worker")
     commands.add_parser("check", help="check the source configuration and what is set in the environment; contact nobody")
     text = "show how a local file would be read; contact nobody"
     preview = commands.add_parser("preview", help=text, description=text)
@@ -75,6 +76,10 @@ def _dispatch(arguments: argparse.Namespace, settings: t.Any) -> int:
         from . import scheduler
 
         return scheduler.run(settings)
+    if command == "standalone":
+        from . import standalone
+
+        return standalone.run(settings)
     if command == "preview":
         from . import preview
 
@@ -95,6 +100,7 @@ def _dispatch(arguments: argparse.Namespace, settings: t.Any) -> int:
     context = jobs.context(settings, connection, steps.new_run_id(), "command")
     selected = tuple(STEP_COMMANDS) if command == "run" else (command,)
     try:
+        context.store.create_buckets()
         report = steps.run(context, tables, selected)
     except Exception as exc:
         context.recorder.finish("failed", str(exc))

@@ -33,13 +33,23 @@ CLOCKS = 60
 UNSURE = "clocks differ"
 
 
+def latest_due(settings: Settings, at: datetime.datetime) -> datetime.datetime:
+    """The latest scheduled time that is not after `at`, in UTC."""
+    # The second is added in UTC: when clocks go back, a sum of local times forgets which of two equal hours it is in.
+    start = (at + datetime.timedelta(seconds=1)).astimezone(zoneinfo.ZoneInfo(settings.timezone))
+    due = t.cast(datetime.datetime, croniter.croniter(settings.schedule, start).get_prev(datetime.datetime))
+    is_hourly = croniter.croniter.expand(settings.schedule)[0][1] == ["*"]
+    if not is_hourly:
+        due = due.replace(fold=0)  # a local time that comes twice is due the first time only
+    return due.astimezone(datetime.UTC)
+
+
 class Scheduler:
     def __init__(self, settings: Settings, connection: Redis, name: str | None = None) -> None:
         self.settings = settings
         self.connection = connection
         self.name = name or socket.gethostname()
         self.zone = zoneinfo.ZoneInfo(settings.timezone)
-        self.hourly = croniter.croniter.expand(settings.schedule)[0][1] == ["*"]
         self.stop = threading.Event()
         self.begun = False
 
@@ -56,13 +66,7 @@ class Scheduler:
         self.begun = True
 
     def due(self, at: datetime.datetime) -> datetime.datetime:
-        """The latest scheduled time that is not after `at`, in UTC."""
-        # The second is added in UTC: local times lose on the way which of the two equal hours they are in when clocks go back.
-        cursor = croniter.croniter(self.settings.schedule, (at + datetime.timedelta(seconds=1)).astimezone(self.zone))
-        due = t.cast(datetime.datetime, cursor.get_prev(datetime.datetime))
-        if not self.hourly:
-            due = due.replace(fold=0)  # a local time that comes twice is due the first time only
-        return due.astimezone(datetime.UTC)
+        return latest_due(self.settings, at)
 
     def tick(self, at: datetime.datetime | None = None) -> str:
         """Look once; says what happened to the latest scheduled time."""

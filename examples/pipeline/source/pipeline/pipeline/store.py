@@ -66,6 +66,13 @@ class Store:
                 except (ET.ParseError, ValueError) as exc:  # a wrong address may be that of a web server, which has a page for everything
                     raise StoreError(f"cannot list s3://{bucket}/: {self.settings.endpoint} does not answer as S3 does: {exc}") from exc
 
+    def create_buckets(self) -> None:
+        """Create the missing ones. If the user may not, the first step that needs the bucket reports it."""
+        for bucket in (self.settings.bronze, self.settings.silver, self.settings.gold):
+            with self._errors("create", bucket, ""), contextlib.suppress(S3Error):
+                if not self.client.bucket_exists(bucket):
+                    self.client.make_bucket(bucket)
+
     def etag(self, bucket: str, key: str) -> str | None:
         """The object's etag, or None if there is no such object."""
         with self._errors("look up", bucket, key):
