@@ -29,9 +29,11 @@ DISK_FACTOR = 3
 
 
 def serve_buckets(source: Source, store: Store) -> Served:
-    """The server has only the application's buckets."""
+    """The server has only the application's buckets. With `access: all`, those are all but the ledger."""
     wanted, config, place = store["options"]["buckets"], source.config("minio"), source.place
     home, manifest = source.files("minio")
+    if store["options"].get("access") == "all":
+        wanted = [*wanted, *(name for name in manifest["buckets"] if name != config["ledger"])]
     buckets = {name: bucket for name, bucket in manifest["buckets"].items() if name in wanted}
     server = minio.revive(place.own, config, home, {**manifest, "buckets": buckets}, None)
     source.discard("minio")

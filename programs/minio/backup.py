@@ -16,6 +16,7 @@ import math
 import os
 import pathlib
 import random
+import shutil
 import sqlite3
 import ssl
 import subprocess
@@ -24,7 +25,7 @@ import urllib.request
 from ..backup_base.containers import Revived, Scratch, answers, wait
 from ..backup_base.resources import demand_engine_space
 from ..backup_base.settings import Failure, Json, read
-from . import fetch, s3
+from . import discovered, fetch, s3
 from . import index as minio_index
 from .copying import Copy
 from .index import Index
@@ -96,9 +97,9 @@ def enter(config: Json, ca_file: str, number: int, entry: str, _oldest: int) -> 
 
 
 def buckets_of(config: Json, ca_file: str) -> list[str]:
-    """Those of removed applications count until somebody deletes them."""
+    """Those of removed applications count until somebody deletes them. `discover` finds those that `*` stands for."""
     found = list(config["buckets"])
-    for bucket in sorted(set(config.get("former", ())) - set(found)):
+    for bucket in sorted(set(config.get("former", ())) - {*found, "*"}):
         try:
             connect(config, ca_file).read(s3.Request("GET", bucket, {"location": ""}))
             found.append(bucket)
@@ -108,16 +109,40 @@ def buckets_of(config: Json, ca_file: str) -> list[str]:
     return found
 
 
-def collect(config: Json, ca_file: str, home: pathlib.Path, _previous: Json | None, now: float) -> Json:
+def discover(config: Json, ca_file: str, previous: Json) -> Json:
+    """For the manifest: the settings of each `discovered` bucket, and those that were `deleted` since `previous`."""
+    before = previous.get("discovered", {})
+    if not (config.get("discovers") or before):
+        return {"discovered": {}}
+    server = connect(config, ca_file)
+    present = discovered.names_at(server)
+    found = {name: discovered.settings_of(server, name) for name in discovered.chosen(config, present, before)}
+    return {"discovered": found, "deleted": sorted(before.keys() - present)}
+
+
+def unversioned(config: Json, settings: Json) -> list[str]:
+    """`settings` has those of the discovered buckets."""
+    return [*config["unversioned"], *(name for name in settings if "versioning" not in settings[name])]
+
+
+def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | None, now: float) -> Json:
     """`unreadable` has, by bucket, the keys that the server would not give. They do not stop the backup of the others."""
     moment = int(now - SETTLED)
     manifest: Json = {"indexed": True, "buckets": {}, "unreadable": {}, "from": moment, "to": moment}
-    for bucket in [*buckets_of(config, ca_file), config["ledger"]]:
+    manifest.update(discover(config, ca_file, previous or {}))
+    without_versions = unversioned(config, manifest["discovered"])
+    for bucket in dict.fromkeys([*buckets_of(config, ca_file), *manifest["discovered"], config["ledger"]]):
         # Without versions, an object that was overwritten since would be in no listing of that moment.
-        until = math.inf if bucket in config["unversioned"] else moment
+        until = math.inf if bucket in without_versions else moment
         try:
             with contextlib.closing(Index(home, bucket)) as index:
                 unreadable = fetch.fetch(connect(config, ca_file), index, until)
+        except s3.Refused as exc:
+            if exc.status != 404 or bucket not in manifest["discovered"]:
+                raise
+            del manifest["discovered"][bucket]
+            manifest["deleted"].append(bucket)
+            continue
         except sqlite3.DatabaseError as exc:
             if isinstance(exc, sqlite3.OperationalError):  # such as a full disk
                 raise
@@ -131,8 +156,12 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, _previous: Json | No
     return manifest
 
 
-def tidy(_home: pathlib.Path, _manifest: Json | None) -> None:
-    """A backup removes what is no longer in a bucket. A bucket that is no longer backed up stays until a person removes it."""
+def tidy(home: pathlib.Path, manifest: Json | None) -> None:
+    """A discovered bucket leaves the set when it is deleted. Any other one stays until a person removes it."""
+    for bucket in (manifest or {}).get("deleted", ()):
+        minio_index.file_of(home, bucket).unlink(missing_ok=True)
+        for folder in (home / bucket, home / ".other" / bucket):
+            shutil.rmtree(folder, ignore_errors=True)
 
 
 def check(home: pathlib.Path, manifest: Json) -> None:
@@ -190,8 +219,8 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _
     demand_engine_space(sum(bucket["bytes"] for bucket in manifest["buckets"].values()), "The throw-away MinIO")
     damaged = {}
     for bucket in manifest["buckets"]:
-        s3.Client(server, "").read(s3.Request("PUT", bucket))
         try:
+            discovered.provide(s3.Client(server, ""), bucket, manifest.get("discovered", {}).get(bucket, {}))
             damaged.update(copy_buckets(server, "", home, [bucket])[0])
             if not manifest.get("indexed"):
                 rclone(server, "", "check", str(home / bucket), f"p:{bucket}", "--one-way")  # sizes and hashes
@@ -206,11 +235,18 @@ def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, logi
 
     A bucket that is younger than the backup stays as it is.
     """
-    backed_up = (read(home / "manifest.json") or {})["buckets"]
-    there = [bucket for bucket in buckets_of(config, ca_file) if bucket in backed_up]
+    manifest = read(home / "manifest.json") or {}
+    backed_up, settings = manifest["buckets"], manifest.get("discovered", {})
+    unnamed = discovered.chosen(config, backed_up, settings)
+    there = [bucket for bucket in dict.fromkeys([*buckets_of(config, ca_file), *unnamed]) if bucket in backed_up]
     if only and only not in there:
         raise Failure("NOT_THERE", f"The backup has no bucket {only!r}; it has {', '.join(there)}.")
     target = {**reach(config, ca_file)[0], **login}
+    for bucket in unnamed:
+        if only in ("", bucket):
+            server = s3.Client(target, ca_file)
+            discovered.provide(server, bucket, settings.get(bucket, {}))
+            target["unversioned"] = unversioned(target, {bucket: discovered.settings_of(server, bucket)})
     damaged, notes = copy_buckets(target, ca_file, home, [only] if only else [*there, config["ledger"]])
     if unexpected := [finding for bucket, finding in damaged.items() if bucket not in revived.damaged]:
         raise Failure("FAILED", f"MinIO is partly restored. {'; '.join(unexpected)}")

@@ -34,6 +34,13 @@ def is_named(name: str, only: str) -> bool:
     return any(f"{name}/".startswith(f"{part}/") or part.startswith((f"{name}.", f"{name}/")) for part in parts)
 
 
+def reaches_all(catalog: Catalog, item: Values) -> bool:
+    """Whether the options of these data also lead to data that the application's record does not name."""
+    offer = catalog[item["tier"]]["offers"] if item["tier"] in catalog else None
+    rule = offer["data"]["everything"] if offer and offer["data"] else {}
+    return any(item.get("options", {}).get(key) == value for key, value in rule.items())
+
+
 def users(catalog: Catalog, tiers: t.Collection[str], only: str, records: Values) -> list[str]:
     """The applications with data in these tiers, and the tiers themselves if visitors reach them directly.
 
@@ -47,7 +54,7 @@ def users(catalog: Catalog, tiers: t.Collection[str], only: str, records: Values
         else:
             restored = [item for item in data if item["tier"] in tiers]
             whole = not only or any(catalog[tier]["backup"]["parts"] == "patterns" for tier in catalog.keys() & tiers)
-            is_user = any(whole or is_named(item["name"], only) for item in restored)
+            is_user = any(whole or is_named(item["name"], only) or reaches_all(catalog, item) for item in restored)
         if is_user:
             found.append(name)
     return found

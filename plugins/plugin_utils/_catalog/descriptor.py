@@ -267,6 +267,7 @@ DATA: Spec = {
     "name": required("str", "Its name, from the options."),
     "keep": required("str", "The options in `uses` that lead to it."),
     "unless": table("Options with which an application has no data to keep."),
+    "everything": table("Options with which an application reaches all data there, so that any restore holds it."),
     "rights": table("Lists that are added to `account` for data that only an earlier release has, from its options."),
 }
 

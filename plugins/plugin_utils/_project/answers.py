@@ -154,7 +154,6 @@ def read_layout(reading: Reading) -> None:
         least, most = layout.host_range(profile, services)
         count = str(least) if least == most else f"{least} or more"
         reading.demand(least <= len(hosts) <= most, "hosts", f"a list of {count} for the profile {profile} and these services, or another init_profile")
-    reading.demand(len(hosts) >= 3 or "minio" not in services, "services", "a list without minio, which needs three hosts")
     reading.demand("minio" not in services or len(values["app"]) >= SHORTEST_BUCKET, "app", "a name of three characters or more, since it names a bucket")
     usable = typed.is_usable(vip) and vip not in [login.host for login in hosts]
     reading.demand(usable or (not vip and profile != "production"), "vip", "a free IPv4 address in the network of the hosts")

@@ -83,7 +83,8 @@ def lay_out(profile: str, addresses: t.Sequence[str], services: t.Collection[str
         edge, ops = names[: 2 if vip else 1], names[-1:]
     # Two members have no majority after the loss of one, and so are no better than one.
     cluster = data[:3] if len(data) >= 3 else data[:1]
-    members = {"postgresql": cluster, "mongodb": cluster, "redis": cluster, "neo4j": data[-1:], "minio": data[:4]}
+    members = {"postgresql": cluster, "mongodb": cluster, "redis": cluster, "neo4j": data[-1:]}
+    members["minio"] = data[:4] if len(data) >= 3 else cluster
     groups = {
         "edge": edge,
         APP_GROUP: apps,

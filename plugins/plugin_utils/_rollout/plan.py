@@ -161,7 +161,7 @@ def is_unavailable(tier: Tier) -> bool:
 
 def outage_of(tier: Tier, elections: int) -> str:
     """What clients notice even if all goes well; empty where that is nothing."""
-    if tier.together:
+    if tier.together and len(tier.members) > 1:
         return "some seconds without it, as all restart at once"
     announced = [(result.get("observed") or {}).get("outage") for result in tier.gates.values() if tier.stopping]
     if is_short(tier) or (restarts_only_member(tier) and not any(announced)):

@@ -88,6 +88,19 @@ def minio_parity(values: Values) -> int | None:
     return int(text) if text.isdecimal() else None
 
 
+def check_single_drive(findings: Findings, members: t.Sequence[str], parity: int | None) -> None:
+    if parity:
+        findings.add(
+            "MINIO_PARITY",
+            f"minio_parity is {parity}, and MinIO has one node with one drive.",
+            members,
+            variable="minio_parity",
+            value=str(parity),
+            accepted="0, or no value",
+            fix="Leave minio_parity out.",
+        )
+
+
 def check_minio(findings: Findings, name: str, tier: Tier, members: t.Sequence[str], hosts: Hosts) -> None:
     counts = {host: minio_drives(hosts[host]) for host in members if host in hosts}
     known = {host: count for host, count in counts.items() if count is not None}
@@ -108,6 +121,9 @@ def check_minio(findings: Findings, name: str, tier: Tier, members: t.Sequence[s
     drives = next(iter(known.values()))
     total = len(members) * drives
     chosen = minio_parity(hosts[members[0]])
+    if total == 1:
+        check_single_drive(findings, members, chosen)
+        return
     plan = erasure(list(members), drives, chosen)
     if plan is None or not (4 <= plan.size <= 16):
         size = "no size" if plan is None else f"{plan.size} drives"
@@ -117,7 +133,7 @@ def check_minio(findings: Findings, name: str, tier: Tier, members: t.Sequence[s
             members,
             variable="minio_drives",
             value=str(drives),
-            accepted="nodes x drives that divide evenly into erasure sets of 4 to 16 drives, for example 4 x 2, 6 x 2 or 4 x 4",
+            accepted="1 node x 1 drive, or nodes x drives that divide into sets of 4 to 16 drives, such as 4 x 2",
             fix="Change the number of drives a node (minio_drives) or of hosts in the group minio.",
         )
         return

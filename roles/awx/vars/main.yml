@@ -157,6 +157,7 @@ __awx_templates:
     survey: [restore_tier, restore_to, restore_confirm]
     changes:
       restore_to: {required: false, default: newest}
+  minio_grow: {description: Replace the single node of MinIO by a cluster., survey: [restore_confirm]}
   stop: {description: Stop all members of some tiers., survey: [stop_tier, stop_confirm]}
   remove_host: {description: Take a host out of the platform., survey: [remove_host]}
   contract: {description: Remove the data that only older releases of the API need., survey: [contract_confirm]}

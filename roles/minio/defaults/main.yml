@@ -3,9 +3,8 @@
 minio_image: "{{ platform_images.minio }}"
 minio_uid: 10010
 minio_root: "{{ platform_root }}/minio"
-minio_drives:
-  - "{{ minio_root }}/data1"
-  - "{{ minio_root }}/data2"
+minio_drives: "{{ [minio_root ~ '/data'] if groups['minio'] | default([]) | length == 1
+  else [minio_root ~ '/data1', minio_root ~ '/data2'] }}"
 minio_members: "{{ groups['minio'] | novacorrente.platform.addresses(hostvars) }}"
 minio_admin_endpoints: "{{ minio_members | map('regex_replace', '$', ':9000') | list }}"
 minio_parity: ""

@@ -4,6 +4,7 @@ argument_specs:
     short_description: Run a node of MinIO
     description:
       - Distributed, erasure coded object storage with TLS. All drives of all nodes make one pool.
+      - A single node has one drive and no parity.
     author:
       - Nova Corrente platform team
     version_added: 0.1.0
@@ -23,11 +24,9 @@ argument_specs:
       minio_drives:
         type: list
         elements: path
-        default:
-          - "{{ minio_root }}/data1"
-          - "{{ minio_root }}/data2"
         description:
           - Directories on the host, one a drive, each on a disk of its own in production.
+          - By default C(data1) and C(data2) in O(minio_root), and only C(data) if the group has one host.
           - Number and order are the same on all nodes and stay what they were when the cluster was first started.
       minio_members:
         type: list

@@ -28,6 +28,10 @@ update:
       advice: >-
         its nodes are listed in another order than when they were started, and would refuse their drives. AWX does not keep the order of a group. Set
         minio_members to their addresses as the current release lists them (minio/current/compose.yml in platform_root), and run again.
+    - difference: "single-drive: "
+      advice: >-
+        with these hosts in the group minio and these minio_drives it would start without its objects. To grow from one
+        host, run playbooks/minio_grow.yml (docs/guides/grow-s3.md). Otherwise undo the change in the inventory.
 backend: {name: s3, mode: tcp, port: 9000, health: /minio/health/cluster/read, timeout_seconds: 300}
 validation:
   rule: minio
@@ -46,7 +50,7 @@ offers:
       default: ["{app_with_hyphens}"]
       pattern: (?!(probe|ledger)$)[a-z0-9][a-z0-9-]{1,61}[a-z0-9]
       accepted: 3 to 63 small letters, digits and hyphens, other than probe and ledger
-    access: {default: write, pattern: read|write, accepted: read or write}
+    access: {default: write, pattern: read|write|all, accepted: "read, write or all"}
     public_host: {default: "", pattern: "|([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?[.])+[a-z0-9-]{1,63}", accepted: a host name in small letters without a port}
   variables: {region: minio_region}
   choices:
@@ -56,6 +60,8 @@ offers:
         read: [s3:GetObject, s3:GetObjectTagging]
         write: [s3:GetObject, s3:PutObject, s3:DeleteObject, s3:AbortMultipartUpload, s3:ListMultipartUploadParts,
                 s3:GetObjectTagging, s3:PutObjectTagging]
+        all: ["s3:*"]
+    other_buckets: {by: access, cases: {read: [], write: [], all: ["arn:aws:s3:::*"]}}
   # 5 GiB is the most that S3 takes in one request.
   public: {option: public_host, paths: ["/{buckets}"], max_body_mib: 5120}
   values:
@@ -70,6 +76,7 @@ offers:
     noun: bucket
     name: "{buckets}"
     keep: "{{buckets: {buckets}}}"
+    everything: {access: all}
     rights:
       policy:
         statements:
@@ -80,10 +87,11 @@ offers:
           - &objects
             Effect: Allow
             Action: ["{actions}"]
-            Resource: ["arn:aws:s3:::{buckets}/*"]
+            Resource: ["arn:aws:s3:::{buckets}/*", "{other_buckets}"]
   copy: {user: restored, values: {public_url: "http://s3:9000", public_endpoint: "s3:9000"}}
   account:
     state: "{state}"
+    access: "{access}"
     buckets: ["{buckets}"]
     user: {access_key: "{username}", secret_key: "{password}", policies: ["{username}"], state: "{state}"}
     policy:
@@ -95,6 +103,17 @@ offers:
         # No older version is removed or overwritten.
         - {Effect: Deny, Action: [s3:DeleteObjectVersion], Resource: ["arn:aws:s3:::*"]}
         - {Effect: Deny, Action: [s3:PutObject], Resource: ["arn:aws:s3:::*"], Condition: {StringLike: {"s3:versionid": ["?*"]}}}
+        # The rest limits `access: all`. A backup has a file manifest.json beside the directories of the buckets.
+        - Effect: Deny
+          Action: ["s3:*"]
+          Resource: ["arn:aws:s3:::probe", "arn:aws:s3:::probe/*", "arn:aws:s3:::ledger", "arn:aws:s3:::ledger/*",
+                     "arn:aws:s3:::manifest.json"]
+        # Without s3:ListAllMyBuckets, MinIO lists the buckets that the user may read.
+        - Effect: Deny
+          Action: [s3:ListAllMyBuckets, s3:ForceDeleteBucket, s3:PutReplicationConfiguration, s3:ReplicateObject,
+                   s3:ReplicateDelete, s3:BypassGovernanceRetention]
+          Resource: ["arn:aws:s3:::*"]
+        - {Effect: Deny, Action: [s3:DeleteBucket], Resource: ["arn:aws:s3:::{buckets}"]}
   proxy:
     listen: 9000
     check:
@@ -122,7 +141,7 @@ gate:
       refuses: true
       advice: >-
         The nodes are what the cluster was made of, whatever a policy says. A host that takes the place of another one needs its address, and more room is
-        another cluster: undo the change in the inventory.
+        another cluster: undo the change in the inventory. A single node grows by playbooks/minio_grow.yml.
 backup:
   driver: minio
   parts: names

@@ -5,6 +5,8 @@ __minio_accounts:
   pipeline: "{{ __platform_example_pipeline }}"
   platform-probe: "{{ not __platform_example_pipeline }}"
 
+__minio_single: "{{ minio_members | length == 1 and minio_drives | length == 1 }}"
+
 __minio_apps: "{{ query('novacorrente.platform.app_accounts', 's3') }}"
 
 __minio_example_buckets:
@@ -58,6 +60,10 @@ __minio_policies:
     statements:
       - Effect: Allow
         Action: [s3:ListBucket, s3:ListBucketVersions, s3:GetBucketLocation, s3:GetObject, s3:GetObjectVersion, s3:GetObjectTagging, s3:GetObjectVersionTagging]
+        Resource: ["arn:aws:s3:::*"]
+      - Effect: Allow
+        Action: [s3:GetBucketVersioning, s3:GetBucketObjectLockConfiguration, s3:GetLifecycleConfiguration,
+                 s3:GetBucketPolicy, s3:GetBucketTagging]
         Resource: ["arn:aws:s3:::*"]
       - Effect: Allow
         Action: [s3:PutObject]

@@ -21,6 +21,7 @@ WITHOUT_HOST = {
     "alert_test": "No alert channel is set",
     "ca_rotation": "makes the first CA",
     "contract": "about the example API",
+    "minio_grow": "The group minio has no host",
     "mongodb_finalize": "verified by a restore",
     "neo4j_rebuild": "FAILED",
     "postgresql_upgrade": "has no PostgreSQL",

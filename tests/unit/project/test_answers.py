@@ -55,7 +55,6 @@ DIGEST = "sha256:" + "a" * 64
         ("port", "http"),
         ("services", "mysql"),
         ("acme_directory", "http://acme.example.org"),
-        ("services", "minio"),
         ("vip", "192.0.2.5"),
         ("operations_networks", "0.0.0.0/0"),
         ("profile", "large"),
@@ -274,3 +273,10 @@ def test_one_host_gets_small_monitoring_from_two_gib(mib, expected):
     (main,) = (each.content for each in files.files_of(read, [], [{}]) if each.path.endswith("all/main.yml"))
     assert ("prometheus" in files.layout_of(read).groups) == expected
     assert (b"\nplatform_small_monitoring: true" in main) == expected
+
+
+@pytest.mark.parametrize(("count", "nodes"), [(1, 1), (2, 1), (3, 3), (5, 4)])
+def test_minio_has_one_node_or_a_cluster(count, nodes):
+    addresses = [f"192.0.2.{number}" for number in range(count)]
+    found = layout.lay_out(layout.profile_for(count, ["minio"]), addresses, ["minio"], registry=False)
+    assert (len(found.groups["minio"]), "minio" in found.single) == (nodes, nodes == 1)

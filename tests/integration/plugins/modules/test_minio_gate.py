@@ -54,6 +54,8 @@ class Cluster:
     def start(self, name: str) -> None:
         binary = "/minio" if self.boxed else str(BINARY)
         drives = [f"https://127.0.0.1:{port}{self.base / member}" for member, port in self.ports.items()]
+        if len(drives) == 1:
+            drives = [str(self.base / name)]
         command = [binary, "server", f"--certs-dir={self.base / 'certs'}", f"--address=127.0.0.1:{self.ports[name]}", *drives]
         environment = {"PATH": os.environ["PATH"], "HOME": str(self.base), "MINIO_ROOT_USER": ACCESS, "MINIO_ROOT_PASSWORD": SECRET}
         # Drives may lie on the disk of the system.
@@ -180,3 +182,16 @@ def test_the_same_process_is_not_a_restarted_one(cluster: Cluster, run_module: t
     while codes(result := run_module("minio_gate", **asked)) != ["MINIO_NOT_RESTARTED data1"] and time.monotonic() < deadline:
         time.sleep(0.5)
     assert (result["verdict"], codes(result)) == ("wait", ["MINIO_NOT_RESTARTED data1"]), result["msg"]
+
+
+def test_a_single_node_is_healthy_and_may_go_only_by_force(tmp_path, authority, run_module):
+    with contextlib.closing(Cluster(tmp_path, authority)) as single:
+        single.ports = {"data1": single.ports["data1"]}
+        single.start("data1")
+        for question in ({"phase": "after", "target": "data1"}, {"phase": "preflight", "min_free_percent": 0.1}):
+            result = run_module("minio_gate", **single.parameters(**question, healthy_deadline=30))
+            assert (result["verdict"], result["margin"]) == ("pass", 0), result["msg"]
+        before = single.parameters(phase="before", target="data1", wait=False)
+        result = run_module("minio_gate", **before)
+        assert (result["verdict"], codes(result)) == ("fail", ["MINIO_NEEDED data1"])
+        assert run_module("minio_gate", **before, policy="forced", forced_because="announced")["rc"] == 0

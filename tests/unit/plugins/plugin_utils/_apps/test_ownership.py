@@ -219,6 +219,12 @@ def test_who_is_held_for_a_restore(tiers, only, held):
     assert set(held) <= set(holds.users(catalog_of(apps), tiers, only, {}))
 
 
+@pytest.mark.parametrize(("access", "held"), [("all", ["web"]), ("write", [])])
+def test_a_restore_of_any_bucket_holds_who_may_use_all(access, held):
+    apps = using(s3={"access": access})
+    assert holds.users(catalog_of(apps), ["minio"], "gold", wanted(apps)) == held
+
+
 def test_a_public_bucket_has_the_maintenance_page_and_its_server_runs_on():
     apps = using(s3={"public_host": "files.example"})
     held = holds.users(catalog := catalog_of(apps), ["minio"], "", wanted(apps))

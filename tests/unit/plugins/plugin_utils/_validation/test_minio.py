@@ -103,3 +103,18 @@ def test_four_nodes_or_more_survive_the_loss_of_any_one(nodes: int, drives: int)
     left = min(plan.left_without([name]) for name in names)
     assert left == plan.size - plan.size // nodes
     assert (left >= plan.write_quorum) == (plan.size // nodes <= plan.size - plan.write_quorum)
+
+
+@pytest.mark.parametrize(
+    ("changes", "codes"),
+    [
+        ({"minio_drives": 1}, set()),
+        ({"minio_drives": 1, "minio_parity": "EC:1"}, {"MINIO_PARITY"}),
+        ({"minio_drives": 2}, {"MINIO_ERASURE_SET"}),
+        ({"minio_drives": 4}, {"MINIO_HOST_LOSS"}),
+    ],
+)
+def test_a_single_node(changes, codes):
+    hosts, groups = platform(all=changes)
+    found = judge(hosts, {**groups, "minio": ["data1"]}).codes()
+    assert {code for code in found if code.startswith("MINIO")} == {"MINIO_TOO_FEW_NODES", *codes}
