@@ -18,7 +18,7 @@ NAMES = "|".join(source.name for source in own_sources() if source.descriptor.ge
 # A value that is a name or the tier's role, or a name in an expression: quoted, or as the beginning of a fact.
 NAMED = re.compile(rf"""^(novacorrente\.platform\.)?({NAMES})$|['"]({NAMES})['"]|\b({NAMES})_(release|gate)\b|groups\.({NAMES})\b""")
 # Playbooks whose subject is one tier, or the data of certain tiers.
-SPECIAL = re.compile(r"(contract|mongodb_.*|neo4j_.*|postgresql_.*|run_pipeline|restore.*|backup|disaster_recovery|waf_exclusions|lab)\.yml")
+SPECIAL = re.compile(r"(contract|minio_.*|mongodb_.*|neo4j_.*|postgresql_.*|run_pipeline|restore.*|backup|disaster_recovery|waf_exclusions|lab)\.yml")
 YAML = sorted([*(REPOSITORY / "playbooks").rglob("*.yml"), *(REPOSITORY / "roles/rollout").rglob("*.yml")])
 PLUGINS = ("plugin_utils/_rollout/*", "lookup/rollout", "filter/roll*", "filter/status_report", "filter/observers", "action/release", "callback/progress")
 

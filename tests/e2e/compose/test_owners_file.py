@@ -8,15 +8,13 @@ import json
 import secrets
 import subprocess
 import sys
-import time
 
 import pytest
 from plays import write_files
 from playwright.sync_api import sync_playwright
 
 from harness import lab_images, support, user_project
-from harness.app_site import Site
-from harness.installed import Installed
+from harness.compose_site import Imported
 from harness.user_project import DOMAIN
 
 pytestmark = pytest.mark.long
@@ -68,21 +66,12 @@ os.remove("/data/note")
 """
 
 
-@pytest.fixture(scope="module", autouse=True)
-def converged_lab():
-    """The lab's hosts are not needed."""
-
-
 def record_memory(inventory):
     """A container shows the memory of its machine."""
     inventory["all"]["hosts"]["node1"]["platform_host_memory_mib"] = MEMORY_MIB
 
 
-class Owner(Installed):
-    def __init__(self, project):
-        super().__init__(project, {"prod": "wheel"})
-        self.site = Site(project, HOSTS, project.addresses[0])
-
+class Owner(Imported):
     def init(self):
         lab_images.build("api", "frontend", "pipeline")
         compose = COMPOSE.read_text().replace("\nvolumes:", f"{SCHEDULER}\nvolumes:")
@@ -91,14 +80,11 @@ class Owner(Installed):
         subprocess.run([sys.executable, support.REPO / "tools/demo_sources.py", sources], check=True)
         self.machine.commit(self.directory)
         write_files(self.machine.home, {"answers.yml": {"init_sources": user_project.sources("minio", "redis")}})
-        where = (f"--hosts=operator@{self.site.address}", f"--domain={DOMAIN}", "--image=./backend")
-        self.corrente("init", *where, "--services=minio,redis", f"--answers={self.machine.home}/answers.yml")
+        where = (f"--hosts=operator@{self.site.address}", f"--domain={DOMAIN}", "--compose=docker-compose.yml")
+        self.corrente("init", *where, f"--answers={self.machine.home}/answers.yml")
         self.project.edit("hosts.yml", record_memory)
-        self.project.edit("group_vars/all/apps.yml", lambda apps: apps["platform_apps"].clear())
-        self.corrente("import", "compose", "docker-compose.yml")
         for name, value in {"SECRET_KEY": secrets.token_hex(32), "API_ADMIN_PASSWORD": PASSWORD}.items():
             self.corrente("secrets", "set", name, "--app", "backend", given=value.encode())
-        self.machine.commit(self.directory)
 
     def python(self, program, app="scheduler"):
         return self.corrente("exec", app, "--", "python", "-c", CLIENT + program).stdout.decode()
@@ -114,10 +100,10 @@ class Owner(Installed):
 @pytest.fixture(scope="module")
 def owner():
     with user_project.project("owner", 1, "", HOSTS, resumable=True) as project:
-        made = Owner(project)
+        made = Owner(project, HOSTS)
         if not project.inventory().exists():
             made.init()
-        made.corrente("deploy")
+        made.deploy()
         yield made
 
 
@@ -143,8 +129,7 @@ def test_the_buckets_and_the_shared_directory_are_restored(owner):
     owner.python("open('/data/note', 'w').write('kept')")
     objects, months = owner.python(LIST), owner.months()
     assert {line.partition("/")[0] for line in objects.splitlines()} == {"bronze", "silver", "gold"}
-    owner.corrente("backups", "--now")
-    moment = time.strftime("%FT%TZ", time.gmtime())
+    moment = owner.back_up()
     owner.corrente("playbook", "restore_drill")
     owner.python(DELETE)
     assert owner.python(LIST) == ""
