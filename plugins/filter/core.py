@@ -118,13 +118,19 @@ def monitoring(catalog: t.Any, *, groups: t.Any, hostvars: t.Any, variables: t.A
 
 
 def postgresql_config(
-    parameters: t.Mapping[str, t.Any], members: int, memory: t.Any, cpus: float, connections: int, wal_limit: t.Any, ttl: int, backed_up: bool
+    parameters: t.Mapping[str, t.Any],
+    members: int,
+    memory: t.Any,
+    cpus: float,
+    connections: int,
+    wal_limit: t.Any,
+    ttl: int,
+    backed_up: bool,
+    extensions: t.Any = (),
+    locked: t.Any = None,
 ) -> dict[str, t.Any]:
+    parameters = with_libraries(parameters, extensions, locked, PRELOADED)
     return config(parameters, members, size_in_bytes(memory), cpus, connections, size_in_bytes(wal_limit), ttl, backed_up)
-
-
-def postgresql_preload(parameters: t.Any, *, extensions: t.Any, locked: t.Any) -> dict[str, t.Any]:
-    return with_libraries(parameters, extensions, locked, PRELOADED)
 
 
 def probe_plan(catalog: t.Any, *, rates: t.Any = None, budget: t.Any = None, planned: t.Any = None) -> dict[str, t.Any]:
@@ -166,7 +172,6 @@ class FilterModule:
             "monitoring": monitoring,
             "people_accounts": people_accounts,
             "postgresql_config": postgresql_config,
-            "postgresql_preload": postgresql_preload,
             "probe_plan": probe_plan,
             "size_in_bytes": size_in_bytes,
             "tier_certificates": tier_certificates,

@@ -43,6 +43,13 @@ DOCUMENTATION:
       description: Whether a replication slot keeps the write-ahead log for the backup host.
       type: bool
       required: true
+    extensions:
+      description: The value of C(postgresql_extensions), whose libraries are preloaded.
+      type: list
+      elements: dict
+    locked:
+      description: The value of C(registry_locked), which has the extensions of the image.
+      type: dict
 
 EXAMPLES: |
   - name: Show the parameters of a member with 8 GiB

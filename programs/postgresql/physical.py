@@ -65,16 +65,23 @@ def adopt_users(copy: Copy, source: Endpoint) -> None:
     copy.run_file("password.sql")
 
 
-def rebuild_trigram_indexes(copy: Copy) -> None:
-    """For a backup that may be from another architecture, on which pg_trgm sorts characters beyond ASCII otherwise."""
+def rebuild_trigram_indexes(copy: Copy) -> list[str]:
+    """For a backup that may be from another architecture, on which pg_trgm sorts characters beyond ASCII otherwise.
+
+    Returns notes.
+    """
+    notes = []
     with copy.endpoint.connect() as server:
         databases = server.column("SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2")
     for database in databases:
         with copy.endpoint.connect(database) as server:
             for index in server.column(TRIGRAM_INDEXES):
                 # An index that cannot be built again, as one of a damaged table, must not stop the restore.
-                with contextlib.suppress(Failure):
+                try:
                     server.rows(f"REINDEX INDEX {index}")
+                except Failure:
+                    notes.append(f"the index {index} of {database} could not be rebuilt, and may miss rows")
+    return notes
 
 
 def shut_down(copy: Copy, live: Endpoint) -> str:

@@ -124,8 +124,13 @@ def bring(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, log
     if reason := why_logical(situation):
         kept = replace_databases(config, copy, live, databases, names_in(only) or list(databases))
         return [f"restored by pg_dump, because {reason}", *(f"the database {name} is kept until the next backup has succeeded" for name in kept)]
+    notes = [] if copy.architecture else physical.rebuild_trigram_indexes(copy)
     number = replace_cluster(config, copy, live, situation.newer)
-    return [f"restored physically, as PostgreSQL {copy.major}", f"each member keeps data/server/replaced-{number} until the next backup has succeeded"]
+    return [
+        f"restored physically, as PostgreSQL {copy.major}",
+        f"each member keeps data/server/replaced-{number} until the next backup has succeeded",
+        *notes,
+    ]
 
 
 def replace_databases(config: Json, copy: Copy, live: Endpoint, databases: t.Mapping[str, int], names: t.Sequence[str]) -> list[str]:
@@ -147,8 +152,6 @@ def replace_databases(config: Json, copy: Copy, live: Endpoint, databases: t.Map
 
 def replace_cluster(config: Json, copy: Copy, live: Endpoint, newer: t.Sequence[str]) -> int:
     members, number = members_of(config, live.ca_file), int(time.time())
-    if not copy.architecture:
-        physical.rebuild_trigram_indexes(copy)
     physical.adopt_users(copy, live)
     for name in newer:
         logical.transfer(copy, config["image"], live, copy.endpoint, name)

@@ -75,10 +75,11 @@ __backup_drivers:
     # Of the throw-away server, which needs the same libraries to read the data.
     port: 5432
     libraries: >-
-      {{ (hostvars[__backup_tiers.postgresql.hosts[0]].postgresql_parameters | default({})
-          | novacorrente.platform.postgresql_preload(
-              extensions=hostvars[__backup_tiers.postgresql.hosts[0]].postgresql_extensions | default([]),
-              locked=registry_locked | default({}))).shared_preload_libraries }}
+      {%- set member = hostvars[__backup_tiers.postgresql.hosts[0]] -%}
+      {%- set added = (registry_locked.postgresql.added | default({})).values() | list -%}
+      {{ [member.postgresql_parameters.shared_preload_libraries | default(''),
+          (added + member.postgresql_extensions | default([])) | map(attribute='preload', default=[]) | list]
+         | flatten | select | unique | join(',') }}
     username: backup
     password: "{{ backup_postgresql_password }}"
     base_hours: 24

@@ -22,11 +22,9 @@ __postgresql_hosts: "{{ groups['postgresql'] | sort }}"
 __postgresql_addresses: "{{ dict(__postgresql_hosts | zip(__postgresql_hosts | novacorrente.platform.addresses(hostvars))) }}"
 __postgresql_backed_up: "{{ groups['backup'] | default([]) | length > 0 }}"
 
-__postgresql_parameters: >-
-  {{ postgresql_parameters | novacorrente.platform.postgresql_preload(
-       extensions=postgresql_extensions, locked=registry_locked | default({})) }}
 __postgresql_config: >-
-  {{ __postgresql_parameters | novacorrente.platform.postgresql_config(
+  {{ postgresql_parameters | novacorrente.platform.postgresql_config(
+       extensions=postgresql_extensions, locked=registry_locked | default({}),
        members=__postgresql_hosts | length, memory=postgresql_memory_limit,
        cpus=[postgresql_cpu_limit | float, platform_host_cpus | default(0) | int or postgresql_cpu_limit | float] | min,
        connections=postgresql_max_connections | int, wal_limit=postgresql_wal_keep_limit, ttl=postgresql_leader_ttl | int, backed_up=__postgresql_backed_up) }}

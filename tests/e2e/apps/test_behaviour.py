@@ -65,6 +65,7 @@ platform_apps:
     image: "{{ platform_images.mirror }}"
     hosts: app
     port: 8000
+    ports: [7000]
     writable: [/var/lib/shop]
     env: {RELEASE: "{{ converter_release | default('1') }}"}
   alpha:
@@ -217,6 +218,21 @@ for address in {addresses}:
     assert set(site.python("beta", direct.format(addresses=site.project.addresses, port=urllib.parse.urlsplit(url).port)).split()) == {"403"}
     with pytest.raises(TimeoutError):
         socket.create_connection((site.project.addresses[0], urllib.parse.urlsplit(url).port), 3)
+
+
+def test_private_tcp_reaches_the_members_on_both_hosts(site):
+    program = """
+import socket, urllib.request
+streams = [socket.create_connection(('converter', 7000), 20) for _ in range(8)]
+print(b''.join(stream.recv(5) for stream in streams).decode(), urllib.request.urlopen('http://converter:8000').status)
+"""
+    assert site.python("shop", program) == f"{'hello' * 8} 200"
+    proxy = "docker ps -q -f label=novacorrente.app=converter -f label=com.docker.compose.service=proxy"
+    for host in (0, 1):
+        table = site.on_host(f"echo show stat | docker exec -i $({proxy}) /.platform/busybox nc 127.0.0.1 8406", host)
+        (row,) = [line.split(",") for line in table.splitlines() if line.startswith("tcp-7000,BACKEND")]
+        # The number of all its connections.
+        assert int(row[7]) > 0
 
 
 def test_routes_redirect_strip_and_take_wildcards(site):
