@@ -77,6 +77,7 @@ renewal: pytest tests/e2e/security/test_renewal.py
 runbooks: pytest tests/e2e/manual/test_runbooks.py
 last-resorts: pytest tests/e2e/manual/test_last_resorts.py
 postgresql: pytest tests/e2e/postgresql/test_postgresql.py
+postgis: pytest tests/e2e/postgresql/test_postgis.py
 postgresql-availability: pytest tests/e2e/postgresql/test_availability.py
 postgresql-upgrade: pytest tests/e2e/postgresql/test_major_upgrade.py
 kubernetes: pytest tests/e2e/kubernetes/test_{deploy,objects,verbs}.py

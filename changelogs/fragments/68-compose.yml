@@ -5,7 +5,13 @@ minor_changes:
   - applications - the keys ``health_port``, ``once`` and ``allow_root``, and the ``port`` of a route.
   - corrente - ``init`` offers to import a Compose file, and ``import compose`` has ``--keep`` and ``--to-platform``.
   - validation - ``APP_HOST_NAME`` warns of a host name that will not resolve.
+  - applications - ``build.secrets`` keeps a token out of the image.
+  - postgresql - extensions such as PostGIS are added to the image by name, or by ``postgresql_extensions``. ``POSTGRESQL_EXTENSION`` names a missing one.
+  - corrente - ``db import`` lists what it leaves out, and has ``--dry-run``.
 bugfixes:
+  - corrente - ``db dump`` and ``db import`` take PostGIS, forced row security, and the dumps of Heroku, RDS and Supabase.
+  - postgresql - a restore onto another processor architecture builds the indexes again.
+  - redis - ``FLUSHDB`` no longer drops the indexes of the search module, and ``REDIS_SEARCH`` warns where it cannot work.
   - corrente - ``import compose`` keeps databases, ports, links and one-off services, and tells servers from clients and from vendors' images.
   - corrente - ``env import`` reads ``$$``, names alone, names that begin with a digit, and comments in Latin-1.
   - applications - a new volume can be read by a program that has gone from root to a user of its own.
