@@ -50,6 +50,8 @@ def prepare(root: pathlib.Path | None) -> None:
     for path in (os.environ.get("ANSIBLE_COLLECTIONS_PATH") or configured_collections()).split(os.pathsep):
         paths.append(os.path.join(root or os.getcwd(), os.path.expanduser(path)))
     os.environ["ANSIBLE_COLLECTIONS_PATH"] = os.pathsep.join(dict.fromkeys(paths))
+    # A rollout's probe ends with this process if it cannot find its playbook's.
+    os.environ["PLATFORM_COMMAND_PID"] = str(os.getpid())
     # pipx and uv put only `corrente` on the path.
     os.environ["PATH"] = os.pathsep.join([sysconfig.get_path("scripts"), os.environ.get("PATH", os.defpath)])
 

@@ -12,6 +12,7 @@ import typing as t
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.processes import COMMAND
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import requirements
@@ -53,6 +54,13 @@ def unknown_answers(variables: t.Iterable[str]) -> list[str]:
             guess = closest(name, known)
             problems.append(f"{name} is no answer to init. " + (f"Did you mean {guess}?" if guess else f"Accepted are {', '.join(known)}."))
     return problems
+
+
+def images_command(inventory: str) -> str:
+    """pipx does not put ansible-playbook on the path."""
+    if COMMAND in os.environ:
+        return f"corrente -e {os.path.basename(inventory)} playbook images"
+    return f"ansible-playbook playbooks/images.yml -i {inventory}"
 
 
 class ActionModule(ActionBase):
@@ -97,7 +105,7 @@ class ActionModule(ActionBase):
             try:
                 self._lock(answers, inventory, entries, needed)
             except (ImageError, OSError) as error:
-                again = f"cd {shlex.quote(self._root)} && ansible-playbook playbooks/images.yml -i {inventory}"
+                again = f"cd {shlex.quote(self._root)} && {images_command(inventory)}"
                 failure = ["The project is written, but its images are not locked.", str(error), f"Fix that, then run: {again}"]
                 result.update(failed=True, msg=[*result["notes"], *failure])
             else:
@@ -187,6 +195,6 @@ class ActionModule(ActionBase):
         try:
             self._lock(answers, inventory, entries, [*needed, *optional])
         except (ImageError, OSError) as error:
-            again = f"ansible-playbook playbooks/images.yml -i {inventory} -e images_update={','.join(optional)}"
+            again = f"{images_command(inventory)} -e images_update={','.join(optional)}"
             return [f"The optional images {', '.join(optional)} are not locked. {error}", f"To add them later, run: {again}"]
         return []

@@ -176,7 +176,8 @@ def taken(found: Record | None, params: Record, now: float) -> Record:
             "changed": False, "refused": True, "run": me["run"], "held_by": found,
             "msg": f"Another rollout works on this platform: {describe(found, now)}. "
             "Wait until it has ended, as `corrente deploy --wait` does. "
-            f"If you know that it is dead: ansible-playbook playbooks/repair.yml -e repair_lock={found['run']}",
+            f"If you know that it is dead: corrente playbook repair -e repair_lock={found['run']}, "
+            f"or playbooks/repair.yml -e repair_lock={found['run']}",
         }  # fmt: skip
     msg = f"Took over the lock of a dead rollout: {describe(found, now)}." if found else ""
     return {"changed": True, "run": me["run"], "since": now, "taken_over": found or {}, "record": me, "heartbeat": heartbeat, "msg": msg}

@@ -28,6 +28,7 @@ import time
 import typing as t
 
 from ...plugins.module_utils._base import content, tunnel
+from ...plugins.module_utils._base.processes import playbook, started
 from . import assets
 
 # At its import aiohttp loads the system's authorities twice, for contexts that the probe does not use.
@@ -551,7 +552,7 @@ class Probe:
             if kind in self.waiting and len(tasks) <= 1 and time.monotonic() < hurried and rate < 1 / EAGER:
                 begin = due + EAGER - number / rate
 
-    async def watch(self, stop: asyncio.Event, parent: tuple[int, str], limit: float) -> None:
+    async def watch(self, stop: asyncio.Event, parent: tuple[int, int], limit: float) -> None:
         """Write to disk each second, notice when this process stood still, and end where nobody wants it any more."""
         begin = seen = before = time.monotonic()
         while not stop.is_set():
@@ -569,7 +570,7 @@ class Probe:
                 self.note("ended", why="its playbook is gone" if now - seen > ORPHANED else "probe_max_seconds")
                 stop.set()
 
-    async def run(self, config: Config, stop: asyncio.Event, parent: tuple[int, str], say: t.Callable[[Config], None], written: t.Callable[[], None]) -> None:
+    async def run(self, config: Config, stop: asyncio.Event, parent: tuple[int, int], say: t.Callable[[Config], None], written: t.Callable[[], None]) -> None:
         web = Web(config, self.note, self.record)
         requests: dict[str, Request] = {kind: getattr(web, kind) for kind in ("api_read", "api_write", "websocket", "s3")}
         for name, make in (("mongodb", mongodb), ("redis", redis)):
@@ -610,36 +611,10 @@ class Probe:
         os._exit(0)  # nobody waits for what is still open
 
 
-def started(pid: int) -> str:
-    """When a process was started, in the kernel's own count; empty where it is gone."""
-    try:
-        with open(f"/proc/{pid}/stat", encoding="utf-8", errors="replace") as stream:
-            fields = stream.read().rpartition(")")[2].split()
-    except OSError:
-        return ""
-    return "" if fields[0] == "Z" else fields[19]
-
-
-def playbook() -> tuple[int, str]:
-    """The ansible-playbook that started this process, the outermost one, or 0 where it runs on another machine."""
-    found, pid = 0, os.getppid()
-    while pid > 1:
-        try:
-            with open(f"/proc/{pid}/cmdline", "rb") as stream:
-                words = stream.read().split(b"\0")[:2]
-            with open(f"/proc/{pid}/stat", encoding="utf-8", errors="replace") as status:
-                parent = int(status.read().rpartition(")")[2].split()[1])
-        except OSError:
-            break
-        if any(os.path.basename(word) == b"ansible-playbook" for word in words):
-            found = pid
-        pid = parent
-    return found, started(found)
-
-
 def start(config: Config) -> None:
     """Go to the background; the process that was called ends with what the other one says."""
-    parent = (config["parent"], started(config["parent"])) if "parent" in config else playbook()
+    pid = config["parent"] if "parent" in config else playbook()
+    parent = pid, started(pid)
     tunnel.divert(config.get("tunnel", ""))
     home = config["directory"]
     os.makedirs(home, 0o750, exist_ok=True)

@@ -52,7 +52,7 @@ def commands(needs: Needs) -> list[str]:
     """The commands that install all that is missing."""
     ways: dict[str, tuple[t.Callable[[str], object], list[str]]] = {
         "python": (has_package, [sys.executable, "-m", "pip", "install"]),
-        "programs": (shutil.which, ["sudo", "apt", "install"]),
+        "programs": (shutil.which, ["brew", "install"] if sys.platform == "darwin" else ["sudo", "apt", "install"]),
         "collections": (has_collection, ["ansible-galaxy", "collection", "install"]),
     }
     missing = {kind: [item for item in needs.get(kind, ()) if not present(item)] for kind, (present, _command) in ways.items()}

@@ -25,6 +25,8 @@ import urllib.request
 import zipfile
 import zlib
 
+from .._base.proxies import use_only_environment
+
 # google/osv-scanner 2.6.0, docs/offline-mode.md
 SOURCE = "https://osv-vulnerabilities.storage.googleapis.com"
 TIMEOUT = 60
@@ -64,6 +66,7 @@ def download(url: str, file: pathlib.Path) -> None:
     partial = file.with_name(f".{file.name}.{os.getpid()}")
     request = urllib.request.Request(url, headers=condition(file))
     try:
+        use_only_environment()
         with urllib.request.build_opener().open(request, timeout=TIMEOUT) as answer, partial.open("wb") as stream:
             shutil.copyfileobj(answer, stream)
         # A broken transfer or a proxy's page must not replace the last good file.

@@ -60,9 +60,12 @@ def posts(channel: Values, title: str, event: Values) -> list[Post]:
 
 
 def send_post(post: Post) -> bool:
-    # Few runs need it, and it takes long to import.
+    # Few runs need them, and they take long to import.
     from ansible.module_utils.urls import open_url
 
+    from .._base.proxies import use_only_environment
+
+    use_only_environment()
     try:
         open_url(post.url, post.body.encode(), post.headers, "POST", timeout=TIMEOUT, follow_redirects="safe").close()
     except Exception:  # a rollout goes on, whatever it is

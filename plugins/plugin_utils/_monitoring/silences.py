@@ -36,9 +36,12 @@ def login_of(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 def ask(args: dict[str, t.Any]) -> dict[str, t.Any]:
     """``args`` and the result are those of the module alert_silence."""
-    # Few runs need it, and it takes long to import.
+    # Few runs need them, and they take long to import.
     from ansible.module_utils.urls import open_url
 
+    from .._base.proxies import use_only_environment
+
+    use_only_environment()
     made = args["state"] == "made"
     result: dict[str, t.Any] = {"changed": True, "id": ""}
     path, method = ("silences", "POST") if made else (f"silence/{args['id']}", "DELETE")

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shlex
 import subprocess
 
@@ -22,10 +23,12 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typ
 SCRIPTS = os.path.join(ROLES, "init", "files", "host")
 TIMEOUT = 900
 SSH_FAILED = 255
+# Of the command that cloud-init puts before the key of a user who must not log in.
+LOGIN_CLOSED = 142
 # OpenSSH tells the cause of a failure only as text.
 ADVICE = {
     "Too many authentication failures": "Your SSH agent offers too many keys. Name the right one with --private-key, or with IdentityFile in ~/.ssh/config.",
-    "Permission denied": "Check the user, and give the host your public key with ssh-copy-id.",
+    "Permission denied": "Check the user. If your key has a passphrase, run ssh-add. If it is new, run ssh-copy-id.",
     "Host key verification failed": "If the host was reinstalled, remove its old key with ssh-keygen -R.",
 }
 
@@ -70,7 +73,11 @@ class Session:
         done = self.attempt(*words, script=script)
         if done.returncode == 0:
             return done.stdout
-        cause = " ".join(done.stderr.strip().splitlines()[-3:])
+        if done.returncode == LOGIN_CLOSED and (wanted := re.search(r'login as the user "([\w.-]+)"', done.stdout)):
+            other = f"{wanted[1]}@{self.name.rpartition('@')[2]}"
+            raise InitError(f"The host does not let {self.name} log in. Accepted in init_hosts is {other}.")
+        said = done.stderr.strip() or done.stdout.strip() or f"exit status {done.returncode}"
+        cause = " ".join(said.splitlines()[-3:])
         if done.returncode != SSH_FAILED:
             raise InitError(f"{self.name} could not {purpose}: {cause}")
         advice = next((advice for text, advice in ADVICE.items() if text in done.stderr), "Check init_hosts, and that the host's firewall admits SSH.")
@@ -81,7 +88,7 @@ class Session:
 
     def facts(self) -> Facts:
         """Installs Python first, if the host lacks it. Raises InitError."""
-        if self.attempt("python3", "-c", "").returncode not in (0, SSH_FAILED):
+        if self.attempt("python3", "-c", "").returncode not in (0, SSH_FAILED, LOGIN_CLOSED):
             as_root = 'if [ "$(id -u)" = 0 ]; then exec sh -s; else exec sudo -n sh -s; fi'
             self.run("install Python", "sh", "-c", as_root, script="install_python.sh")
         # The user's shell may print something before.

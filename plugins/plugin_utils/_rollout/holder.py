@@ -8,6 +8,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import contextlib
 import getpass
 import os
 import pathlib
@@ -16,6 +17,7 @@ import secrets
 import time
 import typing as t
 
+from ...module_utils._base.processes import started
 from .._base.git import git
 
 # The process that has waited for the lock, and holds it for the playbooks that it starts.
@@ -30,6 +32,20 @@ def machine() -> str:
         boot = (PROC / "sys/kernel/random/boot_id").read_text("ascii").strip()
         return f"{boot} {os.readlink(PROC / 'self/ns/pid')}"
     except OSError:
+        return machine_without_proc()
+
+
+def machine_without_proc() -> str:
+    """Two laptops may have the same name, so this one keeps a random one too. Empty if it cannot."""
+    cache = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
+    link = pathlib.Path(cache, "corrente", "machine")
+    try:
+        link.parent.mkdir(0o700, parents=True, exist_ok=True)
+        # A link is there whole or not at all, also if two runs make it.
+        with contextlib.suppress(FileExistsError):
+            link.symlink_to(secrets.token_hex(16))
+        return f"{link.readlink()} {platform.node()}"
+    except OSError:
         return ""
 
 
@@ -39,16 +55,8 @@ def computer() -> str:
         name = MACHINE_ID.read_text("ascii").strip()
     except OSError:
         return ""
-    return f"{name} {platform.node()}" if name else ""
-
-
-def started(pid: int) -> int:
-    """When a process started, in ticks since the machine did; 0 where there is no such process, or only what is left of it."""
-    try:
-        fields = (PROC / str(pid) / "stat").read_text("utf-8", "replace").rpartition(")")[2].split()
-    except OSError:
-        return 0
-    return 0 if fields[0] in "ZX" else int(fields[19])
+    # Without the boot's ID, a reboot cannot be told.
+    return f"{name} {platform.node()}" if name and (PROC / "sys/kernel/random/boot_id").exists() else ""
 
 
 def is_gone(holder: dict[str, t.Any]) -> bool:

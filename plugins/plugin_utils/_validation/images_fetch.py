@@ -22,6 +22,7 @@ from ...module_utils._base.https import tls_context
 from ...module_utils._base.parallel import together
 from ...module_utils._base.web import basic
 from .._base.images import Image, parse_image, registry_logins, source_for
+from .._base.proxies import use_only_environment
 from .findings import Findings
 from .images import Presence, check_images, check_presence, digests_of_index
 from .tier import Tiers
@@ -94,6 +95,7 @@ def registry_presence(image: Image, access: RegistryAccess) -> Presence:
         handlers: list[urllib.request.BaseHandler] = [urllib.request.HTTPSHandler(context=tls_context(access.ca_path if own else None, public=True))]
         if own:
             handlers.append(urllib.request.ProxyHandler({}))
+        use_only_environment()
         opener = urllib.request.build_opener(*handlers)
 
         def ask(url: str, headers: t.Mapping[str, str], method: str = "GET", accept: str = "application/json") -> bytes:

@@ -110,7 +110,7 @@ def weakness(name: str, value: str) -> str | None:
     return None
 
 
-MAKE_SECRET = "ansible-playbook playbooks/secrets.yml -i <inventory> writes a vaulted group_vars/all/vault.yml with strong ones"
+MAKE_SECRET = "`corrente playbook secrets` or playbooks/secrets.yml writes one with strong secrets"
 
 
 def missing_secret(findings: Findings, name: str, hosts: t.Iterable[str]) -> None:

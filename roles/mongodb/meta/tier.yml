@@ -84,7 +84,7 @@ gate:
     - code: MDB_NOT_ASKED
       advice: >-
         The set still has a member that the inventory has no more. Take other changes of MongoDB out of the inventory, remove the member by
-        ansible-playbook playbooks/tier.yml -e tier=mongodb, and run again with them.
+        playbooks/tier.yml -e tier=mongodb (`corrente playbook tier`), and run again with them.
     - code: MDB_UPGRADE_PATH
       refuses: true
       advice: >-

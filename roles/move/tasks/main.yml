@@ -6,6 +6,9 @@
       type rsync >/dev/null && type ssh >/dev/null && exit;
       apt-get update && apt-get -o DPkg::Lock::Timeout=120 install --yes --no-install-recommends rsync openssh-client
   environment: {DEBIAN_FRONTEND: noninteractive}
+  # apt-get does not wait for the lock of the lists.
+  retries: 20
+  delay: 3
   register: __move_installed
   changed_when: __move_installed.stdout | length > 0
 

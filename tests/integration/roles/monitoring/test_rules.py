@@ -56,6 +56,7 @@ CASES = {
     "BackupUnchecked": one("backup_repository_check_timestamp_seconds", -30 * 3600, -29 * 3600),
     "BackupUnchecked 30h": one("backup_repository_check_timestamp_seconds", "_", 1, 1805, beside={"backup_last_success_timestamp_seconds": 1}),
     "CertificateEnds warning": one("probe_ssl_earliest_cert_expiry", 20 * DAY, 22 * DAY),
+    "CertificateEnds warning again": one('probe_ssl_earliest_cert_expiry{tier="edge"}', 11 * DAY, 14 * DAY),
     "CertificateEnds critical": one("probe_ssl_earliest_cert_expiry", 6 * DAY, 8 * DAY),
     "CollectorFailing": one(probe("redis"), 1, 0, beside={'platform_collector_up{tier="redis",member="h1"}': 0}),
     "CollectorFailing again": one('platform_collector_timestamp_seconds{member="h1"}', 0, NOW, beside=HOST),
@@ -109,6 +110,7 @@ def rules(tmp_path_factory):
         "platform_apps": APPS,
         "platform_images": {"api": "a", "pipeline": "p", "logsearch": "l"},
         "prometheus_heartbeat_url": "http://127.0.0.1",
+        "tls_acme_directory": "https://127.0.0.1/directory",
     }
     site = Site(tmp_path_factory.mktemp("rules"), GROUPS, **given)
     templates = (REPOSITORY / "roles/prometheus/templates/files/etc/prometheus/platform/rules").iterdir()
