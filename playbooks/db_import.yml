@@ -58,8 +58,8 @@
     - name: Read the dump
       ansible.builtin.command:
         argv: ["{{ __db_import_program }}", db_inspect, "{{ {'path': db_import_file} | to_json | b64encode }}"]
-        stdin: "{{ lookup('novacorrente.platform.app', db_import_app, part='database_login', service='postgresql')
-          | to_json }}"
+        stdin: "{{ lookup('novacorrente.platform.app', db_import_app, part='database_login',
+          service=__db_import_target.service) | to_json }}"
       delegate_to: "{{ __db_import_host }}"
       run_once: true
       register: __db_import_read
@@ -68,13 +68,12 @@
       check_mode: false
       no_log: true
       ignore_unreachable: true
-      when: __db_import_target.service == 'postgresql'
 
     - name: List what the import leaves out
       ansible.builtin.debug:
         msg: "{{ __db_import_read.stdout | from_json }}"
       run_once: true
-      when: __db_import_read.rc | default(1) == 0
+      when: __db_import_read.rc | default(1) == 0 and __db_import_read.stdout | from_json | length > 0
 
     - name: Load the dump, back up the live data, and exchange them
       ansible.builtin.command:

@@ -49,6 +49,7 @@ drivers: pytest tests/e2e/rollout/test_drivers.py -k one_host
 drivers-three-hosts: pytest tests/e2e/rollout/test_drivers.py -k three_hosts
 move: pytest tests/e2e/second_year/test_move.py
 team: pytest tests/e2e/second_year/test_team.py
+s3: pytest tests/e2e/second_year/test_s3.py
 disk-and-loss: pytest tests/e2e/second_year/test_disk_and_loss.py
 small-host: pytest tests/e2e/hosts/test_small_host.py
 alerts: pytest tests/e2e/hosts/test_alerts_of_one_host.py
@@ -56,6 +57,7 @@ programs: pytest tests/e2e/apps/test_unchanged_programs.py
 behaviour: pytest tests/e2e/apps/test_behaviour.py
 data-services: pytest tests/e2e/apps/test_data_services.py
 recipes: pytest tests/e2e/apps/test_recipes.py
+owners-file: pytest tests/e2e/compose/test_owners_file.py
 wordpress: pytest tests/e2e/compose/test_wordpress.py
 stateful-services: pytest tests/e2e/compose/test_services.py
 volumes: pytest tests/e2e/backup/test_volumes.py

@@ -112,8 +112,10 @@ def watched(path: str, directory: pathlib.Path) -> t.Iterator[None]:
 
 
 def db_inspect(path: str) -> str:
-    """Says what an import of a dump of PostgreSQL would leave out."""
+    """Says what an import would leave out. Empty for a database that loads all of a dump."""
     with opened(read_login("db inspect")) as database:
+        if not hasattr(database, "inspect"):
+            return ""
         root = database.client.member.root
         with watched(path, root / "data"), db_files.unpacked(path, root) as dump:
             lines = database.inspect(dump).report()

@@ -5,7 +5,8 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import calls, host_names, service_keys
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import calls, service_keys
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.mentions import HOST_VARIABLE, mentions
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from corrente.compose import builds, stores
 from corrente.compose.model import Call, Service, Stack, Target, mapping
@@ -21,7 +22,7 @@ def collect(text: str, place: str, service: Service, stack: Stack) -> None:
     for name, servers in upstreams.items():
         if f"tcp://{name};" in text:
             text = text.replace(servers, re.sub(r"\bserver\s+", "tcp://", servers))
-    for host, port, scheme in host_names.mentions(text, place):
+    for host, port, scheme in mentions(text, place):
         other = stack.named(host)
         if (
             not other
@@ -30,7 +31,7 @@ def collect(text: str, place: str, service: Service, stack: Stack) -> None:
             or (host in upstreams and f"{host}:{port}" not in text)
         ):
             continue
-        stated = service.environment.get(host_names.HOST_VARIABLE.sub("PORT", place), "")
+        stated = service.environment.get(HOST_VARIABLE.sub("PORT", place), "")
         service.calls.append(Call(other, port or (int(stated) if stated.isdecimal() else 0), scheme, place))
 
 

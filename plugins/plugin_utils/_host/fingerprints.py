@@ -84,6 +84,10 @@ def shared_values(values: Values, tier_images: t.Container[str]) -> dict[str, t.
         images.pop(image_name(name), None)
         if name not in tier_images:
             images.pop(name, None)
+    # Roles read what the lock file has added to an image.
+    locked = values.get("registry_locked")
+    for name, entry in locked.items() if isinstance(locked, dict) else ():
+        found.update({f"added to {name}": entry["added"]} if "added" in entry else {})
     trusted = digest_of_files([str(values.get("tls_acme_ca_path", ""))])
     return {**found, "platform_apps": apps, "platform_images": images, "tls_acme_ca_path": trusted}
 

@@ -165,7 +165,7 @@ def test_the_volume_of_an_image_is_kept_and_the_plan_names_one_that_is_taken_awa
     assert site.run_in("shop", "sh", "-c", f"echo {mark} > /var/lib/shop/kept")[0] == 0
     before = site.container_of("shop")
     site.write(apps=APPS.replace("themes: /app/themes, ", "") + WRITTEN)
-    run = site.project.play("playbooks/rolling_update.yml", "-e", "tier=shop")
+    run = site.project.play("playbooks/rolling_update.yml", "-e", "tier=shop", "-e", "leave_data=shop")
     assert "loses the volume data/themes" in run.text and site.container_of("shop") != before
     assert site.run_in("shop", "cat", "/var/lib/shop/kept") == (0, mark)
     assert site.on_host("docker volume ls --quiet") == ""

@@ -13,7 +13,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import IDENTIFIER, load_roles
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import IGNORED, UNKNOWN, host_inputs, inputs, skipped
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import IGNORED, UNKNOWN, host_inputs, inputs, shared_values, skipped
 
 GROUPS = {"all": ["a", "b"], "redis": ["a", "b"], "mongodb": ["a"], "app": ["b"]}
 APPS = {name: {"hosts": "app", "image": f"{name}:1"} for name in ("shop", "blog")}
@@ -82,7 +82,14 @@ def test_no_file_on_a_host_is_made_of_an_ignored_option():
     for role in roles:
         if role.name not in ("awx", "probe", "rollout", "image_scan", "app_kubernetes"):
             variables = "".join(path.read_text() for path in pathlib.Path(role.path).glob("vars/*.yml"))
-            assert ignored & {*role.words, *IDENTIFIER.findall(variables)} <= certificates, role.name
+            added = {"registry_locked"} if role.name in ("backup", "postgresql") else set()
+            assert ignored & {*role.words, *IDENTIFIER.findall(variables)} <= certificates | added, role.name
+
+
+def test_of_the_lock_file_only_what_is_added_to_an_image_counts():
+    entries = ({"tag": "a"}, {"tag": "b"}, {"tag": "a", "added": {"pgaudit": {}}})
+    one, same, other = (shared_values({"registry_locked": {"postgresql": entry}}, ()) for entry in entries)
+    assert one == same != other
 
 
 def system(**fact):
