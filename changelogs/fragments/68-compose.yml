@@ -14,4 +14,3 @@ bugfixes:
   - redis - ``FLUSHDB`` no longer drops the indexes of the search module, and ``REDIS_SEARCH`` warns where it cannot work.
   - corrente - ``import compose`` keeps databases, ports, links and one-off services, and tells servers from clients and from vendors' images.
   - corrente - ``env import`` reads ``$$``, names alone, names that begin with a digit, and comments in Latin-1.
-  - applications - a new volume can be read by a program that has gone from root to a user of its own.

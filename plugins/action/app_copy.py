@@ -142,7 +142,9 @@ class ActionModule(RolloutAction):
                 if app["copies"]["drill"] is not False and (app["kind"] == "web" or app["stateful"]):
                     recipe = original.recipe()
                     if recipe["stores"] or recipe["volumes"] or recipe["companions"]:
-                        wanted[name] = {"recipe": recipe, "required": bool(app["copies"]["drill"] or app["stateful"])}
+                        # One with routes may need secrets that a copy does not get.
+                        required = app["copies"]["drill"] or (app["stateful"] and not app["routes"])
+                        wanted[name] = {"recipe": recipe, "required": bool(required)}
             except AnsibleError as error:
                 self._display.warning(f"The drill may not be able to start {name}: {error}")
                 wanted[name] = None

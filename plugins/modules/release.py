@@ -121,6 +121,10 @@ options:
             description: Path in the image.
             type: str
             required: true
+      open_volumes:
+        description: Whether users outside the group of O(owner) have the image's rights in a new volume.
+        type: bool
+        default: false
       as_root:
         description: Whether the files of the image's root stay root's. Otherwise O(owner) gets them.
         type: bool
@@ -455,6 +459,7 @@ def main() -> t.NoReturn:
                         "default": [],
                         "options": {"directory": {"type": "str", "required": True}, "path": {"type": "str", "required": True}},
                     },
+                    "open_volumes": {"type": "bool", "default": False},
                     "as_root": {"type": "bool", "default": False},
                     "user": {"type": "str", "default": ""},
                     "assets": {"type": "bool", "default": False},

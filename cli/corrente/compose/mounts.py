@@ -70,6 +70,8 @@ def choose_owners(stack: Stack) -> None:
         owner = min(ranks, key=ranks.__getitem__)
         for user, options in users.items():
             options.update({} if user is owner else {"from": owner.app})
+            # With that key, the users that another image's root becomes can read the volume.
+            owner.entry.update({"allow_root": True} if "allow_root" in user.entry else {})
     for service in stack.apps:
         for name, options in service.entry.get("volumes", {}).items():
             if "from" not in options:

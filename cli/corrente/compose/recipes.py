@@ -92,5 +92,6 @@ def apply(service: Service, stack: Stack, _target: Target) -> None:
     if is_stateful and entry.get("replicas", 1) == 1:
         entry["stateful"] = True
         service.note("It is stateful: one container without failover, which stops for each new release.")
+        service.note("For backups, its host keeps a second copy of each volume that does not have `backup: false`.")
     elif any(isinstance(volume, str) for volume in entry.get("volumes", {}).values()):
         service.note("Two releases use a volume during a rollout. If it locks its files, add `stateful: true`.")

@@ -39,6 +39,7 @@ class Wanted(t.TypedDict):
     image: str
     volumes: list[Volume]
     as_root: bool
+    open_volumes: bool
     user: str
     assets: bool
 
@@ -89,7 +90,7 @@ class FromImage:
         return ""
 
     def make_volume(self, directory: str, path: str, container: str) -> None:
-        volume = NewVolume(directory, self.owner)
+        volume = NewVolume(directory, self.owner, self.wanted["open_volumes"])
         with self.archive(["cp", "--follow-link", f"{container}:{path}", "-"]) as archive:
             if archive:
                 volume.fill(archive, self.wanted["as_root"])

@@ -48,9 +48,8 @@ def unpack_entry(archive: tarfile.TarFile, item: tarfile.TarInfo, path: str, fol
 def unpack(archive: tarfile.TarFile, folder: str, owner: Owner, root: Owner) -> None:
     """What belongs to the image's root is given to ``root``, the user that takes its place."""
     for number, item in enumerate(archive):
-        if number == 0 and item.isdir():
-            os.chown(folder, item.uid or owner.uid, owner.gid)
-            os.chmod(folder, item.mode & 0o777)
+        if number == 0 and item.isdir() and item.uid:
+            os.chown(folder, item.uid, owner.gid)
         path = place_of(item.name, folder)
         if path and not os.path.lexists(path) and unpack_entry(archive, item, path, folder):
             os.chown(path, item.uid or root.uid, item.gid or root.gid, follow_symlinks=False)
@@ -60,26 +59,31 @@ def unpack(archive: tarfile.TarFile, folder: str, owner: Owner, root: Owner) -> 
 
 
 class NewVolume:
-    """It is filled under another name, so that it is there as a whole or not at all."""
+    """It is filled under another name, so that it is there as a whole or not at all.
 
-    def __init__(self, directory: str, owner: Owner) -> None:
+    A program that goes from root to a user of its own leaves the group. In an open volume it has the image's rights.
+    """
+
+    def __init__(self, directory: str, owner: Owner, is_open: bool = False) -> None:
         parent, name = os.path.split(directory)
         os.makedirs(parent, 0o755, exist_ok=True)
-        # It keeps the host's other users out, whatever mode a volume has.
-        os.chmod(parent, 0o700)
+        # It keeps the host's other users out of an open volume.
+        if is_open:
+            os.chmod(parent, 0o700)
         self.directory, self.owner = directory, owner
+        self.others = 0o007 if is_open else 0
         self.partial = os.path.join(os.path.realpath(parent), f".partial-{name}")
         shutil.rmtree(self.partial, ignore_errors=True)
-        os.mkdir(self.partial)
-        os.chmod(self.partial, 0o755)
+        os.mkdir(self.partial, 0o700)
+        self.mode = 0o755
         os.chown(self.partial, owner.uid, owner.gid)
 
     def fill(self, archive: tarfile.TarFile, as_root: bool) -> None:
         unpack(archive, self.partial, self.owner, Owner(0, 0) if as_root else self.owner)
+        self.mode = next((item.mode for item in archive.getmembers()[:1] if item.isdir()), self.mode)
 
     def finish(self) -> None:
-        # A program that goes from root to a user of its own leaves the group, so others keep the image's rights.
-        os.chmod(self.partial, MODE | os.stat(self.partial).st_mode & 0o007)
+        os.chmod(self.partial, MODE | self.mode & self.others)
         if os.listdir(self.partial):
             os.sync()
         os.rename(self.partial, self.directory)

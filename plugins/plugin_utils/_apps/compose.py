@@ -176,6 +176,7 @@ def from_image(member: Member) -> dict[str, t.Any]:
         "image": member.image.reference,
         "volumes": [{"directory": volumes.directory_of(name, key, volume), "path": volume["path"]} for key, volume in member.volumes.items()],
         "as_root": bool(member.user) and is_root(member.user),
+        "open_volumes": member.app["allow_root"],
         "user": member.unnamed_user,
         "assets": member.app["assets"],
     }

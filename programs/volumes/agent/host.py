@@ -60,7 +60,7 @@ class Volume:
         return self.work / "known"
 
     def make_work(self) -> None:
-        self.live.parent.mkdir(0o700, parents=True, exist_ok=True)
+        self.live.parent.mkdir(0o755, parents=True, exist_ok=True)
         self.work.parent.mkdir(0o700, exist_ok=True)
         self.work.mkdir(0o700, exist_ok=True)
 

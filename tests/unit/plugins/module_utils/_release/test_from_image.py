@@ -114,3 +114,10 @@ def test_a_volume_is_there_whole_or_not_at_all_and_nothing_leaves_it(tmp_path):
 )
 def test_a_user_gets_a_name_that_is_free(text, added):
     assert with_entry(text, "7", "rest") == text + added
+
+
+@pytest.mark.parametrize(("is_open", "mode"), [(False, 0o770), (True, 0o775)])
+def test_only_the_users_of_containers_can_enter_an_open_volume(tmp_path, is_open, mode):
+    volumes.NewVolume(str(tmp_path / "data/site"), ME, is_open).finish()
+    parent, own = ((tmp_path / name).stat().st_mode & 0o777 for name in ("data", "data/site"))
+    assert own == mode and not parent & own & 0o007
