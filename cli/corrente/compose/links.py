@@ -13,6 +13,8 @@ from corrente.compose.model import Call, Service, Stack, Target, mapping
 
 # Directives of nginx, Apache and Caddy before an address that speaks no HTTP.
 NOT_HTTP = re.compile(r"\b(?:(?:fastcgi|uwsgi|scgi|grpc)_pass|php_fastcgi)\s+(?:\w+://)?")
+# A database, its user and its password often have the name of their application.
+NO_HOST = re.compile(r"(?i)(DB|DATABASE|USER|NAME|PASS\w*|PWD|VHOST|BUCKET|PREFIX|SCHEMA|KEY|ID|TYPE|ROLE|MODE|TITLE)$")
 
 
 def collect(text: str, place: str, service: Service, stack: Stack) -> None:
@@ -48,9 +50,9 @@ def collect_all(service: Service, stack: Stack, target: Target) -> None:
 def needed_by(service: Service, stack: Stack) -> list[Service]:
     found = [*(call.other for call in service.calls), *map(stack.named, service.depends_on)]
     # The name of a variable need not tell that it has a host.
-    for value in service.environment.values():
-        other = stack.named(value)
-        found += [other] if other and other.app and "routes" not in other.entry else []
+    for name, value in service.environment.items():
+        other = None if NO_HOST.search(name) else stack.named(value)
+        found += [other] if other and other.app and service.name not in other.depends_on else []
     return [other for other in dict.fromkeys(found) if other and other is not service]
 
 
@@ -100,9 +102,14 @@ def aliases(service: Service, _stack: Stack, _target: Target) -> None:
 
 
 def set_orders(stack: Stack) -> None:
-    """Only where `uses` does not give the order that `depends_on` gave."""
-    graph = {each.app: {"order": 0, "uses": [*each.used, *(one.app for one in each.after)]} for each in stack.apps}
-    orders = calls.orders_of(graph)
+    """Only where `uses` does not give the order that `depends_on` gave, as if two applications use each other."""
+    graph, stated = {}, []
     for service in stack.apps:
-        if service.after and orders[service.app]:
+        first = [name for name, other in service.used.items() if service.name not in other.depends_on]
+        graph[service.app] = {"order": 0, "uses": [*first, *(other.app for other in service.after)]}
+        if service.after or any(service.app in service.used[name].used for name in first):
+            stated.append(service)
+    orders = calls.orders_of(graph)
+    for service in stated:
+        if orders[service.app]:
             service.entry["order"] = orders[service.app]

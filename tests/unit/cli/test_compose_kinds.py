@@ -99,6 +99,15 @@ KINDS = {
         {"site.env": {"DB_HOST": "db"}, "site.uses": {"db": {}}},
     ),
     "a server that nobody names": ("site: {image: x}\nmysql: {image: mysql}", {"site.uses": {"mysql": {}}}),
+    "a database with the name of its client": (
+        "blog: {image: x, expose: [9000], environment: [SEEDS=db]}\ndb: {image: mysql, environment: [MYSQL_USER=blog]}",
+        {"db.uses": None, "blog.uses": {"db": {}}},
+    ),
+    "two that use each other": (
+        "a: {image: x, depends_on: [b]}\nb: {image: x, expose: [80], environment: [URL=http://a]}",
+        {"a.order": 1, "b.order": None, "b.uses": {"a": {}}},
+    ),
+    "a change of owners": ("fix: {image: busybox, command: chown 1 /a}", {"fix.once": True}),
     "a published database": ("db: {image: mysql, ports: ['3306:3306']}", {"db.tcp_ports": None, "db.routes": None}),
     "another port of a database": (
         "site: {image: x, environment: [DB_HOST=db, DB_PORT=3307]}\ndb: {image: mariadb}",
