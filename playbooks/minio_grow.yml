@@ -64,3 +64,13 @@
 
 - name: Build the cluster and restore the objects
   import_playbook: disaster_recovery.yml
+
+- name: Report the growth
+  hosts: backup[0]
+  gather_facts: false
+  tasks:
+    - name: Say what has moved, and what stays
+      ansible.builtin.debug:
+        msg: >-
+          MinIO runs on {{ groups['minio'] | join(', ') }}. The single node took no write after its last backup, so the
+          time that the recovery reports as lost has no object. The old drive stays until you delete it.
