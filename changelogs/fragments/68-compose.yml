@@ -8,7 +8,11 @@ minor_changes:
   - applications - ``build.secrets`` keeps a token out of the image.
   - postgresql - extensions such as PostGIS are added to the image by name, or by ``postgresql_extensions``. ``POSTGRESQL_EXTENSION`` names a missing one.
   - corrente - ``db import`` lists what it leaves out, and has ``--dry-run``.
+  - minio - it runs on one host, and ``minio_grow.yml`` makes a cluster of it.
+  - applications - with the access ``all`` an application creates its own buckets, which are backed up.
+  - example - it runs with the variables of a plain Compose file, and its scheduler needs no Redis as ``standalone``.
 bugfixes:
+  - example - a second header row with a single period no longer loads as data.
   - corrente - ``db dump`` and ``db import`` take PostGIS, forced row security, and the dumps of Heroku, RDS and Supabase.
   - postgresql - a restore onto another processor architecture builds the indexes again.
   - redis - ``FLUSHDB`` no longer drops the indexes of the search module, and ``REDIS_SEARCH`` warns where it cannot work.

@@ -75,9 +75,9 @@ def runs_once(service: Service, stack: Stack) -> bool:
     restarts = service.rest.get("restart", policy) in ("always", "unless-stopped", "any")
     is_named_so = re.search(r"(?i)(\b|_)(init|setup|migrat\w+|seed\w*|create\w*|configurator)(\b|_)", service.name)
     is_tool = service.is_client and (service.product == "mc" or stores.kind_of(service))
-    is_tool = is_tool or (service.product in ("busybox", "alpine") and re.search("ch(own|mod) ", program_of(service)))
+    sets_owners = service.product in ("busybox", "alpine") and re.search("ch(own|mod) ", program_of(service))
     lasts = re.search(r"while (true|:)|infinity|tail -f|cron|backup", program_of(service)) or service.published
-    return bool(waiting_for(service, stack) or ((is_named_so or is_tool) and not restarts and not lasts))
+    return bool(waiting_for(service, stack) or ((is_named_so or is_tool or sets_owners) and not restarts and not lasts))
 
 
 def as_before_deploy(service: Service, stack: Stack) -> bool:

@@ -82,6 +82,10 @@ def in_service(provider: t.Mapping[str, t.Any], options: services.Fields) -> lis
         own = {key: [name] for key in options if isinstance(options[key], list) and rule["name"] == f"{{{key}}}"}
         what = f"the {rule['noun']} {name} of {provider['title']}"
         found.append(Data(tier=provider["name"], name=name, what=what, keep=keep, options={**options, **own}))
+    for key, value in rule["everything"].items():
+        if options[key] == value:
+            what, keep = f"every other {rule['noun']} of {provider['title']}", f"uses.{offer['name']}.{key}: {value}"
+            found.append(Data(tier=provider["name"], name="*", what=what, keep=keep, options=dict(options)))
     return found
 
 

@@ -45,9 +45,6 @@
   ansible.builtin.command:
     cmd: apt-get update
     creates: /var/lib/apt/lists/*_Packages*
-  # apt-get does not wait for the lock of the lists, which a new server holds at its first boot.
-  retries: 60
-  delay: 3
   check_mode: false
   changed_when: false
   # A host that has just started may be fetching them itself.

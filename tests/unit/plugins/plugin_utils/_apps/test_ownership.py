@@ -225,6 +225,13 @@ def test_a_restore_of_any_bucket_holds_who_may_use_all(access, held):
     assert holds.users(catalog_of(apps), ["minio"], "gold", wanted(apps)) == held
 
 
+def test_the_end_of_access_to_all_buckets_is_refused():
+    wide, narrow = (wanted(using(s3={"access": access})) for access in ("all", "write"))
+    ((problem, _host),) = ownership.problems({"a": wide}, narrow, ())
+    assert "set uses.s3.access: all" in problem.fix
+    assert not list(ownership.problems({"a": narrow}, wide, ()))
+
+
 def test_a_public_bucket_has_the_maintenance_page_and_its_server_runs_on():
     apps = using(s3={"public_host": "files.example"})
     held = holds.users(catalog := catalog_of(apps), ["minio"], "", wanted(apps))
