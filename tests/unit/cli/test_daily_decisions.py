@@ -73,7 +73,10 @@ def test_dns(found, level):
     assert doctor.dns_check("example.org", found, ["192.0.2.1"]).level == level
 
 
-@pytest.mark.parametrize(("key", "good", "bad"), [("hosts", "root@192.0.2.1", ""), ("port", "80", "http"), ("vip", "", "192.0.2.1")])
+@pytest.mark.parametrize(
+    ("key", "good", "bad"),
+    [("hosts", "root@192.0.2.1", ""), ("port", "80", "http"), ("vip", "", "192.0.2.1")],
+)
 def test_init_checks_each_answer_with_the_earlier_ones(key, good, bad):
     assert [len(init.problems_of(key, {"hosts": "192.0.2.1", key: answer})) for answer in (good, bad)] == [0, 1]
 

@@ -13,7 +13,14 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import IDENTIFIER, load_roles
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import IGNORED, UNKNOWN, host_inputs, inputs, shared_values, skipped
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import (
+    IGNORED,
+    UNKNOWN,
+    host_inputs,
+    inputs,
+    shared_values,
+    skipped,
+)
 
 GROUPS = {"all": ["a", "b"], "redis": ["a", "b"], "mongodb": ["a"], "app": ["b"]}
 APPS = {name: {"hosts": "app", "image": f"{name}:1"} for name in ("shop", "blog")}
