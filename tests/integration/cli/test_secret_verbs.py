@@ -114,9 +114,9 @@ def test_the_prompt_hides_the_value_and_refusals_change_nothing(tmp_path):
 
 def test_an_env_file_is_read_as_compose_reads_it(tmp_path):
     shop = Shop(tmp_path).create("whole")
-    lines = ["# configuração", "HASH=$$2b$$12", 'LABEL="US$$ 5"', "BOTH='$$'", "FROM_THE_SHELL", "2FA_LABEL=shop"]
+    lines = ["# configuração", "ADMIN_KEY=$$2b$$12", 'LABEL="US$$ 5"', "BOTH='$$'", "FROM_THE_SHELL", "2FA_LABEL=shop"]
     (shop.project / "app.env").write_text("\n".join(lines), "latin-1")
     shown = shop.corrente("env import app.env")
-    assert "the lines: 5\n" in shown and "keep both): HASH, LABEL\n" in shown
-    values = {"HASH": "$2b$12", "LABEL": "US$ 5", "BOTH": "$$", "2FA_LABEL": "shop"}
+    assert "the lines: 5\n" in shown and "keep both): ADMIN_KEY, LABEL\n" in shown
+    values = {"ADMIN_KEY": "$2b$12", "LABEL": "US$ 5", "BOTH": "$$", "2FA_LABEL": "shop"}
     assert shop.received() == {**values, "ODD": "old", "SITE": "{domain}"}

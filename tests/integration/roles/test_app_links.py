@@ -18,8 +18,8 @@ import ports
 import pytest
 from applications import BASE, catalog_with
 from authority import Authority
+from edge_servers import docker, wait_for
 from plays import REPOSITORY
-from postgresql_servers import docker, wait_for
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import links, services, spec
 
@@ -92,7 +92,7 @@ def pair(tmp_path_factory):
             words = [*options, edge_servers.IMAGE, "-f", f"/.platform/{name}.cfg"]
             docker("run", "--rm", *words, "-c")
             stack.callback(docker, "rm", "--force", docker("run", "--detach", *words, "-db").split()[-1])
-        wait_for("the application answers", lambda: get(at.page), 60)
+        wait_for("the application answers", lambda: get(at.page))
         yield at
 
 
@@ -145,7 +145,7 @@ def test_the_health_check_and_a_route_have_another_port(pair):
 
 def test_new_connections_wait_while_a_stateful_member_is_drained(pair):
     tell(pair.admin, "set table drained key 1 data.gpc0 1")
-    wait_for("the drain", lambda: re.search("link-db,BACKEND.*DOWN", tell(pair.other_admin, "show stat")), 30)
+    wait_for("the drain", lambda: re.search("link-db,BACKEND.*DOWN", tell(pair.other_admin, "show stat")))
     with socket.create_connection((CALLER, pair.tcp), 1) as stream:
         with pytest.raises(TimeoutError):
             stream.recv(5)
