@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import math
 import os
 import re
@@ -12,6 +13,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.sizes import MIB, in_bytes
 from corrente.compose import links
 from corrente.compose.model import Service, Stack, Target, is_true, listed, mapping
+from corrente.errors import Failure
 from corrente.user_text import read_text
 from corrente.variables import SECRET_NAME, Secret
 
@@ -55,8 +57,11 @@ def image(service: Service, stack: Stack, target: Target) -> None:
             build.setdefault("args", {})[name] = value
     for given in listed(service.take("build", "secrets")):
         options = given if isinstance(given, dict) else {"source": given}
-        if (content := declared_text("secrets", options["source"], stack)) is None:
-            service.note(f"The build secret {options['source']} is external or not set. Add it to build.secrets.")
+        content = None
+        with contextlib.suppress(Failure):
+            content = declared_text("secrets", options["source"], stack)
+        if not (content and content.strip()):
+            service.note(f"The build secret {options['source']} is missing or empty. Add it to build.secrets.")
         else:
             build.setdefault("secrets", {})[options.get("target") or options["source"]] = content
     if not (stack.directory / context / build.get("dockerfile", "Dockerfile")).is_file():

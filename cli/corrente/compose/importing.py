@@ -57,9 +57,9 @@ def target_of(inventory: Inventory, hosts: str) -> Target:
     reserved = {*tiers, *misfits.RESERVED, *stores.KINDS}
     ports, offered = set(misfits.EDGE_PORTS), services.providers_of(inventory.catalog)
     for entry in inventory.catalog.values():
-        # The ports that the edge has for applications may be those of an entry that is replaced.
-        if entry["kind"] != "edge" and set(entry["hosts"]) & set(inventory.groups.get("edge", ())):
-            ports.update(each["port"] for each in entry["ports"])
+        if set(entry["hosts"]) & set(inventory.groups.get("edge", ())):
+            # A port that is open to everyone may be that of an entry that is replaced.
+            ports.update(each["port"] for each in entry["ports"] if "any" not in each["from"])
     return Target(inventory.project.root, hosts, offered, reserved, at_root, ports, exposed)
 
 

@@ -8,7 +8,6 @@ import typing as t
 
 from corrente.compose import builds
 from corrente.compose.model import Service
-from corrente.variables import SECRET_NAME
 
 
 class Kind(t.NamedTuple):
@@ -34,6 +33,7 @@ S3_NAMES = {"username": "access_key", "password": "secret_key"}
 # Owners of images that have only the server, or an extension of EXTENSIONS.
 MAKERS = ("", "library", "bitnami", "bitnamilegacy", "pgvector", "ankane", "postgis", "valkey", "mongodb", "minio")
 EXTENSIONS = {"pgvector": "vector", "postgis": "postgis"}
+BUCKET_VARIABLE = re.compile(r"(?i)(?!.*(KEY|SECRET|PASS|TOKEN|REGION)).*BUCKET")
 BUCKET = re.compile(r"(?!true$|false$)[a-z0-9][a-z0-9-]+[a-z0-9]")
 RESERVED_DATABASES = ("postgres", "template0", "template1", "pgbouncer", "ledger", "admin", "config", "local")
 
@@ -93,9 +93,7 @@ def complete(store: Service, users: t.Sequence[Service], has_twin: bool) -> None
 
 def buckets_of(store: Service, user: Service, first: Service) -> dict[str, t.Any]:
     """The options of uses.s3."""
-    named = {
-        value for name, value in user.environment.items() if "BUCKET" in name.upper() and not SECRET_NAME.search(name)
-    }
+    named = {value for name, value in user.environment.items() if BUCKET_VARIABLE.match(name)}
     buckets = sorted(name for name in {*named, *store.buckets} if BUCKET.fullmatch(name))
     if buckets:
         user.note(f"It may use only the buckets in uses.s3.buckets: {', '.join(buckets)}.")

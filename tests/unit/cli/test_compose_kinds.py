@@ -108,6 +108,11 @@ KINDS = {
         {"a.order": 1, "b.order": None, "b.uses": {"a": {}}},
     ),
     "a change of owners": ("fix: {image: busybox, command: chown 1 /a}", {"fix.once": True}),
+    "buckets in variables and in a client's command": (
+        """{minio: {image: minio/minio}, make: {image: minio/mc, entrypoint: mc mb -p local/photos},
+        site: {image: x, environment: [S3_URL=http://minio:9000, S3_USER=a, S3_PASS=b, PRIVATE_BUCKET=bills]}}""",
+        {"make": None, "site.uses.s3": {"buckets": ["bills", "photos"]}},
+    ),
     "a published database": ("db: {image: mysql, ports: ['3306:3306']}", {"db.tcp_ports": None, "db.routes": None}),
     "another port of a database": (
         "site: {image: x, environment: [DB_HOST=db, DB_PORT=3307]}\ndb: {image: mariadb}",
@@ -151,6 +156,11 @@ def test_the_importer_applies_the_recipes(tmp_path, image, name):
     entry = translated(written(tmp_path, f"db: {{image: '{image}'}}"))[0]["db"]
     keys = recipe.keys() - {"build", "env", "secrets", "volumes", "memory_mib"}
     assert values(entry, keys) == values(recipe, keys) and entry["memory_mib"] >= recipe["memory_mib"]
+
+
+def test_a_missing_build_secret_is_noted(tmp_path):
+    (written(tmp_path, KINDS["a build secret"][0]) / "token").unlink()
+    assert "The build secret npm is missing" in translated(tmp_path)[1]
 
 
 def test_options_decide_about_a_database():
