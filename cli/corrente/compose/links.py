@@ -11,7 +11,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.proble
 from corrente.compose import builds, stores
 from corrente.compose.model import Call, Service, Stack, Target, mapping
 
-# Directives of nginx, Apache and Caddy before an address that speaks no HTTP.
+# Directives of nginx and Caddy before an address that speaks no HTTP.
 NOT_HTTP = re.compile(r"\b(?:(?:fastcgi|uwsgi|scgi|grpc)_pass|php_fastcgi)\s+(?:\w+://)?")
 # A database, its user and its password often have the name of their application.
 NO_HOST = re.compile(r"(?i)(DB|DATABASE|USER|NAME|PASS\w*|PWD|VHOST|BUCKET|PREFIX|SCHEMA|KEY|ID|TYPE|ROLE|MODE|TITLE)$")
@@ -40,7 +40,7 @@ def collect(text: str, place: str, service: Service, stack: Stack) -> None:
 def collect_all(service: Service, stack: Stack, target: Target) -> None:
     for name, value in service.environment.items():
         collect(value, name, service, stack)
-    if build := service.entry.get("build"):
+    if len(stack.services) > 1 and (build := service.entry.get("build")):
         names = [re.escape(name) for each in stack.services if each is not service for name in each.host_names]
         lines = re.compile(rf"(?m)^.{{0,300}}\b(?:{'|'.join(names)})\b.{{0,300}}$")
         for text in builds.sources(target.root / (build["context"] if isinstance(build, dict) else build)):
