@@ -48,14 +48,14 @@ def lock_images(inventory: Inventory, app: str | None, rebuild: bool, overwrite:
     # An inventory may name all images itself.
     if inventory.value("platform_images") and not (project.directory / LOCK_FILE).exists():
         return inventory
-    built, update = {}, []
+    built, update, again = {}, [], []
     for name in [app] if app else inventory.applications():
         if inventory.application(name, "build"):
             built[name] = inventory.application(name, "image").get("image")
             update += [name] if rebuild else []
         elif str(inventory.value("registry_sources", {}).get(name)).startswith("build:"):
             # As earlier releases of `init` wrote it. The lock file does not tell whether its files have changed.
-            update.append(name)
+            (update if rebuild else again).append(name)
     with Children(inventory) as children:
         lost = lost_images(children)
 
@@ -66,7 +66,7 @@ def lock_images(inventory: Inventory, app: str | None, rebuild: bool, overwrite:
             if lost:
                 click.echo(f"Neither the registry nor this machine has {', '.join(lost)}. Building from this checkout.")
 
-        has_changed = images.lock(inventory, update, app or "", lost, before_work)
+        has_changed = images.lock(inventory, update, app or "", [*again, *lost], before_work)
     if has_changed:
         inventory = Inventory(project)
     for name, before in built.items():

@@ -12,10 +12,14 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build, image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError, image_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.locking import build_in
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.locking import (
+    access_in,
+    build_in,
+    destination_of,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import revision_of
 from corrente.errors import Failure
-from corrente.images import locked_name, with_tag
+from corrente.images import arguments_of, locked_name, with_docker, with_tag
 from corrente.inventory import Inventory
 
 
@@ -68,22 +72,17 @@ def build_of(inventory: Inventory, app: str) -> tuple[str, Build | None]:
     return app, Build(context) if kind == "build" and context else None
 
 
-def destination_of(inventory: Inventory) -> images.Destination:
-    registry = inventory.value("platform_registry") if inventory.groups.get("registry") else ""
-    push_to = inventory.value("registry_push_to", role="registry")
-    return images.Destination(registry, push_to, inventory.value("registry_architecture", role="registry"))
-
-
 def built(inventory: Inventory, app: str, preview_store: str = "") -> Choice:
     """The working tree's image. A preview's goes to ``preview_store``. A tested one stays for the next deployment."""
     name, build = build_of(inventory, app)
     if build is None:
         return Choice()
-    project, destination = inventory.project, destination_of(inventory)
+    project = inventory.project
     locked = inventory.value("registry_locked", {}).get(name)
     if not locked:
         raise Failure(f"{app} has not been deployed.", f"Run {project.command('deploy')} first.")
     try:
+        destination = destination_of(inventory.view(), inventory.catalog, arguments_of(inventory))
         revision = revision_of(build, str(project.root))
         if revision.content == locked.get("content"):
             return Choice()
@@ -95,8 +94,10 @@ def built(inventory: Inventory, app: str, preview_store: str = "") -> Choice:
             images_fetch.remove_tested(str(project.directory), name)
             store = images_fetch.tested_store(str(project.directory), name, revision.content, destination)
         # Without the commit's tag, which production may have.
-        source = images_fetch.Source(name, f"build:{build.context}", build)
-        digest = images_fetch.store_local(source, store, str(project.root), destination)
+        earlier = str(project.directory / images.STORE)
+        source = images_fetch.Source(name, f"build:{build.context}", build, earlier=earlier)
+        given = source, store, str(project.root), destination, access_in(inventory.view())
+        digest = with_docker(inventory, lambda: images_fetch.store_local(*given))
     except ImageError as error:
         raise Failure(f"The image of {app} cannot be built: {error}", "Nothing was changed.") from None
     found = images.variables_of({name: {"source": source.text, "tag": revision.tag, "digest": digest}}, destination)

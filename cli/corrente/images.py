@@ -3,21 +3,29 @@
 
 from __future__ import annotations
 
+import os
 import re
 import typing as t
 
+import click
 import yaml
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._images.building import WARNING
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError, image_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.builders import NeedsDocker
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.locking import lock_images
+from corrente import playbooks
 from corrente.edits import Entries, Template
 from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.progress import Progress
+from corrente.text import printable
+
+BUILD_ON = "CORRENTE_BUILD_ON"
+Result = t.TypeVar("Result")
 
 
 def with_tag(image: str, tag: str) -> str:
@@ -56,19 +64,41 @@ def lock_image(inventory: Inventory, name: str, image: str) -> None:
     write_file(str(path.resolve()), TreeFile(path.name, text.encode(), "0644"), None)
 
 
-def lock(inventory: Inventory, update: list[str], app: str, lost: list[str], before_work: t.Callable[[], None]) -> bool:
-    """Does what playbooks/images.yml does. Returns whether the lock file has changed."""
-    view = inventory.view("", "registry")
-    arguments = {name: plain(view.value(f"registry_{name}", "")) for name in ("sources", "push_to", "architecture")}
-    arguments.update(inventory=str(inventory.project.directory), update=update, application=app, lost=lost)
-    arguments["registry"] = inventory.value("platform_registry", "") if inventory.groups.get("registry") else ""
+def arguments_of(inventory: Inventory) -> dict[str, t.Any]:
+    """Those of the module image_lock that the inventory decides. CORRENTE_BUILD_ON overrides registry_build_on."""
+    names = ("sources", "push_to", "architecture", "build_on", "build_memory")
+    found = {name: inventory.value(f"registry_{name}", "", role="registry") for name in names}
+    found["build_on"] = os.environ.get(BUILD_ON) or found["build_on"]
+    found["registry"] = inventory.value("platform_registry", "") if inventory.groups.get("registry") else ""
+    return {**found, "inventory": str(inventory.project.directory)}
+
+
+def with_docker(inventory: Inventory, work: t.Callable[[], Result]) -> Result:
+    """Sets up the host that builds, if the ``work`` finds it without Docker."""
     try:
+        return work()
+    except NeedsDocker as lacking:
+        click.echo(f"Setting up Docker on {lacking.host}, which builds the images.", err=True)
+        playbooks.play(inventory.project, "images", quiet=True, __images_docker_host=lacking.host)
+    return work()
+
+
+def lock(inventory: Inventory, update: list[str], app: str, again: list[str], before: t.Callable[[], None]) -> bool:
+    """Does what playbooks/images.yml does, and calls ``before`` ahead of each build. Returns whether it has changed."""
+    arguments = {**arguments_of(inventory), "update": update, "application": app, "again": again}
+
+    def attempt() -> bool:
         with Progress() as progress:
 
             def show(work: str, line: str) -> None:
-                before_work()
+                before()
                 progress.show(work, line)
+                if line.startswith(WARNING):
+                    click.echo(printable(line), err=True)
 
-            return bool(lock_images(view, arguments, show=show)["changed"])
+            return bool(lock_images(inventory.view("", "registry"), arguments, show=show)["changed"])
+
+    try:
+        return with_docker(inventory, attempt)
     except (ImageError, OSError, Problem) as error:
         raise Failure(str(error), "Nothing was deployed.", 2) from None

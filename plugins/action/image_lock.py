@@ -8,10 +8,13 @@ import typing as t
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._images.building import WARNING
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.builders import NeedsDocker
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.locking import lock_images
 
 ARGUMENTS = {
@@ -22,7 +25,14 @@ ARGUMENTS = {
     "architecture": {"type": "str", "choices": ["amd64", "arm64"], "default": "amd64"},
     "update": {"type": "raw", "default": []},
     "application": {"type": "str", "default": ""},
+    "build_on": {"type": "str", "default": "auto"},
+    "build_memory": {"type": "str", "default": ""},
 }
+
+
+def show(_work: str, line: str) -> None:
+    if line.startswith(WARNING):
+        Display().warning(line.removeprefix(WARNING))
 
 
 class ActionModule(ActionBase):
@@ -34,7 +44,9 @@ class ActionModule(ActionBase):
         result = super().run(tmp, task_vars)
         args = plain(self.validate_argument_spec(argument_spec=ARGUMENTS)[1])
         try:
-            locked = lock_images(Inventory(task_vars or {}, self._templar), args, self._task.check_mode)
+            locked = lock_images(Inventory(task_vars or {}, self._templar), args, self._task.check_mode, show)
+        except NeedsDocker as error:
+            return {**result, "failed": True, "msg": str(error), "needs_docker": error.host}
         except (ImageError, OSError) as error:
             raise AnsibleActionFail(str(error)) from None
         return {**result, **locked}

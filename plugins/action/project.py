@@ -22,7 +22,16 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, build, unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import existing, files, first_login, images, images_fetch, machines, notes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import (
+    builders,
+    existing,
+    files,
+    first_login,
+    images,
+    images_fetch,
+    machines,
+    notes,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import NEW_USER, Answers, InitError, read
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import files as secret_files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets, required_variables
@@ -63,6 +72,14 @@ def images_command(inventory: str) -> str:
     return f"ansible-playbook playbooks/images.yml -i {inventory}"
 
 
+def builds_on_server(answers: Answers, choices: list[str]) -> bool:
+    """That waits for the inventory, which says how the host gets Docker."""
+    own = {**files.sources_of(answers), **images.sources_of(files.builds_of(answers))}
+    sources = images.wanted(choices, own, images.Destination("any"))
+    has_builds = any(source.startswith("build:") for source in sources.values())
+    return has_builds and not builders.suits(builders.own_architecture(), answers.architecture)
+
+
 class ActionModule(ActionBase):
     """Writes a project on the controller, and prepares the login on its hosts."""
 
@@ -100,8 +117,10 @@ class ActionModule(ActionBase):
             raise AnsibleActionFail(f"{error.filename or self._root} cannot be written: {error.strerror}. Fix that, and run this again.") from None
         result.update(inventory=inventory, password_file=files.password_file(answers.name) if answers.secret_store == "vault" else "")
         result["notes"] = notes.notes_of(answers, is_new, bool(hosts)) + result["notes"]
-        if args["lock_images"] and is_new and not self._task.check_mode:
-            needed = [choice for entry in catalog.values() for choice in entry["images"]]
+        needed = [choice for entry in catalog.values() for choice in entry["images"]]
+        if hosts and builds_on_server(answers, needed):
+            result["notes"].append(f"This machine has no Docker for {answers.architecture}, so a host will build the images.")
+        elif args["lock_images"] and is_new and not self._task.check_mode:
             try:
                 self._lock(answers, inventory, entries, needed)
             except (ImageError, OSError) as error:

@@ -14,7 +14,7 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - Resolves the tags of the images that the inventory's tiers need, builds those without an official image, and writes C(group_vars/all/images.lock.yml).
-  - Runs on the controller, in Ansible's own process. It needs C(skopeo), and C(docker) to build. C(playbooks/images.yml) uses it.
+  - Runs on the controller, in Ansible's own process. It builds with Docker, there or on a host. C(playbooks/images.yml) uses it.
 extends_documentation_fragment:
   - novacorrente.platform.attributes
 attributes:
@@ -54,6 +54,14 @@ options:
     description: Of the applications that have C(build) and changed files, build only this one.
     type: str
     default: ""
+  build_on:
+    description: Where to build, as in C(registry_build_on).
+    type: str
+    default: auto
+  build_memory:
+    description: The memory of a build's step on a host, as in C(registry_build_memory).
+    type: str
+    default: ""
 """
 
 EXAMPLES = r"""
@@ -69,6 +77,10 @@ images:
   description: The references by name, as C(platform_images) has them.
   returned: success
   type: dict
+needs_docker:
+  description: The host that would build, and lacks Docker.
+  returned: failure for that reason
+  type: str
 resolved:
   description: The images that were resolved or built, or in check mode would be.
   returned: success

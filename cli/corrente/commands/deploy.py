@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import os
 import typing as t
 
 import click
@@ -19,7 +20,8 @@ from corrente.project import Project, pass_project
 @click.command()
 @click.argument("app", required=False)
 @click.option("--tag", metavar="TAG", help="Write this tag of the application's image into the inventory first.")
-@click.option("--rebuild", is_flag=True, help="Build even if no file has changed.")
+@click.option("--rebuild", is_flag=True, help="Build even if no file has changed, with new base images and no cache.")
+@click.option("--build-on", metavar="PLACE", help="controller, server or a host. Default: registry_build_on.")
 @click.option("--full", is_flag=True, help="Run site.yml even if only applications have changed.")
 @click.option("--wait", is_flag=True, help="Wait until another rollout has ended.")
 @click.option("--overwrite", is_flag=True, help="Deploy although this checkout lacks what was deployed last.")
@@ -39,6 +41,8 @@ def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: 
     inventory = Inventory(project)
     if app:
         inventory.application(app)
+    if place := given.pop("build_on"):
+        os.environ[images.BUILD_ON] = place
     given["test_release_skip"], full = given.pop("skip_test"), given.pop("full")
     overwrite = given["deploy_overwrite"] = given.pop("overwrite")
     if given.pop("wait"):

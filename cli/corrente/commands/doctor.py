@@ -48,7 +48,6 @@ def program(name: str, purpose: str, level: str = FAULT) -> Check:
 
 def controller() -> t.Iterator[Check]:
     yield program("ssh", "reaches the hosts")
-    yield program("skopeo", "resolves and pushes images")
     yield program("git", "gives a build its tag", WARNING)
     needs = requirements.needs_of(map(str, (installation.collection() / "roles").iterdir()))
     if missing := requirements.commands({**needs, "programs": []}):
@@ -57,8 +56,7 @@ def controller() -> t.Iterator[Check]:
         subprocess.run(["docker", "version"], capture_output=True, check=True, timeout=20)
         yield Check(OK, "Docker answers")
     except (OSError, subprocess.SubprocessError):
-        fix = "Install and start Docker. On Linux, add yourself to the group docker."
-        yield Check(WARNING, "Docker does not answer, so no image can be built", fix)
+        yield Check(OK, "Docker does not answer here, so images are built on a host")
 
 
 def login(remote: Remote) -> Check:

@@ -162,7 +162,7 @@ def init_command(file: pathlib.Path | None, compose: pathlib.Path | None, **opti
             environment[f"PLATFORM_{key.upper()}"] = str(given.pop(key))
     variables = {f"init_{key}": value for key, value in given.items()}
     variables["__init_by_command"] = True
-    click.echo("Asking the hosts, writing the project and building its images. The first build takes some minutes.")
+    click.echo("Asking the hosts and writing the project. If images are built here, that takes some minutes.")
     environment.update(ANSIBLE_LOCALHOST_WARNING="false", ANSIBLE_INVENTORY_UNPARSED_WARNING="false")
     status = playbooks.start("init", [], variables, cwd=folder, env=environment)
     if is_dialogue and password.exists() and not had_password:

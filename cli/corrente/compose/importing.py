@@ -7,7 +7,6 @@ import dataclasses
 import functools
 import os
 import pathlib
-import tempfile
 import typing as t
 
 import click
@@ -32,11 +31,10 @@ PLACEHOLDER = "to-be-imported"
 def exposed(reference: str) -> t.Sequence[int]:
     """Empty if the registry does not tell them. The service then has a note."""
     click.echo(printable(f"Asking the registry for the ports of {reference}."), err=True)
-    with tempfile.TemporaryDirectory() as folder:
-        try:
-            return image.inspect(image.image_of(reference), image.Access(), folder).ports
-        except image.ImageError:
-            return ()
+    try:
+        return image.inspect(image.image_of(reference), image.Access()).ports
+    except image.ImageError:
+        return ()
 
 
 def services_for(stack: Stack, root: pathlib.Path) -> list[str]:

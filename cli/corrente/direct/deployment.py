@@ -18,7 +18,7 @@ def deploy(children: Children, options: Values, advice: str, validated: t.Callab
 
     Raises Failure, and Unsuited before any change if it needs site.yml.
     """
-    with Site(children, options) as site, transfer.remembered_images(site):
+    with Site(children, options) as site:
         driver = Driver(site, "deploy")
         with contextlib.closing(driver.probe):
             findings = inspection.inspect(site, validated)

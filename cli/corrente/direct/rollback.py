@@ -11,7 +11,7 @@ import yaml
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import PROXY
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan
-from corrente.direct import ending, limits, transfer
+from corrente.direct import ending, limits
 from corrente.direct.children import Children
 from corrente.direct.driver import Driver
 from corrente.direct.site import Site
@@ -76,7 +76,7 @@ def roll_back(children: Children, app: str, to: str) -> list[dict[str, t.Any]]:
 
 def plan(children: Children, app: str) -> Plan:
     """What a deployment of the application would change."""
-    with driver_for(children, app) as driver, transfer.remembered_images(driver.site):
+    with driver_for(children, app) as driver:
         run = driver.site.run
         run.dry = True
         limits.check_sessions(driver.site)

@@ -17,13 +17,24 @@ Key = t.TypeVar("Key", bound=t.Hashable)
 Result = t.TypeVar("Result")
 
 
-def together(work: t.Mapping[Key, t.Callable[[], Result]], limit: int = 32) -> dict[Key, Result]:
-    """The results of all functions, in their order. They run at the same time, no more than ``limit`` of them."""
+def together(
+    work: t.Mapping[Key, t.Callable[[], Result]],
+    limit: int = 32,
+    cancel: t.Callable[[], None] = lambda: None,
+) -> dict[Key, Result]:
+    """The results of all functions, in their order. They run at the same time, no more than ``limit`` of them.
+
+    ``cancel`` makes the others end soon, after a failure or Ctrl-C.
+    """
     if not work:
         return {}
     with concurrent.futures.ThreadPoolExecutor(max_workers=min(len(work), limit)) as pool:
         running = {key: pool.submit(function) for key, function in work.items()}
-        return {key: future.result() for key, future in running.items()}
+        try:
+            return {key: future.result() for key, future in running.items()}
+        except BaseException:
+            cancel()
+            raise
 
 
 @contextlib.contextmanager

@@ -17,19 +17,17 @@ import shutil
 import ssl
 import subprocess
 import tempfile
+import time
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import tunnel
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
+from ansible_collections.novacorrente.platform.plugins.module_utils._images.client import MANIFEST_TYPES, Repository
+from ansible_collections.novacorrente.platform.plugins.module_utils._images.errors import ImageError
+from ansible_collections.novacorrente.platform.plugins.module_utils._images.layouts import Stored
 
 DIGEST = re.compile(r"sha256:[0-9a-f]{64}")
 NAME = re.compile(r"[a-z0-9]+(?:[._/-]+[a-z0-9]+)*")
-MANIFEST_TYPES = (
-    "application/vnd.oci.image.index.v1+json",
-    "application/vnd.oci.image.manifest.v1+json",
-    "application/vnd.docker.distribution.manifest.list.v2+json",
-    "application/vnd.docker.distribution.manifest.v2+json",
-)
 ADVICE = "Its firewall admits platform_operations_networks. With platform_ssh_tunnel: true, the host's SSH server must allow TCP forwarding instead."
 
 
@@ -110,7 +108,10 @@ class RegistryImages:
             missing = list(self.images)
         if missing and not self.module.check_mode:
             self.check_tags(missing)
-            self.copy(missing)
+            if others := [image for image in missing if not image.source.startswith("oci:")]:
+                self.copy(others)
+            self.push([image for image in missing if image not in others], self.holders(missing))
+            self.check_digests(missing)
         held = [image.reference(self.registry) for image in self.images if image not in missing]
         pushed = [image.reference(self.registry) for image in missing]
         return {"changed": bool(pushed), "pushed": pushed, "diff": {"before": _lines(held), "after": _lines(held + pushed)}}
@@ -139,18 +140,6 @@ class RegistryImages:
         finally:
             connection.close()
 
-    def share_layers(self, image: Image) -> None:
-        """Links the layers of an equal image that the registry has under another name, so they are not sent again."""
-        for twin in self.images:
-            if twin.digest != image.digest or twin.name == image.name:
-                continue
-            # skopeo sends whatever is missing after this.
-            with contextlib.suppress(OSError, ValueError, KeyError, http.client.HTTPException):
-                context = ssl.create_default_context(cadata=self.ca)
-                status, body = self.ask("GET", f"{twin.name}/manifests/{image.digest}", context)
-                for layer in json.loads(body)["layers"] if status == 200 else ():
-                    self.ask("POST", f"{image.name}/blobs/uploads/?mount={layer['digest']}&from={twin.name}", context)
-
     def holds(self, image: Image, context: ssl.SSLContext, tag: str = "") -> bool:
         status, _body = self.ask("HEAD", f"{image.name}/manifests/{tag or image.digest}", context)
         if status in (401, 403):
@@ -161,10 +150,37 @@ class RegistryImages:
             raise RegistryError(f"The registry {self.registry} answers HTTP {status} when asked for {image.name}@{image.digest}.")
         return status == 200
 
+    def holders(self, missing: list[Image]) -> dict[str, str]:
+        """A repository for each blob of the images that the registry has. Those are linked, and not sent again."""
+        found: dict[str, str] = {}
+        for image in self.images:
+            if image not in missing and image.source.startswith("oci:"):
+                with contextlib.suppress(ImageError):
+                    found.update(dict.fromkeys(Stored(image.source).blobs, image.name))
+        return found
+
+    def push(self, images: list[Image], holders: dict[str, str]) -> None:
+        """From OCI layouts."""
+        params, context = self.module.params, ssl.create_default_context(cadata=self.ca)
+        origin = f"https://{tunnel.reachable(self.registry, os.environ.get(tunnel.VARIABLE, ''))}"
+        login = params["username"], params["password"]
+        for image in images:
+            self.announce(image)
+            limits = min(params["copy_timeout"], 300), time.monotonic() + params["copy_timeout"]
+            repository = Repository(self.registry, origin, image.name, context, lambda: login, True, *limits)
+            repository.authorization = {"Authorization": f"Basic {self.token}"}
+            try:
+                stored = Stored(image.source)
+                repository.push(stored, [image.tag], holders)
+            except ImageError as error:
+                raise RegistryError(f"{image.source} cannot be pushed as {image.name}:{image.tag}: {error}.") from None
+            holders.update(dict.fromkeys(stored.blobs, image.name))
+
     def copy(self, images: list[Image]) -> None:
+        """From any other source."""
         skopeo = shutil.which(self.module.params["skopeo"])
         if skopeo is None:
-            raise RegistryError(f"{self.module.params['skopeo']!r} is not on the controller; install the package skopeo to push images.")
+            raise RegistryError(f"{self.module.params['skopeo']!r} is not on the controller; install the package skopeo to copy {images[0].source}.")
         with tempfile.TemporaryDirectory(prefix="platform-registry-") as folder:
             registry = tunnel.reachable(self.registry, os.environ.get(tunnel.VARIABLE, ""))
             auth_file = os.path.join(folder, "auth.json")
@@ -180,8 +196,9 @@ class RegistryImages:
             for image in images:
                 self.announce(image)
                 self.warn_of_windows(skopeo, image)
-                self.share_layers(image)
                 self.copy_one(image, copy_command(skopeo, image, registry, auth_file, cert_dir, self.module.params["source_authfile"], preserves))
+
+    def check_digests(self, images: list[Image]) -> None:
         context = ssl.create_default_context(cadata=self.ca)
         for image in images:
             if not self.holds(image, context):

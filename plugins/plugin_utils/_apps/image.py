@@ -3,31 +3,34 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Resolves an application's image to a digest, once per run, and reads what it starts and as whom.
 
-skopeo asks the registry from the controller. Private to this collection.
+Private to this collection.
 """
 
 from __future__ import annotations
 
-import base64
+import contextlib
 import dataclasses
 import fcntl
+import functools
 import hashlib
 import json
 import os
+import pathlib
 import subprocess
-import tempfile
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tunnel import reachable
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import Image, parse_image
+from ...module_utils._base.files import Json, read_json, replaced
+from ...module_utils._images.client import Repository
+from ...module_utils._images.errors import ImageError as ImageError
+from ...module_utils._images.layouts import Stored, digest_of, for_architecture
+from .._base.images import Image, parse_image
+from .._base.registries import Access as Access
+from .._base.registries import at_registry
 
 TIMEOUT = 120
+KEPT_DESCRIPTIONS = 200
 # What images call each architecture that `uname -m` names.
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
-
-
-class ImageError(Exception):
-    """The image cannot be had. The message says why."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -41,31 +44,6 @@ class ImageConfig:
     architectures: t.Sequence[str] = ()
     volumes: t.Sequence[str] = ()
     ports: t.Sequence[int] = ()
-
-
-@dataclasses.dataclass(frozen=True)
-class Access:
-    """``ca_file`` is trusted at the platform's own ``registry``. ``logins`` has user and password by registry, ``helpers`` a credential helper.
-
-    ``tunnel`` is the file with the routes through SSH, if they are used.
-    """
-
-    registry: str = ""
-    ca_file: str = ""
-    logins: t.Mapping[str, tuple[str, str]] = dataclasses.field(default_factory=dict)
-    helpers: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
-    tunnel: str = ""
-
-    def reachable(self, reference: str) -> str:
-        """The reference, or a registry's name, as a program on the controller has to write it."""
-        registry, slash, rest = reference.partition("/")
-        return f"{reachable(registry, self.tunnel)}{slash}{rest}" if registry == self.registry else reference
-
-    def auth_file(self) -> str:
-        """The text of Docker's config.json. A login comes first, so that the controller does not need the helper."""
-        auths = {self.reachable(registry): {"auth": base64.b64encode(":".join(login).encode()).decode()} for registry, login in self.logins.items()}
-        helpers = {registry: helper for registry, helper in self.helpers.items() if registry not in self.logins}
-        return json.dumps({"auths": auths, **({"credHelpers": helpers} if helpers else {})})
 
 
 def image_of(reference: str) -> Image:
@@ -83,47 +61,91 @@ def architectures_in(manifest: t.Mapping[str, t.Any]) -> list[str]:
     return sorted(found, key=lambda name: (name not in ARCHITECTURES.values(), name))
 
 
-def inspect(image: Image, access: Access, folder: str, skopeo: str = "skopeo", source: str = "") -> ImageConfig:
-    """Asks the registry, or the ``source`` from which it will get the image. The login goes by a file in ``folder``."""
-    name = f"{image.registry}/{image.name}"
-    with tempfile.TemporaryDirectory(dir=folder) as private:
-        with open(os.path.join(private, "auth.json"), "w", encoding="utf-8") as stream:
-            stream.write(access.auth_file())
-        options = ["--authfile", stream.name, "--retry-times", "2"]
-        environment = dict(os.environ)
-        if image.registry == access.registry and not source:
-            environment["NO_PROXY"] = environment["no_proxy"] = "*"
-            if os.path.isfile(access.ca_file):
-                os.symlink(os.path.abspath(access.ca_file), os.path.join(private, "ca.crt"))
-                options += ["--cert-dir", private]
-
-        def ask(what: str, version: str, architecture: str = "") -> bytes:
-            chosen = [f"--override-arch={architecture}"] if architecture else []
-            place = source or f"docker://{access.reachable(name)}{version}"
-            words = [skopeo, "--override-os", "linux", "inspect", *options, *chosen, what, place]
-            try:
-                done = subprocess.run(words, capture_output=True, timeout=TIMEOUT, env=environment, stdin=subprocess.DEVNULL, check=False)
-            except (OSError, subprocess.TimeoutExpired) as error:
-                raise ImageError(f"skopeo, which the controller needs, did not run to its end ({type(error).__name__})") from None
-            if done.returncode:
-                raise ImageError(done.stderr.decode(errors="replace").strip().rpartition("msg=")[2].strip('"').replace('\\"', '"'))
-            return done.stdout
-
-        manifest = ask("--raw", f"@{image.digest}" if image.digest else f":{image.version}")
-        digest = image.digest or "sha256:" + hashlib.sha256(manifest).hexdigest()
-        architectures = architectures_in(json.loads(manifest))
-        # Left alone, skopeo takes the controller's architecture, which the image need not have.
-        described = json.loads(ask("--config", f"@{digest}", architectures[0] if architectures else ""))
+def config_of(image: Image, digest: str, architectures: list[str], described: Json) -> ImageConfig:
+    """``described`` is the image's configuration."""
     if not architectures and described.get("architecture"):
         architectures = [described["architecture"]]
     config = described.get("config") or {}
-    tag = image.tag or ("" if image.digest else "latest")
-    reference = f"{name}{':' if tag else ''}{tag}@{digest}"
     volumes = sorted(config.get("Volumes") or ())
     exposed = [port.removesuffix("/tcp") for port in config.get("ExposedPorts") or ()]
     ports = sorted(int(port) for port in exposed if port.isdecimal())
     program = config.get("Entrypoint") or [], config.get("Cmd") or []
-    return ImageConfig(reference, *program, config.get("User") or "", architectures, volumes, ports)
+    return ImageConfig(reference_of(image, digest), *program, config.get("User") or "", architectures, volumes, ports)
+
+
+def reference_of(image: Image, digest: str) -> str:
+    tag = image.tag or ("" if image.digest else "latest")
+    return f"{image.registry}/{image.name}{':' if tag else ''}{tag}@{digest}"
+
+
+def read_config(image: Image, digest: str, read: t.Callable[[str, str], bytes]) -> ImageConfig:
+    """``read`` is as `Repository.read`."""
+    try:
+        manifest = json.loads(read("manifests", digest))
+        architectures = architectures_in(manifest)
+        manifest = for_architecture(manifest, [*architectures, "amd64"][0], functools.partial(read, "manifests"))
+        return config_of(image, digest, architectures, json.loads(read("blobs", manifest["config"]["digest"])))
+    except (OSError, ValueError, LookupError, TypeError, AttributeError) as error:
+        raise ImageError(f"it cannot be read as a container image ({error!r})") from None
+
+
+def description_file(reference: str) -> pathlib.Path:
+    cache = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
+    return pathlib.Path(cache, "corrente", "images", f"{hashlib.sha256(reference.encode()).hexdigest()}.json")
+
+
+def remembered(image: Image, digest: str) -> ImageConfig | None:
+    """What a registry has said of a digest stays true."""
+    with contextlib.suppress(OSError, ValueError, TypeError):
+        os.utime(file := description_file(reference_of(image, digest)))
+        return ImageConfig(**read_json(file))
+    return None
+
+
+def remember(config: ImageConfig) -> ImageConfig:
+    with contextlib.suppress(OSError):
+        file = description_file(config.reference)
+        with replaced(file, durable=False, mode=0o600, tag=str(os.getpid())) as stream:
+            stream.write(json.dumps(dataclasses.asdict(config)).encode())
+        for old in sorted(file.parent.iterdir(), key=os.path.getmtime)[:-KEPT_DESCRIPTIONS]:
+            old.unlink()
+    return config
+
+
+def inspect(image: Image, access: Access) -> ImageConfig:
+    """An image that this machine has seen costs one HEAD request, or none if the reference has its digest."""
+
+    def ask(repository: Repository) -> ImageConfig:
+        digest = image.digest or repository.digest_of(image.version)
+        return remembered(image, digest) or remember(read_config(image, digest, repository.read))
+
+    return (remembered(image, image.digest) if image.digest else None) or at_registry(image, access, ask)
+
+
+def inspect_source(image: Image, access: Access, source: str) -> ImageConfig:
+    """Reads the ``source`` from which the registry will get the image. An archive needs skopeo."""
+    if source.startswith("docker://"):
+        found = inspect(image_of(source.removeprefix("docker://")), access)
+        digest = image.digest or found.reference.rpartition("@")[2]
+        return dataclasses.replace(found, reference=reference_of(image, digest))
+    if source.startswith("oci:"):
+        stored = Stored(source)
+        return read_config(image, image.digest or stored.digest, lambda _kind, digest: stored.read(digest))
+
+    def ask(*options: str) -> bytes:
+        words = ["skopeo", "--override-os=linux", "inspect", *options, source]
+        try:
+            done = subprocess.run(words, capture_output=True, timeout=TIMEOUT, stdin=subprocess.DEVNULL, check=False)
+        except (OSError, subprocess.TimeoutExpired) as error:
+            raise ImageError(f"skopeo, which reads {source}, did not run to its end ({type(error).__name__})") from None
+        if done.returncode:
+            raise ImageError(done.stderr.decode(errors="replace").strip().rpartition("msg=")[2].strip('"'))
+        return done.stdout
+
+    manifest = ask("--raw")
+    architectures = architectures_in(json.loads(manifest))
+    described = json.loads(ask(*(f"--override-arch={name}" for name in architectures[:1]), "--config"))
+    return config_of(image, image.digest or digest_of(manifest), architectures, described)
 
 
 def answer_file(image: Image, folder: str) -> str:
@@ -156,10 +178,10 @@ def resolve(reference: str, access: Access, folder: str, source: str = "") -> Im
         if known := stream.read():
             return ImageConfig(**json.loads(known))
         try:
-            config = inspect(image, access, folder)
+            config = inspect(image, access)
         except ImageError:
             if not source:
                 raise
-            config = inspect(image, access, folder, source=source)
+            config = inspect_source(image, access, source)
         json.dump(dataclasses.asdict(config), stream)
         return config

@@ -8,6 +8,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import dataclasses
 import hashlib
 import json
 import os
@@ -19,7 +20,7 @@ import tempfile
 import typing as t
 
 from ...module_utils._base.files import replaced
-from .._apps.image import Access, ImageError
+from .._apps.image import Access, ImageError, image_of
 
 TIMEOUT = 1800
 # OSV-Scanner's exit codes. 127 follows any logged error, but 1 (vulnerabilities) hides it, so neither tells much.
@@ -69,9 +70,19 @@ class Programs:
     def direct(self, reference: str) -> dict[str, str]:
         return {"NO_PROXY": "*", "no_proxy": "*"} if self.is_own(reference) else {}
 
+    def log_in(self, reference: str) -> None:
+        """Given a file of logins, the programs no longer read the user's own."""
+        image = image_of(reference)
+        login = self.access.login(image.registry, image.name)
+        if login and image.registry not in self.access.helpers:
+            self.access = dataclasses.replace(self.access, logins={**self.access.logins, image.registry: login})
+            (self.folder / "config.json").write_text(self.access.auth_file(), encoding="utf-8")
+
     def fetch(self, source: str, digest: str) -> None:
         """Copy an image to ``archive``. ``source`` is in skopeo's words."""
-        if not source.startswith("docker://"):
+        if source.startswith("docker://"):
+            self.log_in(source.removeprefix("docker://"))
+        else:
             found = "sha256:" + hashlib.sha256(self.run("skopeo", "inspect", "--raw", source).stdout).hexdigest()
             if found != digest:
                 raise ImageError(f"{source} holds {found}")
@@ -115,6 +126,7 @@ class Programs:
 
     def verify(self, reference: str, key: str) -> None:
         """The key alone decides. No public transparency log is asked, since a private image is in none."""
+        self.log_in(reference)
         (self.folder / "key.pub").write_text(key, encoding="utf-8")
         (self.folder / "root.json").write_text('{"mediaType": "application/vnd.dev.sigstore.trustedroot+json;version=0.1"}', encoding="utf-8")
         trust = ["--registry-cacert=trust/ca.crt"] if self.is_own(reference) else []

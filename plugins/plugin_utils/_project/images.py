@@ -52,12 +52,36 @@ Locked = t.Mapping[str, Entry]
 
 
 @dataclasses.dataclass(frozen=True)
+class BuildHost:
+    """``ssh`` logs in there. Unless it ``is_demanded``, it builds only what the controller cannot.
+
+    ``memory`` is the limit of a step in bytes, or 0 for all that the host can spare.
+    """
+
+    name: str
+    ssh: tuple[str, ...]
+    is_demanded: bool = False
+    memory: int = 0
+
+
+@dataclasses.dataclass(frozen=True)
 class Destination:
     """Where images go that no registry has yet: to ``push_to``, or else into the platform's own ``registry``."""
 
     registry: str = ""
     push_to: str = ""
     architecture: str = "amd64"
+    build_host: BuildHost | None = None
+
+
+def build_host_name(setting: object, hosts: t.Sequence[str]) -> str:
+    """For registry_build_on. ``hosts`` are in the order of preference. Empty for the controller. Raises ImageError."""
+    accepted = ["auto", "controller", *(["server"] if hosts else []), *dict.fromkeys(hosts)]
+    if setting not in accepted:
+        raise ImageError(f"registry_build_on is {setting!r}. Accepted is one of {', '.join(accepted)}.")
+    if setting == "controller" or not hosts:
+        return ""
+    return str(setting) if setting in hosts else hosts[0]
 
 
 def is_local(source: str) -> bool:

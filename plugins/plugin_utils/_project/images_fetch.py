@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Resolves, builds and pushes the images of a lock file, with skopeo and Docker on the controller.
+"""Resolves, builds and pushes the images of a lock file.
 
 Private to this collection.
 """
@@ -11,26 +11,25 @@ from __future__ import annotations
 import collections
 import dataclasses
 import functools
-import json
 import os
 import pathlib
-import secrets
 import shutil
-import subprocess
 import tempfile
-import threading
 import time
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._images import layers
+from ansible_collections.novacorrente.platform.plugins.module_utils._images.building import TIMEOUT, Job
+from ansible_collections.novacorrente.platform.plugins.module_utils._images.layouts import Stored
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError, image_of, inspect
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.registries import at_registry
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import build_secrets, images, layers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import builders, images
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import revision_of
 
 DOCKERFILES = os.path.join(os.path.dirname(ROLES), "images")
-TIMEOUT = 3600
 # Of each image. They fill a registry that was lost, also after a rollback.
 EARLIER_BUILDS = 3
 # Another branch may still have an image that this lock file lacks.
@@ -57,41 +56,20 @@ def hide(_work: str, _line: str) -> None:
     """Shows nothing."""
 
 
-def run(*argv: str, show: t.Callable[[str], None] = lambda _line: None, **variables: str) -> None:
-    """The values of the ``variables`` are secret, and are masked in the output."""
-    environment = {**os.environ, **variables, "DOCKER_BUILDKIT": "1"} if variables else None
-    try:
-        pipe, merged = subprocess.PIPE, subprocess.STDOUT
-        process = subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=pipe, stderr=merged, env=environment)
-    except FileNotFoundError:
-        raise ImageError(f"the controller has no program {argv[0]}") from None
-    timer, last = threading.Timer(TIMEOUT, process.kill), collections.deque[str](maxlen=15)
-    try:
-        timer.start()
-        for line in process.stdout or ():
-            if text := build_secrets.masked(line.decode(errors="replace").rstrip(), variables):
-                last.append(text)
-                show(text)
-        process.wait()
-        if timer.finished.is_set():
-            raise ImageError(f"{argv[0]} {argv[1]} took longer than {TIMEOUT} s")
-    finally:
-        timer.cancel()
-        process.kill()
-        process.communicate()
-    if process.returncode:
-        raise ImageError(f"{argv[0]} {argv[1]} failed: " + "\n".join(last))
-
-
 @dataclasses.dataclass(frozen=True)
 class Source:
-    """``text`` is an entry of registry_sources. An application has its ``build`` and a ``tag`` too."""
+    """``text`` is an entry of registry_sources. An application has its ``build`` and a ``tag`` too.
+
+    A ``fresh`` build uses no cache. ``earlier`` has the builds whose layers are reused, if they are in another store.
+    """
 
     name: str
     text: str
     build: Build | None = None
     tag: str = ""
     show: Show = hide
+    fresh: bool = False
+    earlier: str = ""
 
     def showing(self, work: str) -> t.Callable[[str], None]:
         """Announces the work, and returns what takes its output."""
@@ -99,63 +77,53 @@ class Source:
         return functools.partial(self.show, f"{work} {self.name}")
 
 
-def build(source: Source, base: str, architecture: str, archive: str) -> None:
+def build(source: Source, store: str, base: str, destination: images.Destination, layout: pathlib.Path) -> None:
     wanted = source.build or Build(source.text.removeprefix("build:") or os.path.join(DOCKERFILES, source.name))
     context = os.path.join(base, wanted.context)
     if not os.path.isfile(dockerfile := os.path.join(context, wanted.dockerfile)):
         raise ImageError(f"there is no {wanted.dockerfile} in {context}")
-    options = [f"--file={dockerfile}", *(f"--build-arg={name}={value}" for name, value in wanted.args.items())]
-    options += [f"--target={wanted.target}"] if wanted.target else []
-    mounts, variables = build_secrets.handed_over(wanted.secrets)
-    options += [*mounts, f"--platform=linux/{architecture}"]
-    try:
-        run("docker", "version")
-    except ImageError as error:
-        raise ImageError(f"{error}. Start Docker; on Linux also run `sudo usermod --append --groups docker $USER`, and log in again") from None
-    tag, show = f"novacorrente-build/{source.name}:{secrets.token_hex(4)}", source.showing("Building")
-    run("docker", "build", f"--tag={tag}", *options, context, show=show, **variables)
-    try:
-        # By way of a file: an old skopeo cannot talk to a new engine.
-        run("docker", "save", f"--output={archive}", tag)
-    finally:
-        run("docker", "rmi", "--no-prune", tag)
-    if leaked := build_secrets.stored_in(archive, wanted.secrets):
-        raise ImageError(
-            f"the image contains the value of build.secrets.{leaked}, so it was not stored. Keep that value out of "
-            "copied files and of the files that RUN leaves, and clear Docker's build cache"
-        )
+    show = source.showing("Building")
+    if host := builders.chosen(destination):
+        show = functools.partial(source.show, f"Building {source.name} on {host.name}")
+    # The image's own earlier builds come last, and win: its repository has those layers.
+    earlier = pathlib.Path(source.earlier or store)
+    known = layers.known_layers([*sorted(earlier.glob("[!.]*-*")), *earlier.glob(f"{source.name}-*")])
+    descriptors = {content: layer.descriptor for content, layer in known.items()}
+    options = wanted.target, dict(wanted.args), dict(wanted.secrets), source.fresh, descriptors
+    job = Job(source.name, context, dockerfile, destination.architecture, *options)
+    layers.complete(builders.build(destination, job, layout, show), known, layout)
 
 
-def store_local(source: Source, store: str, base: str, destination: images.Destination) -> str:
+def store_local(source: Source, store: str, base: str, destination: images.Destination, access: Access) -> str:
     """Puts an image into the directory ``store``, pushes it where that is wanted, and returns its digest."""
     os.makedirs(store, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=store, prefix=".new-") as folder:
+        new = pathlib.Path(folder, "layout")
         if source.text.startswith("build:"):
-            build(source, base, destination.architecture, f"{folder}/image.tar")
-            known = layers.known_layers(pathlib.Path(store).glob(f"{source.name}-*"))
-            reuses = known and layers.write_layout(f"{folder}/image.tar", known, pathlib.Path(folder, "built"))
-            origin = f"oci:{folder}/built" if reuses else f"docker-archive:{folder}/image.tar"
+            build(source, store, base, destination, new)
         else:
-            origin = f"oci:{os.path.join(base, source.text.removeprefix('oci:'))}"
-        run("skopeo", "copy", "--all", origin, f"oci:{folder}/layout:image", show=source.showing("Storing"))
-        with open(f"{folder}/layout/index.json", encoding="utf-8") as stream:
-            digest = str(json.load(stream)["manifests"][0]["digest"])
+            source.showing("Storing")
+            Stored(f"oci:{os.path.join(base, source.text.removeprefix('oci:'))}").copy_to(new)
+        digest = Stored(f"oci:{new}").digest
         layout = os.path.join(store, images.layout_name(source.name, digest))
         if not os.path.isdir(layout):
-            os.rename(f"{folder}/layout", layout)
-    # The tag of a commit moves when that is built again. The other one keeps the registry from removing the image.
-    for tag in filter(None, [os.path.basename(layout), source.tag]) if destination.push_to else ():
-        target = f"docker://{destination.push_to}/{source.name}:{tag}"
-        options = ("--all", "--preserve-digests", "--retry-times=2")
-        run("skopeo", "copy", *options, f"oci:{layout}:image", target, show=source.showing("Pushing"))
+            new.rename(layout)
+    if destination.push_to:
+        source.showing("Pushing")
+        # A commit's tag moves when that is built again. The other one keeps the registry from removing the image.
+        tags = [tag for tag in (os.path.basename(layout), source.tag) if tag]
+        target = image_of(f"{destination.push_to}/{source.name}")
+        at_registry(target, access, lambda repository: repository.push(Stored(f"oci:{layout}"), tags), pushes=True)
     return digest
 
 
 def digest_of(source: Source, inventory: str, base: str, destination: images.Destination, access: Access) -> str:
     try:
         if images.is_local(source.text):
-            return store_local(source, os.path.join(inventory, images.STORE), base, destination)
-        return inspect(image_of(source.text), access, tempfile.gettempdir()).reference.rpartition("@")[2]
+            return store_local(source, os.path.join(inventory, images.STORE), base, destination, access)
+        return inspect(image_of(source.text), access).reference.rpartition("@")[2]
+    except builders.NeedsDocker:
+        raise
     except ImageError as error:
         raise ImageError(f"The image {source.name} ({source.text}) is not available: {error}. The lock file is unchanged.") from None
 
@@ -222,17 +190,19 @@ def lock(
     only: t.Collection[str] = (),
     show: Show = hide,
     extenders: t.Mapping[str, Extender] | None = None,
+    again: t.Collection[str] = (),
 ) -> dict[str, t.Any]:
     """Brings the lock file of the directory ``inventory`` up to date. Paths are relative to ``base``. ``in_use`` is the inventory's platform_images.
 
     ``builds`` are those of the sources that belong to applications. Each is built if its files have changed, or ``only`` some.
+    ``update`` builds with new base images and packages, and ``again`` with the cache.
     """
     path = os.path.join(inventory, images.LOCK_FILE)
     before = (read_file(path) or b"").decode(errors="replace")
     locked, references = images.locked_in(before, path, destination.registry)
     if in_use and in_use != references:
         raise ImageError("The inventory sets platform_images outside the lock file. Move its entries to registry_sources, and remove it and registry_images.")
-    due = images.stale(sources, locked, destination, update)
+    due = images.stale(sources, locked, destination, [*update, *again])
     builds, revisions = builds or {}, {}
     for name, wanted in builds.items():
         if name in due or not only or name in only:
@@ -249,9 +219,10 @@ def lock(
     entries = {name: locked.get(name, {}) for name in sources}
     for name in order:
         revision = revisions.get(name, {})
-        source = Source(name, sources[name], builds.get(name), revision.get("tag", ""), show)
+        is_fresh = not {name, "all"}.isdisjoint(update)
+        source = Source(name, sources[name], builds.get(name), revision.get("tag", ""), show, is_fresh)
         # A build that is asked for is not replaced by one from before this run.
-        is_asked = not {name, "all"}.isdisjoint(update)
+        is_asked = is_fresh or name in again
         others = [other for other in builds if (other in order[: order.index(name)] if other in due else not is_asked)]
         if revision:
             source = as_equal(source, revision["content"], {other: entries[other] for other in others}, inventory)

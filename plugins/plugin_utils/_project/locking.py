@@ -9,6 +9,7 @@ Private to this collection.
 from __future__ import annotations
 
 import os
+import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import records, relatives, spec
@@ -18,15 +19,17 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build 
     build_of,
     image_name,
 )
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import (
     REGISTRY_VARIABLES,
     access_of,
     outline_of,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, survey
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ssh
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql import extensions
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.postgresql_image import Extender
@@ -62,6 +65,26 @@ def extensions_of(inventory: Inventory, member: str) -> tuple[list[str], extensi
     return list(extensions.asked_in(apps, values.get("postgresql_accounts"))), stated
 
 
+def access_in(inventory: Inventory) -> Access:
+    return access_of({name: plain(inventory.value(name, "")) for name in REGISTRY_VARIABLES})
+
+
+def destination_of(inventory: Inventory, catalog: Catalog, args: t.Mapping[str, t.Any]) -> images.Destination:
+    """``args`` are those of the module image_lock. Raises ImageError."""
+    memory = re.fullmatch(r"([1-9][0-9]*)([MG])", str(args["build_memory"]).upper())
+    if args["build_memory"] and not memory:
+        accepted = "Accepted is a size such as 512M or 2G, or nothing."
+        raise ImageError(f"registry_build_memory is {args['build_memory']!r}. {accepted}")
+    hostvars, reached, host = inventory.variables["hostvars"], [], None
+    for name in [*inventory.groups.get("registry", ()), *managed_hosts(catalog, inventory.groups)]:
+        if hostvars[name].get("ansible_connection", "ssh").rpartition(".")[2] in ("ssh", "smart"):
+            reached.append(str(name))
+    if name := images.build_host_name(args["build_on"], reached):
+        limit = int(memory[1]) * {"M": 2**20, "G": 2**30}[memory[2]] if memory else 0
+        host = images.BuildHost(name, tuple(ssh.command(hostvars[name])), args["build_on"] != "auto", limit)
+    return images.Destination(args["registry"], args["push_to"], args["architecture"], host)
+
+
 def lock_images(
     inventory: Inventory,
     args: t.Mapping[str, t.Any],
@@ -76,8 +99,7 @@ def lock_images(
         raise ImageError(f"registry_push_to is {args['push_to']!r}. {accepted}")
     # An application may name an image that is not locked yet. Validation reports its other problems.
     catalog, _problems = survey(inventory, all_images=True)
-    destination = images.Destination(args["registry"], args["push_to"], args["architecture"])
-    access = access_of({name: plain(inventory.value(name, "")) for name in REGISTRY_VARIABLES})
+    destination, access = destination_of(inventory, catalog, args), access_in(inventory)
     in_use = plain(inventory.value("platform_images", {}))
     builds, only = builds_of(inventory), words(args["application"])
     if only:
@@ -87,11 +109,11 @@ def lock_images(
     update = [image_name(name) if image_name(name) in builds else name for name in words(args["update"])]
     choices = images.choices_of(catalog, in_use, [*update, *args["sources"]])
     sources = images.wanted(choices, {**args["sources"], **images.sources_of(builds)}, destination)
-    update += [name for name in args.get("lost", ()) if name in sources]
+    again = [name for name in args.get("again", ()) if name in sources]
     extenders, members = {}, catalog.get("postgresql", {}).get("hosts")
     # An image from a registry is taken as it is.
     if members and images.is_local(sources.get("postgresql", "")):
         asked, stated = extensions_of(inventory, members[0])
-        extenders["postgresql"] = Extender(asked, stated, args["inventory"], destination, show)
-    given = (sources, destination, access, update, in_use, dry, builds, only, show, extenders)
+        extenders["postgresql"] = Extender(asked, stated, args["inventory"], destination, show, access)
+    given = (sources, destination, access, update, in_use, dry, builds, only, show, extenders, again)
     return images_fetch.lock(args["inventory"], os.getcwd(), *given)

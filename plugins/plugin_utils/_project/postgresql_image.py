@@ -7,19 +7,42 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import json
 import os
-import secrets
+import pathlib
+import shutil
+import tarfile
 import tempfile
 import typing as t
 
+from ...module_utils._images.building import new_tag, run
+from ...module_utils._images.layouts import Stored, for_architecture
 from .._apps.build import Build
-from .._apps.image import ImageError
+from .._apps.image import Access, ImageError
 from .._postgresql import extensions
-from . import images
-from .images_fetch import DOCKERFILES, Show, Source, run, store_local
+from . import builders, images
+from .images_fetch import DOCKERFILES, Show, Source, store_local
 
 NAME = "postgresql"
 LIST = ("/usr/share/postgresql", "/usr/lib/postgresql", "-name", "*.control", "-printf", r"%f\n")
+
+
+def write_archive(layout: str, architecture: str, tag: str, archive: str) -> None:
+    """For `docker load`."""
+    stored = Stored(f"oci:{layout}")
+    manifest = for_architecture(json.loads(stored.read(stored.digest)), architecture, stored.read)
+    # Docker before 23 cannot read zstd.
+    if any(layer["mediaType"].endswith("zstd") for layer in manifest["layers"]) and shutil.which("skopeo"):
+        choice = ("--override-os=linux", f"--override-arch={architecture}")
+        run(["skopeo", "copy", *choice, f"oci:{layout}:image", f"docker-archive:{archive}:{tag}"])
+        return
+    files = [stored.file(each["digest"]) for each in (manifest["config"], *manifest["layers"])]
+    config, *layers = (file.name for file in files)
+    listing = pathlib.Path(archive).with_name("manifest.json")
+    listing.write_text(json.dumps([{"Config": config, "Layers": layers, "RepoTags": [tag]}]), encoding="utf-8")
+    with tarfile.open(archive, "w") as written:
+        for file in {*files, listing}:
+            written.add(file, file.name)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -31,6 +54,7 @@ class Extender:
     inventory: str
     destination: images.Destination
     show: Show
+    access: Access = dataclasses.field(default_factory=Access)
 
     def additions(self, locked: images.Entry) -> extensions.Additions:
         return extensions.additions_for(self.asked, self.stated, locked.get("added", {}))
@@ -53,6 +77,8 @@ class Extender:
         if missing := extensions.packages_of(additions) - extensions.packages_of(entry.get("added", {})):
             try:
                 found["digest"] = self.build(entry["digest"], additions)
+            except builders.NeedsDocker:
+                raise
             except ImageError as error:
                 raise ImageError(
                     f"{', '.join(sorted(missing))} cannot be added to the image {NAME}: {error}. "
@@ -60,30 +86,32 @@ class Extender:
                 ) from None
         return {**found, "added": additions} if additions else found
 
+    def docker(self, *words: str) -> list[str]:
+        return builders.docker_command(self.destination, *words)
+
     @contextlib.contextmanager
     def loaded(self, digest: str) -> t.Iterator[str]:
-        """Yields a tag that the image has in Docker meanwhile."""
-        tag, layout = f"novacorrente-build/{NAME}:{secrets.token_hex(4)}", self.layout_of(digest)
-        choice = ("--override-os=linux", f"--override-arch={self.destination.architecture}")
+        """Yields a tag that the image has meanwhile in the Docker that builds."""
+        tag, layout = new_tag(NAME), self.layout_of(digest)
         show = Source(NAME, "", show=self.show).showing("Loading")
         with tempfile.TemporaryDirectory(dir=os.path.dirname(layout), prefix=".new-") as folder:
-            run("skopeo", *choice, "copy", f"oci:{layout}:image", f"docker-archive:{folder}/image.tar:{tag}", show=show)
-            run("docker", "load", f"--input={folder}/image.tar", show=show)
+            write_archive(layout, self.destination.architecture, tag, f"{folder}/image.tar")
+            run(self.docker("load"), show, given=f"{folder}/image.tar")
         try:
             yield tag
         finally:
             with contextlib.suppress(ImageError):
-                run("docker", "rmi", "--no-prune", tag)
+                run(self.docker("rmi", "--no-prune", tag))
 
     def build(self, digest: str, additions: extensions.Additions) -> str:
         """Returns the new digest, or the given one if that image has all extensions."""
         files: list[str] = []
         with self.loaded(digest) as tag:
-            run("docker", "run", "--rm", "--network=none", "--entrypoint=find", tag, *LIST, show=files.append)
+            run(self.docker("run", "--rm", "--network=none", "--entrypoint=find", tag, *LIST), files.append)
             packages = extensions.packages_of(additions, [file.removesuffix(".control") for file in files])
             if not packages:
                 return digest
             arguments = {"BASE": tag, "PACKAGES": " ".join(sorted(packages))}
             layer = Build(os.path.join(DOCKERFILES, NAME), "Dockerfile.extensions", args=arguments)
             store = os.path.join(self.inventory, images.STORE)
-            return store_local(Source(NAME, "build:", layer, show=self.show), store, "", self.destination)
+            return store_local(Source(NAME, "build:", layer, show=self.show), store, "", self.destination, self.access)

@@ -71,7 +71,7 @@ def check_backup(findings: Findings, name: str, tier: Tier, members: t.Sequence[
                     variable=key,
                     value="undefined",
                     accepted="the key of a user who may write to the bucket",
-                    fix=f"Add {key} to group_vars/all/vault.yml (ansible-vault edit).",
+                    fix=f"Run `corrente secrets set {key}`, or add it to group_vars/all/vault.yml.",
                 )
 
 

@@ -12,25 +12,16 @@ import dataclasses
 import functools
 import json
 import os
-import re
+import shutil
 import typing as t
-import urllib.error
-import urllib.parse
-import urllib.request
 
-from ...module_utils._base.https import tls_context
 from ...module_utils._base.parallel import together
-from ...module_utils._base.web import basic
+from ...module_utils._images.client import Refusal
 from .._base.images import Image, parse_image, registry_logins, source_for
-from .._base.proxies import use_only_environment
+from .._base.registries import Access, place_of, repository_of
 from .findings import Findings
 from .images import Presence, check_images, check_presence, digests_of_index
 from .tier import Tiers
-
-MANIFEST_TYPES = (
-    "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, "
-    "application/vnd.docker.distribution.manifest.list.v2+json, application/vnd.docker.distribution.manifest.v2+json"
-)
 
 
 def source_presence(image: Image, source: str, online: bool = False) -> Presence:
@@ -85,66 +76,16 @@ class RegistryAccess:
 def registry_presence(image: Image, access: RegistryAccess) -> Presence:
     """Ask the registry for an image's manifest."""
     own = image.registry == access.host
-    login = access.logins.get(image.registry)
-    host, name = image.registry, image.name
-    if host == "docker.io":  # a name that stands for another one
-        host, name = "registry-1.docker.io", name if "/" in name else f"library/{name}"
-    url = f"https://{host}/v2/{name}/manifests/{image.version}"
     try:
-        # Not open_url, which trusts either the system's CAs or another one, and has one opener for all threads.
-        handlers: list[urllib.request.BaseHandler] = [urllib.request.HTTPSHandler(context=tls_context(access.ca_path if own else None, public=True))]
-        if own:
-            handlers.append(urllib.request.ProxyHandler({}))
-        use_only_environment()
-        opener = urllib.request.build_opener(*handlers)
-
-        def ask(url: str, headers: t.Mapping[str, str], method: str = "GET", accept: str = "application/json") -> bytes:
-            request = urllib.request.Request(url, headers={"Accept": accept}, method=method)
-            for key, value in headers.items():  # a login is for nobody else
-                request.add_unredirected_header(key, value)
-            with opener.open(request, timeout=access.timeout) as answer:
-                return bytes(answer.read())
-
-        try:
-            ask(url, {}, "HEAD", MANIFEST_TYPES)
-        except urllib.error.HTTPError as error:
-            headers = _authorization(error.headers.get_all("WWW-Authenticate", []), login, ask) if error.code == 401 else {}
-            if not headers:
-                raise
-            ask(url, headers, "HEAD", MANIFEST_TYPES)
-        return Presence(True)
-    except urllib.error.HTTPError as error:
-        if error.code == 404:
-            return Presence(False, f"the registry {image.registry} does not have it", missing=True)
-        if error.code in (401, 403):
-            # A new password reaches the own registry by the run that this check comes before.
-            return Presence(None, f"the registry {image.registry} refuses the user {login[0] if login else '(anonymous)'} (HTTP {error.code})", odd=not own)
-        reason = f"answers HTTP {error.code}"
-    except Exception as error:  # TLS, connections and broken answers have types of their own
-        reason = f"does not answer ({getattr(error, 'reason', None) or error})"
-    # The hosts may have another way to a registry that is not the platform's own.
-    return Presence(False if own else None, f"the registry {image.registry} {reason}", odd=not own)
-
-
-def _authorization(challenges: t.Iterable[str], login: tuple[str, str] | None, ask: t.Callable[[str, t.Mapping[str, str]], bytes]) -> dict[str, str]:
-    """The header that a registry asks for: the login itself, or a token that its service gives for the login, or to anybody. Empty where there is none."""
-    credentials = basic(*login) if login else {}
-    for challenge in challenges:
-        scheme, _space, rest = challenge.partition(" ")
-        if scheme.lower() == "basic" and credentials:
-            return credentials
-        fields = dict(re.findall(r'(\w+)="([^"]*)"', rest))
-        if scheme.lower() != "bearer" or not fields.get("realm", "").startswith("https://"):
-            continue
-        query = urllib.parse.urlencode({key: fields[key] for key in ("service", "scope") if key in fields})
-        try:
-            answer = json.loads(ask(f"{fields['realm']}?{query}", credentials))
-        except urllib.error.HTTPError:  # says something about the login, and nothing about the image
-            continue
-        token = answer.get("token") or answer.get("access_token")
-        if token:
-            return {"Authorization": f"Bearer {token}"}
-    return {}
+        repository = repository_of(place_of(image), Access(access.host, access.ca_path or ""))
+        repository.find_login, repository.timeout = lambda: access.logins.get(image.registry), access.timeout
+        repository.ask("HEAD", f"manifests/{image.version}")
+    except Refusal as refusal:
+        if refusal.status == 404:
+            return Presence(False, str(refusal), missing=True)
+        # A new password reaches the own registry later in the run. The hosts may have another way to other registries.
+        return Presence(False if own and refusal.status not in (401, 403) else None, str(refusal), odd=not own)
+    return Presence(True)
 
 
 def registry_presences(images: t.Iterable[Image], access: RegistryAccess) -> dict[Image, Presence]:
@@ -168,9 +109,12 @@ def check_image_sources(findings: Findings, hosts: dict[str, t.Any], tiers: Tier
             if reference in images:
                 users.setdefault(reference, (f"platform_images.{name}", []))[1].append(host)
     from_source = {}
+    has_skopeo = any(shutil.which(str(values.get("registry_skopeo") or "skopeo")) for values in hosts.values())
     for reference, image in images.items():
         entry = source_for(image, sources)
         from_source[reference] = source_presence(image, str(entry.get("source", "")), online) if entry else Presence(None)
+        if entry and not has_skopeo and not str(entry.get("source")).startswith("oci:"):
+            from_source[reference] = Presence(False, "its source needs the program skopeo on the controller")
     asked = [image for reference, image in images.items() if not from_source[reference].found] if online else []
     answers = registry_presences(asked, registry_access(hosts)) if asked else {}
     for reference, image in images.items():

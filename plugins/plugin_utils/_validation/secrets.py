@@ -121,7 +121,7 @@ def missing_secret(findings: Findings, name: str, hosts: t.Iterable[str]) -> Non
         variable=name,
         value="undefined",
         accepted=f"a random value of {minimum_length(name)} or more characters",
-        fix=f"Add {name} to group_vars/all/vault.yml (ansible-vault edit); if there is no vault yet, {MAKE_SECRET}.",
+        fix=f"Run `corrente secrets set {name}`, or add it to group_vars/all/vault.yml; if there is no vault yet, {MAKE_SECRET}.",
     )
 
 

@@ -2,5 +2,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # What this role needs on the controller. Validation reports what is missing.
 python: [kubernetes>=24.2]
-programs: [skopeo]
 collections: [kubernetes.core]

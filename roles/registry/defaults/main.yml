@@ -9,4 +9,6 @@ registry_skopeo: skopeo
 registry_sources: {}
 registry_push_to: ""
 registry_architecture: amd64
+registry_build_on: auto
+registry_build_memory: ""
 registry_locked: {}

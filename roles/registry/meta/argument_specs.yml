@@ -53,7 +53,7 @@ argument_specs:
       registry_skopeo:
         type: str
         default: skopeo
-        description: The program skopeo on the controller, a name or a path.
+        description: The program skopeo on the controller, a name or a path. Sources other than C(oci:) need it.
       registry_sources:
         type: dict
         default: {}
@@ -70,6 +70,16 @@ argument_specs:
         choices: [amd64, arm64]
         default: amd64
         description: The architecture of the hosts, for the images that C(playbooks/images.yml) builds.
+      registry_build_on:
+        type: str
+        default: auto
+        description: >-
+          Where images are built. Accepted is C(controller), C(server) for the registry's host, or the name of a host.
+          C(auto) builds on the server if the controller has no Docker, or another architecture.
+      registry_build_memory:
+        type: str
+        default: ""
+        description: Memory for each step of a build on a host, such as C(1G). By default, what the host can spare.
       registry_locked:
         type: dict
         default: {}

@@ -10,10 +10,10 @@ import tarfile
 import typing as t
 
 from .layers import GZIP_MAGIC
+from .layouts import BLOCK
 
 Secrets = t.Mapping[str, str]
 MASK = "********"
-BLOCK = 1 << 20
 # A shorter value, such as a user's name, may be in an image by chance.
 SHORTEST_SEARCHED = 16
 

@@ -1,0 +1,133 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Builds one image with this machine's Docker. The machine is the controller or a host."""
+
+from __future__ import annotations
+
+import collections
+import contextlib
+import dataclasses
+import os
+import pathlib
+import re
+import secrets
+import subprocess
+import threading
+import typing as t
+
+from .._base import docker
+from .._base.files import Json, text_of
+from . import build_secrets, layers
+from .errors import ImageError
+
+TIMEOUT = 3600
+# Begins a line of output that the user has to see.
+WARNING = "Build warning: "
+Show = t.Callable[[str], None]
+
+
+@dataclasses.dataclass(frozen=True)
+class Job:
+    """A ``fresh`` build pulls its base images and uses no cache. ``known`` has the layers of earlier builds."""
+
+    name: str
+    context: str
+    dockerfile: str
+    architecture: str
+    target: str = ""
+    args: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    secrets: t.Mapping[str, str] = dataclasses.field(default_factory=dict, repr=False)
+    fresh: bool = False
+    known: t.Mapping[str, Json] = dataclasses.field(default_factory=dict)
+
+
+def hide(_line: str) -> None:
+    """Shows nothing."""
+
+
+def run(words: t.Sequence[str], show: Show = hide, variables: t.Mapping[str, str] | None = None, given: str = os.devnull) -> None:
+    """``given`` is the file that it reads. The values of the ``variables`` are secret, and masked in the output."""
+    environment = {**os.environ, **variables, "DOCKER_BUILDKIT": "1"} if variables else None
+    with open(given, "rb") as stream:
+        try:
+            pipe, merged = subprocess.PIPE, subprocess.STDOUT
+            process = subprocess.Popen(words, stdin=stream, stdout=pipe, stderr=merged, env=environment)
+        except FileNotFoundError:
+            raise ImageError(f"there is no program {words[0]}") from None
+    timer = threading.Timer(TIMEOUT, process.terminate)
+    last: t.Deque[str] = collections.deque(maxlen=15)
+    try:
+        timer.start()
+        for line in process.stdout or ():
+            if text := build_secrets.masked(line.decode(errors="replace").rstrip(), variables or {}):
+                last.append(text)
+                show(text)
+        process.wait()
+        if timer.finished.is_set():
+            raise ImageError(f"{words[0]} {words[1]} took longer than {TIMEOUT} s")
+    finally:
+        timer.cancel()
+        process.kill()
+        process.wait()
+        t.cast(t.IO[bytes], process.stdout).close()
+    if process.returncode:
+        raise ImageError(f"{words[0]} {words[1]} failed: " + "\n".join(last))
+
+
+def bases_of(dockerfile: str, args: t.Mapping[str, str]) -> list[str]:
+    """The tags after FROM in the text of a Dockerfile."""
+    values = {**dict(re.findall(r"""(?im)^\s*ARG\s+(\w+)=["']?([^\s"']*)""", dockerfile)), **args}
+    stages, found = {"scratch"}, []
+    for written, stage in re.findall(r"(?im)^\s*FROM\s+(?:--\S+\s+)*(\S+)(?:\s+AS\s+(\S+))?\s*$", dockerfile):
+        name = re.sub(r"\$(?:\{(\w+)\}|(\w+))", lambda used: values.get(used[1] or used[2], "$"), written)
+        if name.lower() not in stages and re.fullmatch(r"\w[\w./:-]*", name) and name not in found:
+            found.append(name)
+        stages.add(stage.lower())
+    return found
+
+
+def pull_bases(job: Job, show: Show) -> None:
+    """Not `docker build --pull`, which fails for a base that only this machine has. The build pulls what is absent."""
+    for base in bases_of(text_of(job.dockerfile), job.args):
+        origins = docker.run("image", "inspect", "--format={{range .RepoDigests}}{{.}}{{end}}", base, timeout=60)
+        if origins.code == 0 and origins.out.strip():
+            try:
+                run(docker.command("pull", f"--platform=linux/{job.architecture}", base), show)
+            except ImageError as error:
+                show(f"{WARNING}{base} stays as it is, since {error}")
+
+
+def new_tag(name: str) -> str:
+    return f"novacorrente-build/{name}:{secrets.token_hex(4)}"
+
+
+def save(job: Job, archive: str, show: Show) -> None:
+    """Builds the image, and leaves it only in the ``archive``."""
+    options = [f"--file={job.dockerfile}", *(f"--build-arg={name}={value}" for name, value in job.args.items())]
+    options += [f"--target={job.target}"] if job.target else []
+    if job.fresh:
+        pull_bases(job, show)
+        options.append("--no-cache")
+    mounts, variables = build_secrets.handed_over(job.secrets)
+    options += [*mounts, f"--platform=linux/{job.architecture}"]
+    tag = new_tag(job.name)
+    run(docker.command("build", f"--tag={tag}", *options, job.context), show, variables)
+    try:
+        run(docker.command("save", f"--output={archive}", tag))
+    finally:
+        with contextlib.suppress(ImageError):
+            run(docker.command("rmi", "--no-prune", tag))
+
+
+def build(job: Job, layout: pathlib.Path, show: Show) -> Json:
+    """Does what `layers.pack` does, for a new build. The ``layout`` is in a temporary directory."""
+    archive = f"{layout}.tar"
+    save(job, archive, show)
+    if leaked := build_secrets.stored_in(archive, job.secrets):
+        raise ImageError(
+            f"the image contains the value of build.secrets.{leaked}, so it was not stored. Keep that value out of "
+            "copied files and of the files that RUN leaves, and clear Docker's build cache"
+        )
+    show("Compressing the new layers")
+    return layers.pack(archive, job.known, layout)

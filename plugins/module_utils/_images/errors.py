@@ -1,0 +1,10 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The error of all work with images."""
+
+from __future__ import annotations
+
+
+class ImageError(Exception):
+    """The image cannot be had. The message says why."""

@@ -1,4 +1,0 @@
----
-# SPDX-License-Identifier: GPL-3.0-or-later
-# What this role needs on the controller. Validation reports what is missing.
-programs: [skopeo]
