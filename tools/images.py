@@ -84,8 +84,9 @@ def base(official: str, folder: str, pulled: bool = OFFICIAL) -> Image:
     return Image(official, ROOT / "tests/images/base" / folder, tag, pulled=pulled)
 
 
+SUITES = {"debian:trixie-slim": "trixie", "debian:bookworm-slim": "bookworm"}
 BASES = [
-    base("debian:trixie-slim", "debian"),
+    *(base(name, "debian") for name in SUITES),
     base("golang:1.26-trixie", "golang"),
     base("python:3.13-slim-trixie", "python"),
     base("node:24-trixie-slim", "node"),
@@ -117,7 +118,10 @@ OPTIONAL = [Image(name, ROOT / "images" / name, f"{PREFIX}/{name}:latest", True)
 HOST = Image("host", ROOT / "tests/images/lab-host", f"{PREFIX}/host:latest", weight=10)
 if os.environ.get("LAB_DISTRIBUTION") == "ubuntu":
     HOST = dataclasses.replace(HOST, context=ROOT / "tests/images/lab-host-ubuntu", siblings=("lab-host",))
-IMAGES = {image.name: image for image in [*BASES, HOST, *PRODUCTS, *STORES, *OPTIONAL]}
+DEBIAN_12 = Image(
+    "host-debian12", ROOT / "tests/images/lab-host-debian12", f"{PREFIX}/host-debian12:latest", siblings=("lab-host",)
+)
+IMAGES = {image.name: image for image in [*BASES, HOST, DEBIAN_12, *PRODUCTS, *STORES, *OPTIONAL]}
 
 _print_lock = threading.Lock()
 
@@ -215,7 +219,7 @@ def plan(image: Image, ids: dict[str, str]) -> str:
         digest.update(path.read_bytes())
     for name in needs_of(image):
         digest.update(ids.get(IMAGES[name].tag, "").encode())
-    if image.name == "debian:trixie-slim":
+    if image.name in SUITES:
         for path in certificates():
             digest.update(path.read_bytes())
     return digest.hexdigest()[:16]
@@ -257,31 +261,31 @@ def context_of(image: Image) -> bytes:
             if path.name not in ("Dockerfile", ".dockerignore"):
                 add(name, path.read_bytes(), 0o755 if path.stat().st_mode & 0o111 else 0o644)
         add("Dockerfile", dockerfile_of(image).encode())
-        if image.name == "debian:trixie-slim":
+        if image.name in SUITES:
             folder = tarfile.TarInfo("certificates")
             folder.type, folder.mode = tarfile.DIRTYPE, 0o755
             archive.addfile(folder)
             for path in certificates():
                 add(f"certificates/{path.name}", path.read_bytes())
-            add("base.tar", bootstrap().read_bytes())
+            add("base.tar", bootstrap(SUITES[image.name]).read_bytes())
         if image.name == "mongo:8.0" and MICROMAMBA:
             add("micromamba", pathlib.Path(MICROMAMBA).read_bytes(), 0o755)
     return buffer.getvalue()
 
 
-def bootstrap() -> pathlib.Path:
-    """A minimal Debian 13 root filesystem."""
-    target = CACHE / "base.tar"
+def bootstrap(suite: str) -> pathlib.Path:
+    """A minimal Debian root filesystem."""
+    target = CACHE / f"{suite}.tar"
     if not target.is_file():
-        partial = CACHE / "base.partial.tar"
+        partial = CACHE / f"{suite}.partial.tar"
         partial.unlink(missing_ok=True)
         keyring = pathlib.Path(os.environ.get("LAB_DEBIAN_KEYRING", "/usr/share/keyrings/debian-archive-keyring.gpg"))
         mirror = os.environ.get("LAB_DEBIAN_MIRROR", "http://deb.debian.org/debian")
         argv = ["mmdebstrap", "--variant=minbase", "--include=ca-certificates", f"--keyring={keyring}"]
         argv += ['--aptopt=Acquire::Retries "5"']
         argv += [f"--dpkgopt=path-exclude=/usr/share/{folder}/*" for folder in ("doc", "info", "locale", "man")]
-        argv += ["--dpkgopt=path-include=/usr/share/doc/*/copyright", "trixie", str(partial), mirror]
-        run_long("Debian 13 root filesystem", argv)
+        argv += ["--dpkgopt=path-include=/usr/share/doc/*/copyright", suite, str(partial), mirror]
+        run_long(f"Debian {suite} root filesystem", argv)
         partial.rename(target)
     return target
 

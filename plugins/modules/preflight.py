@@ -128,6 +128,7 @@ options:
     type: list
     elements: dict
     default:
+      - {id: debian, version: "12"}
       - {id: debian, version: "13"}
     suboptions:
       id:
@@ -328,7 +329,7 @@ def main() -> None:
             "supported": {
                 "type": "list",
                 "elements": "dict",
-                "default": [{"id": "debian", "version": "13"}],
+                "default": [{"id": "debian", "version": "12"}, {"id": "debian", "version": "13"}],
                 "options": {"id": {"type": "str", "required": True}, "version": {"type": "str", "required": True}},
             },
         },

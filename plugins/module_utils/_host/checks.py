@@ -23,7 +23,7 @@ WARNING = "warning"
 
 Finding = t.Dict[str, t.Any]
 
-SUPPORTED = ({"id": "debian", "version": "13"},)
+SUPPORTED = ({"id": "debian", "version": "12"}, {"id": "debian", "version": "13"})
 ARCHITECTURES = ("x86_64", "aarch64")
 MINIMUM_PYTHON = (3, 9)
 

@@ -12,7 +12,7 @@
     cache_valid_time: 86400
     lock_timeout: 120
   register: __backup_installed
-  when: __backup_packages is not subset(__backup_local.packages | default([]))
+  when: __backup_lacks_packages and not __backup_lacks_source
 
 - name: Install restic and its server from their image
   ansible.builtin.command:

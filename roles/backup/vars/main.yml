@@ -7,6 +7,9 @@ __backup_packages: "{{ ([] if backup_programs_image else ['restic', 'restic-rest
   + (['busybox-static', 'python3-jmespath'] if __backup_copies else [])
   + (['rsync'] if 'volumes' in __backup_tiers else [])
   + (['python3-psycopg2'] if 'postgresql' in __backup_tiers else []) }}"
+__backup_lacks_packages: "{{ __backup_packages is not subset(__backup_local.packages | default([])) }}"
+# A dry run on Debian 12 has not added the source of restic's server.
+__backup_lacks_source: "{{ ansible_check_mode and __host_borrowed | default({}) is changed }}"
 
 # The first host fetches the backups, the others keep copies.
 __backup_fetches: "{{ inventory_hostname == groups['backup'][0] }}"
@@ -15,6 +18,7 @@ __backup_copies: "{{ __backup_fetches and platform_apps | length > 0 }}"
 
 # A dry run on a bare host has not installed the server, nor made its user.
 __backup_bare: "{{ ansible_check_mode and (__backup_installed is changed
+  or (__backup_lacks_source and __backup_lacks_packages)
   or (backup_programs_image != '' and 'restic-rest-server.service' not in __backup_local.services | default([]))) }}"
 __backup_user: "{{ 'root' if __backup_bare else 'restic-rest-server' }}"
 

@@ -1,2 +1,2 @@
 ---
-__docker_packages_distribution: [docker.io, docker-cli, docker-compose, iptables]
+__docker_packages_distribution: [docker.io, docker-buildx, docker-cli, docker-compose, iptables]

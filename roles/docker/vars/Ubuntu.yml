@@ -1,2 +1,2 @@
 ---
-__docker_packages_distribution: [docker.io, docker-compose-v2, iptables]
+__docker_packages_distribution: [docker.io, docker-buildx, docker-compose-v2, iptables]

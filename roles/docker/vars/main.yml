@@ -5,10 +5,11 @@ __docker_required_facts: [distribution, distribution_major_version, virtualizati
 __docker_local: "{{ ansible_facts.ansible_local.platform | default({}) }}"
 __docker_is_container: "{{ ansible_facts.virtualization_tech_guest | intersect(['container', 'docker', 'podman', 'lxc', 'systemd-nspawn']) | length > 0 }}"
 __docker_packages: "{{ __docker_packages_ce if docker_engine == 'ce' else __docker_packages_distribution }}"
-__docker_packages_ce: [docker-ce, docker-ce-cli, containerd.io, docker-compose-plugin, iptables]
+__docker_packages_ce: [docker-ce, docker-ce-cli, containerd.io, docker-buildx-plugin, docker-compose-plugin, iptables]
 __docker_ce_repository: "{{ docker_ce_url }}/{{ ansible_facts.distribution | lower }}"
 # A dry run has not added it.
-__docker_without_repository: "{{ ansible_check_mode and __docker_ce_source.changed | default(false) }}"
+__docker_without_repository: >-
+  {{ ansible_check_mode and (__docker_ce_source | default({}) is changed or __host_borrowed | default({}) is changed) }}
 __docker_ca_file: "{{ platform_pki_dir }}/ca.crt"
 __docker_trust:
   - path: etc/docker/certs.d/{{ platform_registry }}/ca.crt

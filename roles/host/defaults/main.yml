@@ -3,6 +3,8 @@
 host_packages: []
 host_pinned_clients: false
 host_apt_cache_hours: 24
+host_debian_mirror: http://deb.debian.org/debian
+host_debian_security_mirror: http://deb.debian.org/debian-security
 
 host_upgrades: true
 host_upgrade_hour: 3

@@ -17,6 +17,16 @@ argument_specs:
         elements: str
         default: []
         description: Further packages to install.
+      host_debian_mirror:
+        type: str
+        default: http://deb.debian.org/debian
+        description: >-
+          The archive from which a Debian 12 host gets Debian 13's Docker, restic and database clients. Empty to add no
+          source; the host then needs docker-ce, C(backup_programs_image) and O(host_pinned_clients).
+      host_debian_security_mirror:
+        type: str
+        default: http://deb.debian.org/debian-security
+        description: The archive with the security updates of those packages.
       host_pinned_clients:
         type: bool
         default: false

@@ -17,13 +17,6 @@
         - "{{ ansible_facts.os_family }}.yml"
       paths: ["{{ role_path }}/vars"]
 
-- name: Warn of an untested distribution
-  ansible.builtin.debug:
-    msg: >-
-      {{ ansible_facts.distribution }} {{ ansible_facts.distribution_major_version }} is not among the tested distributions
-      (Debian 13); going on with what the {{ ansible_facts.os_family }} family has in common.
-  when: not (role_path ~ '/vars/' ~ ansible_facts.distribution ~ '_' ~ ansible_facts.distribution_major_version ~ '.yml') is file
-
 - name: Make sure that nobody locks himself out
   ansible.builtin.assert:
     that:
@@ -64,6 +57,10 @@
   # A foreign package whose script always fails is no reason to leave the host out. Where something has to be installed, apt says the same below.
   ignore_errors: true
 
+- name: Provide the packages that Debian 12 lacks
+  ansible.builtin.include_tasks: borrow.yml
+  when: __host_borrows
+
 - name: Install the packages
   ansible.builtin.apt:
     name: "{{ __host_packages }}"
@@ -93,7 +90,8 @@
     absent: >-
       {{ ([] if host_operators | rejectattr('state', 'defined') | selectattr('sudo', 'defined') | selectattr('sudo') | list
           else ['/etc/sudoers.d/60-platform-operators'])
-         + ([] if host_time_servers and not __host_is_container else ['/etc/chrony/sources.d/platform.sources']) }}
+         + ([] if host_time_servers and not __host_is_container else ['/etc/chrony/sources.d/platform.sources'])
+         + ([] if __host_borrows else __host_borrowed_files) }}
     validate:
       etc/ssh/sshd_config.d/00-platform.conf: [/usr/sbin/sshd, -t, -f, "%s"]
       etc/sudoers.d/60-platform-operators: [/usr/sbin/visudo, -c, -f, "%s"]

@@ -36,6 +36,12 @@ __host_packages: >-
      + (__host_tiers | map(attribute='packages') | flatten | reject('in', ['python3-pymongo', 'python3-redis'] if host_pinned_clients | bool else []) | list)
      + (['python3-pip'] if host_pinned_clients | bool else []) + (__host_hardening_packages if host_hardening | bool else []) }}
 
+# Debian 12 lacks these packages, or has versions that are too old. Those of Debian 13 need none of its libraries.
+__host_borrows: "{{ ansible_facts.distribution_release == 'bookworm' and host_debian_mirror | length > 0 }}"
+__host_borrowed_packages: [docker.io, docker-buildx, docker-cli, docker-compose, python3-bson, python3-pymongo,
+                           python3-redis, restic, restic-rest-server]
+__host_borrowed_files: [/etc/apt/sources.list.d/platform-borrowed.sources, /etc/apt/preferences.d/70-platform-borrowed]
+
 # Never upgraded behind the operator's back: what restarts containers, and what needs a reboot to take effect.
 __host_upgrade_blacklist:
   - docker\.io$

@@ -5,6 +5,7 @@ A write is a task: Flower queues it in Redis, and the worker stores its result i
 """
 
 import contextlib
+import datetime
 import json
 import secrets
 import time
@@ -54,9 +55,9 @@ class Journey(Installed):
     # Requests a second.
     reads, writes = 3, 4
 
-    def __init__(self, project):
+    def __init__(self, project, hosts=HOSTS):
         super().__init__(project, {"prod": "wheel"})
-        self.site, self.acknowledged = Site(project, HOSTS, project.addresses[0]), set()
+        self.site, self.acknowledged = Site(project, hosts, project.addresses[0]), set()
         self.base = app_images.build("flower:2")
 
     def commit(self, *mistakes):
@@ -116,6 +117,20 @@ class Journey(Installed):
         reads.assert_none_failed(f"{what}, reads")
         writes.assert_none_failed(f"{what}, writes")
         self.assert_none_lost(what)
+
+    def delete_and_restore(self):
+        """Back up, delete all results, and restore the moment before. No write may be lost."""
+        with self.unnoticed("a backup"):
+            self.corrente("backups", "--now")
+        time.sleep(1)
+        moment = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+        time.sleep(1)
+        self.sql(b"DELETE FROM celery_taskmeta;")
+        assert self.sql(STORED).split() == []
+        self.corrente("backups", "postgresql", "--now")
+        self.corrente("restore", "postgresql", "--to", moment, "--yes")
+        with self.unnoticed("after a restore"):
+            self.corrente("status")
 
     def assert_none_lost(self, what):
         lost = self.lost()

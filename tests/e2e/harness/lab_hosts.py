@@ -22,6 +22,7 @@ DEMO = {"node1": 201, "node2": 202, "node3": 203}
 BARE = {"bare1": 205, "bare2": 206, "bare3": 207}
 NINE = yaml.safe_load((support.REPO / "roles/lab/defaults/main.yml").read_text())["lab_hosts"]
 SHARED = {*DEMO, *BARE, *NINE}
+IMAGES = {"debian12": "host-debian12", "debian13": "host"}
 
 
 def docker(*arguments: str) -> str:
@@ -95,12 +96,13 @@ def prepare() -> None:
             play({})
 
 
-def add(hosts: t.Mapping[str, int], inventory: pathlib.Path) -> None:
+def add(hosts: t.Mapping[str, int], inventory: pathlib.Path, system: str = "debian13") -> None:
     """Start hosts beside the lab's own. The inventory gets their addresses and the lab's vault. `make lab` removes them."""
     prepare()
+    lab_images.build(IMAGES[system])
     (inventory / VAULT).parent.mkdir(parents=True, exist_ok=True)
     shutil.copy(support.LAB_INVENTORY / VAULT, inventory / VAULT)
-    play(hosts, lab_inventory=str(inventory), lab_secrets=[])
+    play(hosts, lab_inventory=str(inventory), lab_secrets=[], lab_image=f"novacorrente-lab/{IMAGES[system]}:latest")
 
 
 def ids(names: t.Iterable[str], every: bool = True) -> dict[str, str]:

@@ -96,7 +96,14 @@ class Project:
 
 
 @contextlib.contextmanager
-def project(log: str, count: int, way: str = "archive", names: t.Mapping[str, int] = HOSTS, resumable: bool = False) -> t.Iterator[Project]:
+def project(
+    log: str,
+    count: int,
+    way: str = "archive",
+    names: t.Mapping[str, int] = HOSTS,
+    resumable: bool = False,
+    system: str = "debian13",
+) -> t.Iterator[Project]:
     """``names`` has the last number of each host's address. Tests that run at the same time need different ones.
 
     With E2E_KEEP=1 a ``resumable`` project and its hosts stay, and the next session goes on with them.
@@ -111,7 +118,7 @@ def project(log: str, count: int, way: str = "archive", names: t.Mapping[str, in
             if not (kept and (home / "lab/generated.yml").exists() and hosts.keys() <= lab_hosts.present().keys()):
                 lab_hosts.remove(names)
                 shutil.rmtree(home, ignore_errors=True)
-                lab_hosts.add(hosts, home / "lab")
+                lab_hosts.add(hosts, home / "lab", system)
             made = yaml.safe_load((home / "lab/generated.yml").read_text())["all"]
             login = {"ANSIBLE_PRIVATE_KEY_FILE": made["vars"]["ansible_ssh_private_key_file"], "ANSIBLE_SSH_CONTROL_PATH_DIR": f"{home}/cp"}
             machine = Machine(home, environment=login)

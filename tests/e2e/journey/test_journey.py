@@ -4,9 +4,6 @@
 One host, the installed `corrente`, and the defaults of `init`. Each test goes on from the one before.
 """
 
-import datetime
-import time
-
 import pytest
 
 from harness import journey_site, user_project
@@ -91,14 +88,4 @@ def test_a_rollback(journey):
 
 
 def test_a_backup_brings_back_every_write_that_was_deleted(journey):
-    with journey.unnoticed("a backup"):
-        journey.corrente("backups", "--now")
-    time.sleep(1)
-    moment = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-    time.sleep(1)
-    journey.sql(b"DELETE FROM celery_taskmeta;")
-    assert journey.sql(journey_site.STORED).split() == []
-    journey.corrente("backups", "postgresql", "--now")
-    journey.corrente("restore", "postgresql", "--to", moment, "--yes")
-    with journey.unnoticed("after a restore"):
-        journey.corrente("status")
+    journey.delete_and_restore()

@@ -62,7 +62,7 @@ def codes(findings: list[checks.Finding]) -> list[str]:
         (DEBIAN, []),
         # Its packages of Redis' and MongoDB's clients are too old, and it has no server for backups.
         (UBUNTU, ["OS_UNSUPPORTED"]),
-        ("ID=debian\nVERSION_ID=12\n", ["OS_UNSUPPORTED"]),
+        ("ID=debian\nVERSION_ID=12\n", []),
         ("ID=ubuntu\nVERSION_ID=22.04\n", ["OS_UNSUPPORTED"]),
         ("", ["OS_UNSUPPORTED"]),
     ],
@@ -71,7 +71,7 @@ def test_operating_system(text: str, expected: list[str]) -> None:
     findings = checks.check_os(host_facts.parse_os_release(text), checks.SUPPORTED)
     assert codes(findings) == expected
     if findings:
-        assert findings[0]["accepted"] == "debian 13"
+        assert findings[0]["accepted"] == "debian 12 or debian 13"
 
 
 @pytest.mark.parametrize(

@@ -1,2 +1,0 @@
----
-__docker_packages_distribution: [docker.io, docker-compose-v2, iptables]
