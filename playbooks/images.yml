@@ -1,19 +1,38 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Records the digests of the platform's images in `group_vars/all/images.lock.yml`, and builds those that have no official image.
-# It also builds each application that has `build`, if its files have changed. It runs on the controller only.
+# It also builds each application that has `build`, if its files have changed.
+# A host builds them if the controller cannot (`registry_build_on`), and gets Docker if it has none.
 #   ansible-playbook playbooks/images.yml -i inventories/prod
 #   ansible-playbook playbooks/images.yml -i inventories/prod -e images_update=all
 # Run it after you add a tier or change `registry_sources`. Then commit the lock file and run `site.yml`.
 #
 # Options:
 # - `images_update`: the images to resolve or build again, separated by commas, or `all`. Default: only those that are new or have another source.
+#   Such a build pulls its base images again, and uses no cache.
 # - `deploy_app`: build no other application for its changed files.
 - name: Lock the images
   hosts: "{{ lookup('novacorrente.platform.hosts', 'all') }}"
   gather_facts: false
   any_errors_fatal: true
+  vars:
+    # `corrente` names the host, and then builds by itself.
+    __images_unprepared: >-
+      {{ __images_docker_host
+         | default(hostvars[ansible_play_hosts_all[0]].__registry_lock.needs_docker | default('')) }}
   tasks:
     - name: Resolve and build the images
-      ansible.builtin.include_role: {name: novacorrente.platform.registry, tasks_from: lock.yml, rolespec_validate: false}
+      ansible.builtin.include_role: &lock
+        {name: novacorrente.platform.registry, tasks_from: lock.yml, rolespec_validate: false}
+      vars: {__registry_may_wait: true}
       run_once: true
+      when: __images_docker_host is not defined
+
+    - name: Prepare the host that builds
+      ansible.builtin.include_tasks: internal/tasks/build_host.yml
+      when: inventory_hostname == __images_unprepared
+
+    - name: Build the images on that host
+      ansible.builtin.include_role: *lock
+      run_once: true
+      when: __images_unprepared | length > 0 and __images_docker_host is not defined

@@ -70,6 +70,7 @@ copies: pytest tests/e2e/copies
 load-balancer: pytest tests/e2e/edge/test_load_balancer.py
 standard-profile: pytest tests/e2e/edge/test_standard_profile.py
 install: pytest tests/e2e/install/test_first_deployment.py
+laptop: pytest tests/e2e/install/test_laptop.py
 restricted-hosts: pytest tests/e2e/install/{test_rented_server.py,test_restricted_hosts.py}
 awx: pytest tests/e2e/install/test_awx_jobs.py
 workflows: pytest tests/e2e/install/test_workflow_steps.py

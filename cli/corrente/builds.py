@@ -48,7 +48,7 @@ def lock_images(inventory: Inventory, app: str | None, rebuild: bool, overwrite:
     # An inventory may name all images itself.
     if inventory.value("platform_images") and not (project.directory / LOCK_FILE).exists():
         return inventory
-    built, update, again = {}, [], []
+    built, update, again = {}, [], list[str]()
     for name in [app] if app else inventory.applications():
         if inventory.application(name, "build"):
             built[name] = inventory.application(name, "image").get("image")

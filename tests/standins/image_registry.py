@@ -52,8 +52,12 @@ def write_layout(folder: pathlib.Path, text: str) -> str:
 
 
 @contextlib.contextmanager
-def docker_hub(home: pathlib.Path, tags: dict[str, str]) -> t.Iterator[None]:
-    """``tags`` has each image's text by name:tag, and may change meanwhile. skopeo finds the registry where HOME is ``home``."""
+def docker_hub(home: pathlib.Path, tags: dict[str, str]) -> t.Iterator[list[str]]:
+    """``tags`` has each image's text by name:tag, and may change meanwhile. Clients find it where HOME is ``home``.
+
+    Yields the requests.
+    """
+    requests = []
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_GET(self) -> None:
@@ -63,8 +67,12 @@ def docker_hub(home: pathlib.Path, tags: dict[str, str]) -> t.Iterator[None]:
             self.send_response(200 if body else 404)
             self.send_header("Content-Type", f"{OCI}.manifest.v1+json")
             self.send_header("Content-Length", str(len(body or b"")))
+            self.send_header("Docker-Content-Digest", digest(body or b""))
+            requests.append(f"{self.command} {self.path}")
             self.end_headers()
-            self.wfile.write(body or b"")
+            self.wfile.write(body if body and self.command == "GET" else b"")
+
+        do_HEAD = do_GET
 
         def log_message(self, *_arguments: t.Any) -> None:
             pass
@@ -75,6 +83,6 @@ def docker_hub(home: pathlib.Path, tags: dict[str, str]) -> t.Iterator[None]:
         settings.write_text(f'[[registry]]\nprefix = "docker.io"\nlocation = "127.0.0.1:{server.server_port}"\ninsecure = true\n')
         threading.Thread(target=server.serve_forever, daemon=True).start()
         try:
-            yield
+            yield requests
         finally:
             server.shutdown()

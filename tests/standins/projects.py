@@ -22,6 +22,7 @@ class Machine:
     home: pathlib.Path
     collections: pathlib.Path = REPOSITORY / ".ansible" / "collections"
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
+    python: str = sys.executable
 
     @property
     def project(self) -> pathlib.Path:
@@ -96,7 +97,7 @@ class Machine:
         else:
             subprocess.run([BIN / "uv", "build", "--quiet", source], env=environment, check=True, timeout=600)
             origin = str(next(source.glob("dist/*.whl")))
-        install = ["tool", "install", "--quiet", "--reinstall-package=corrente", f"--python={sys.executable}", origin]
+        install = ["tool", "install", "--quiet", "--reinstall-package=corrente", f"--python={self.python}", origin]
         subprocess.run([BIN / "uv", *install], env=environment, check=True, timeout=900)
         shutil.rmtree(source)
         return pathlib.Path(places["UV_TOOL_BIN_DIR"], "corrente")

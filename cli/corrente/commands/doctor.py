@@ -119,9 +119,10 @@ def platform(project: Project) -> t.Iterator[Check]:
         logins = list(pool.map(login, [Remote(project, host) for host in layout.hosts.values()]))
     yield from logins
     if all(check.level == OK for check in logins):
-        Inventory(project).value("platform_ca_passphrase")
+        inventory = Inventory(project)
+        inventory.value("platform_ca_passphrase")
         yield Check(OK, "The secrets can be read")
-        playbooks.play(project, "validate")
+        playbooks.play(project, "validate", __validate_before_images=not inventory.value("platform_images"))
         yield Check(OK, "The inventory and the hosts pass validation")
 
 

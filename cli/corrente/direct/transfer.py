@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gets the images of a deployment ready: in the platform's registry, and described on the controller."""
+"""Pushes the images of a deployment to the platform's registry."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""HAProxy's runtime API. Private to this collection."""
+"""Builds, OCI layouts and registries. Private to this collection."""

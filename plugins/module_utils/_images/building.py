@@ -56,7 +56,7 @@ def run(words: t.Sequence[str], show: Show = hide, variables: t.Mapping[str, str
         except FileNotFoundError:
             raise ImageError(f"there is no program {words[0]}") from None
     timer = threading.Timer(TIMEOUT, process.terminate)
-    last: t.Deque[str] = collections.deque(maxlen=15)
+    last: collections.deque[str] = collections.deque(maxlen=15)
     try:
         timer.start()
         for line in process.stdout or ():

@@ -13,11 +13,17 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import REFERENCE_FORM, Image, parse_image
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Finding, Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import closest, show
 
-LOCK_IMAGES = "Run playbooks/images.yml, which adds it to group_vars/all/images.lock.yml."
+LOCK_IMAGES = "Run `corrente deploy` or playbooks/images.yml, which add it to group_vars/all/images.lock.yml."
+
+
+def waits_for_images(finding: Finding) -> bool:
+    """Whether it may end when the lock file is written."""
+    names_image = "platform_images" in finding.message
+    return names_image or finding.code.startswith(("IMAGE_", "APP_NOT_BUILT", "POSTGRESQL_EXTENSION"))
 
 
 def check_images(findings: Findings, hosts: Hosts, tiers: Tiers, locked: bool = False) -> dict[str, Image]:

@@ -43,6 +43,7 @@ from .extra_tiers import check_extra_tiers, check_same_tiers, invalid_tier
 from .findings import Finding, Findings
 from .host_variables import VariableChecks
 from .host_views import Resolver, host_summary, registered_names
+from .images import waits_for_images
 from .images_fetch import check_image_sources
 from .mail import check_mail
 from .minio import check_access_keys
@@ -98,6 +99,8 @@ class Validation:
     ) -> dict[str, t.Any]:
         risks = {name: {"platform_accept_risks": host["risks"]} for name, host in hosts.items()}
         self.findings = accept_risks(findings.sorted(), risks)
+        if self._variables.get("__validate_before_images"):
+            self.findings = [finding for finding in self.findings if not waits_for_images(finding)]
         for finding in self.findings:
             for field in ("message", "value", "accepted", "fix"):
                 setattr(finding, field, scrub(getattr(finding, field), secrets))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From an installed collection to a project that validates. skopeo is real; Docker Hub and `docker build` are stand-ins, and no host is contacted."""
+"""From an installed collection to a project that validates. Docker Hub and `docker build` are stand-ins, and no host is contacted."""
 
 from __future__ import annotations
 

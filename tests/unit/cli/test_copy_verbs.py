@@ -14,9 +14,10 @@ import pytest
 from click.testing import CliRunner
 from plays import NOWHERE, write_files
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._images import building, client, layers, layouts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch, layers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import builders, images, images_fetch
 from corrente import main
 
 INVENTORY = pathlib.Path("inventories/prod")
@@ -33,7 +34,7 @@ platform_apps:
 PREVIEWS = [{"name": name, "app": "shop", "image": "i", "url": f"https://{name}.test", "expires": "e"} for name in "ab"]
 
 
-def build(_source, _base, _architecture, archive):
+def build(_job, archive, _show):
     """An archive as of `docker save`, with another digest each time."""
     layer = bytes(1024)
     rootfs = {"type": "layers", "diff_ids": [f"sha256:{hashlib.sha256(layer).hexdigest()}"]}
@@ -79,7 +80,8 @@ def played(tmp_path, monkeypatch):
 
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr("corrente.playbooks.start", start)
-    monkeypatch.setattr(images_fetch, "build", build)
+    monkeypatch.setattr(building, "save", build)
+    monkeypatch.setattr(builders, "chosen", lambda _destination: None)
     hosts = {group: {"hosts": {"node1": NOWHERE}} for group in ("app", "registry")}
     write_files(tmp_path, {"ansible.cfg": "", "shop/Dockerfile": "FROM scratch"})
     write_files(INVENTORY, {"hosts.yml": hosts, "group_vars/all/apps.yml": APPS})
@@ -114,10 +116,11 @@ def test_a_deployment_of_the_same_files_locks_the_tested_image(tmp_path, played,
 
 def test_a_build_for_another_registry_gets_only_the_tag_of_its_digest(played, changed, monkeypatch):
     write_files(INVENTORY, {"group_vars/all/more.yml": {"registry_push_to": "127.0.0.1:1/team"}})
-    push, run = mock.Mock(), images_fetch.run
-    monkeypatch.setattr(images_fetch, "run", lambda *argv, **_: push(argv[-1]) if "://" in argv[-1] else run(*argv))
-    corrente("test-release shop")
-    push.assert_called_once_with(f"docker://127.0.0.1:1/team/app-shop:app-shop-{played['test_release_image'][-64:-48]}")
+    with mock.patch.object(client.Repository, "push", autospec=True) as push:
+        corrente("test-release shop")
+    ((repository, _image, tags),) = (call.args for call in push.call_args_list)
+    assert (repository.origin, repository.name) == ("https://127.0.0.1:1", "team/app-shop")
+    assert tags == [f"app-shop-{played['test_release_image'][-64:-48]}"]
     assert "registry_images" not in played
 
 
@@ -166,21 +169,28 @@ def test_equal_builds_are_built_once(tmp_path, monkeypatch, steps):
     given = (images.sources_of(builds), images.Destination("127.0.0.1:5000"), Access())
     images_fetch.lock(str(INVENTORY.resolve()), os.getcwd(), *given, builds=builds)
     write_files(tmp_path, {"shop/code": "new"})
-    monkeypatch.setattr(images_fetch, "build", mock.Mock(side_effect=build))
+    monkeypatch.setattr(building, "save", mock.Mock(side_effect=build))
     for only in [*steps, ["app-other"]]:
         locked = images_fetch.lock(str(INVENTORY.resolve()), os.getcwd(), *given, builds=builds, only=only)["images"]
     shop, worker, other = (locked[name].partition("@")[2] for name in builds)
-    assert shop == worker != other and images_fetch.build.call_count == 2
+    assert shop == worker != other and building.save.call_count == 2
 
 
 def test_a_layer_is_compressed_once(tmp_path, changed):
-    """All builds have the same layer. The earlier one gets another compression, which skopeo would not choose."""
+    """All builds have the same layer. The earlier one gets another compression, which a build would not choose."""
     (earlier,) = (INVENTORY / images.STORE).glob("app-shop-*")
     (known,) = layers.known_layers([earlier]).items()
     packed = gzip.compress(bytes(1024), compresslevel=0)
-    descriptor = layers.add_blob(earlier, "layer.v1.tar+gzip", packed)
-    reused = {known[0]: layers.Layer(descriptor, layers.blob_of(earlier, descriptor["digest"]))}
+    descriptor = {**known[1].descriptor, **layouts.add_blob(earlier, [packed])}
+    reused = {known[0]: layers.Layer(descriptor, layouts.blob_of(earlier, descriptor["digest"]))}
     with mock.patch.object(layers, "known_layers", return_value=reused):
         built = INVENTORY / images.STORE / images.layout_name("app-shop", lock().partition("@")[2])
     (layer,) = layers.known_layers([built]).values()
     assert layer.file.read_bytes() == packed and not layer.file.is_symlink()
+
+
+@pytest.mark.parametrize(("words", "fresh"), [("deploy shop", False), ("deploy shop --rebuild", True)])
+def test_only_a_build_that_is_asked_for_drops_the_cache(changed, words, fresh):
+    with mock.patch.object(building, "save", side_effect=build) as save, mock.patch.object(images, "choices_of"):
+        corrente(words)
+    assert [call.args[0].fresh for call in save.call_args_list] == [fresh]

@@ -45,7 +45,7 @@ def registry(authority: Authority) -> t.Iterator[tuple[str, str]]:
 
 
 def images(registry: tuple[str, str], *digests: str, check_mode: bool = False, **params: t.Any) -> RegistryImages:
-    rows = [{"name": f"image{number}", "tag": "1", "digest": digest, "source": "oci:/nowhere"} for number, digest in enumerate(digests)]
+    rows = [{"name": f"image{number}", "tag": "1", "digest": digest, "source": "dir:/nowhere"} for number, digest in enumerate(digests)]
     values = {"registry": registry[0], "username": "platform", "password": "right", "ca_certificate": registry[1], "images": rows, "timeout": 5}
     values.update(source_authfile=None, skopeo="no-such-skopeo", copy_timeout=5, in_use=[])
     return RegistryImages(types.SimpleNamespace(params={**values, **params}, check_mode=check_mode))
@@ -60,13 +60,13 @@ def test_check_mode_tells_what_is_missing(registry: tuple[str, str]):
     assert result["changed"] and result["pushed"] == [f"{registry[0]}/image1@{MISSING}"]
 
 
-def test_a_missing_image_needs_skopeo(registry: tuple[str, str]):
+def test_a_source_that_is_no_layout_needs_skopeo(registry: tuple[str, str]):
     with pytest.raises(RegistryError, match="install the package skopeo"):
         images(registry, MISSING).run()
 
 
 def test_a_failing_skopeo_is_quoted(registry: tuple[str, str]):
-    with pytest.raises(RegistryError, match="skopeo cannot copy oci:/nowhere"):
+    with pytest.raises(RegistryError, match="skopeo cannot copy dir:/nowhere"):
         images(registry, MISSING, skopeo="false").run()
 
 
@@ -138,7 +138,7 @@ def test_windows_images_are_reported_with_the_digest_for_linux(registry: tuple[s
     [("1", ":1", True), ("latest", "", True), ("2", ":2", False), ("1", f":1@{HELD}", False), ("1", "", False)],
 )
 def test_a_tag_in_use_does_not_move(registry, tag, used, refused):
-    rows = [{"name": "shop", "tag": tag, "digest": MISSING, "source": "oci:/nowhere"}]
+    rows = [{"name": "shop", "tag": tag, "digest": MISSING, "source": "dir:/nowhere"}]
     with pytest.raises(RegistryError, match="would move the tag" if refused else "install the package skopeo"):
         images(registry, images=rows, in_use=[f"{registry[0]}/shop{used}"]).run()
 
@@ -150,7 +150,7 @@ def test_the_images_of_a_copy_are_pushed_only_if_wanted(registry, tmp_path, want
         "platform_ca_certificate": registry[1],
         "platform_registry_password": "right",
         "platform_apps": {"shop": {"image": "{{ platform_registry }}/shop", "env": "{{ unset }}"}, "b": {"build": "."}},
-        "registry_images": [{"name": "shop", "digest": MISSING, "source": "oci:/nowhere"}],
+        "registry_images": [{"name": "shop", "digest": MISSING, "source": "dir:/nowhere"}],
         "copy_images_wanted": wanted,
     }
     write_files(tmp_path, {"hosts.json": {"registry": {"hosts": {"ops1": NOWHERE}, "vars": variables}}})

@@ -17,6 +17,7 @@ import typing as t
 import urllib.error
 import urllib.parse
 import urllib.request
+import urllib.response
 
 import pytest
 
@@ -65,7 +66,7 @@ def test_a_registry_that_is_copied_from_is_asked(monkeypatch, status, found):
         asked.append(request.full_url)
         if status != 200:
             raise urllib.error.HTTPError(request.full_url, status, "", email.message.Message(), None)
-        return io.BytesIO()
+        return urllib.response.addinfourl(io.BytesIO(), {}, request.full_url, 200)
 
     monkeypatch.setattr(urllib.request.OpenerDirector, "open", answer)
     assert source_presence(image(), "docker://docker.io/redis", online=True).found is found

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import pathlib
+from unittest import mock
 
 import pytest
 
@@ -49,31 +50,28 @@ def test_a_tag_that_moves_keeps_its_first_digest(tmp_path, monkeypatch):
     ]
 
 
-def test_skopeo_gets_the_helpers_of_registries_without_a_login(tmp_path):
-    skopeo = tmp_path / "skopeo"
-    skopeo.write_text(f'#!/bin/sh\ncp "$5" {tmp_path}/seen\necho "{{}}"\n')
-    skopeo.chmod(0o755)
-    access = image.Access(logins={"a.example.org": ("a", "b")}, helpers={"a.example.org": "ecr-login", "b.example.org": "ecr-login"})
-    image.inspect(image.image_of("b.example.org/web:1"), access, str(tmp_path), str(skopeo))
-    assert json.loads((tmp_path / "seen").read_text()) == {"auths": {"a.example.org": {"auth": "YTpi"}}, "credHelpers": {"b.example.org": "ecr-login"}}
+def test_scanners_get_the_helpers_of_registries_without_a_login():
+    access = image.Access(logins={"a.org": ("a", "b")}, helpers={"a.org": "ecr-login", "b.org": "ecr-login"})
+    expected = {"auths": {"a.org": {"auth": "YTpi"}}, "credHelpers": {"b.org": "ecr-login"}}
+    assert json.loads(access.auth_file()) == expected
 
 
-def test_an_index_is_read_for_an_architecture_that_it_has(tmp_path):
+def test_an_index_is_read_for_an_architecture_that_it_has():
     platforms = [("linux", "arm"), ("unknown", "unknown"), ("windows", "amd64"), ("linux", "arm64")]
-    index = json.dumps({"manifests": [{"platform": {"os": system, "architecture": name}} for system, name in platforms]})
-    skopeo = tmp_path / "skopeo"
-    skopeo.write_text(f"#!/bin/sh\ncase \"$*\" in *--raw*) echo '{index}';; *--override-arch=arm64*) echo '{{}}';; *) exit 1;; esac\n")
-    skopeo.chmod(0o755)
-    assert image.inspect(image.image_of("web:1"), image.Access(), str(tmp_path), str(skopeo)).architectures == ["arm64", "arm"]
+    listed = [{"digest": name, "platform": {"os": system, "architecture": name}} for system, name in platforms]
+    contents = {"index": {"manifests": listed}, "arm64": {"config": {"digest": "c"}}, "c": {"config": {"User": "web"}}}
+    found = image.read_config(image.image_of("web:1"), "index", lambda _kind, digest: json.dumps(contents[digest]))
+    assert (found.architectures, found.user) == (["arm64", "arm"], "web")
 
 
 def test_a_missing_image_is_read_at_its_source(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     skopeo, config = tmp_path / "skopeo", json.dumps({"config": {"Cmd": ["serve"]}})
-    skopeo.write_text(f"#!/bin/sh\ncase \"$*\" in *oci:/built:1) echo '{config}';; *) exit 1;; esac\n")
+    skopeo.write_text(f"#!/bin/sh\ncase \"$*\" in *docker-archive:/built) echo '{config}';; *) exit 1;; esac\n")
     skopeo.chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setattr(image, "inspect", mock.Mock(side_effect=image.ImageError))
     reference, access = f"own.example.org/web@sha256:{'a' * 64}", image.Access("own.example.org")
     with pytest.raises(image.ImageError):
         image.resolve(reference, access, str(tmp_path))
-    found = image.resolve(reference, access, str(tmp_path), "oci:/built:1")
+    found = image.resolve(reference, access, str(tmp_path), "docker-archive:/built")
     assert (found.reference, found.command) == (reference, ["serve"])

@@ -47,10 +47,10 @@ def test_a_command_reaches_its_module(name, words, said, tmp_path):
     assert done.returncode == 1 and said in done.stderr
 
 
-def test_every_file_but_the_probes_belongs_to_a_program():
+def test_every_file_belongs_to_a_program_or_is_sent_with_each_use():
     paths = [file.path for name in programs.PROGRAMS for file in programs.files_of(name)]
     unused = [file for file in programs.sources_of(["**/*.py"]) if not any(path.endswith(str(file)) for path in paths)]
-    assert {file.parent.name for file in unused if file.parts[0] == "programs"} == {"probe"}
+    assert {file.parent.name for file in unused if file.parts[0] == "programs"} == {"builds", "probe"}
 
 
 def test_no_source_file_is_taken_for_a_certificate(tmp_path):
