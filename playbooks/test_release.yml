@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Tests an application's new release and its migration on a copy of the newest backup. Production is not changed.
 #   ansible-playbook playbooks/test_release.yml -i inventories/prod -e test_release_app=shop
-# It fails if the migration fails, a lock lasts too long, a rollback would not be safe, or the new release fails its probe.
+# It fails if the migration fails, a lock lasts too long, a rollback would not be safe, or the new release fails its probe
+# or a page that visitors use.
 #
 # Options:
 # - `test_release_app` (required): an application of `platform_apps`.
@@ -20,6 +21,10 @@
     - name: Refuse options that cannot work
       novacorrente.platform.app_copy: {do: check, of: test}
       run_once: true
+
+    - name: Ask the edge
+      ansible.builtin.import_tasks: internal/tasks/visits.yml
+      vars: {visited_apps: ["{{ test_release_app }}"]}
 
 - name: Put new images into the registry
   import_playbook: internal/copy_images.yml

@@ -67,6 +67,7 @@ changed-settings: pytest tests/e2e/data/test_changed_settings.py
 restores: pytest tests/e2e/data/test_restores.py
 cli: pytest tests/e2e/cli
 copies: pytest tests/e2e/copies
+updates: pytest tests/e2e/updates
 load-balancer: pytest tests/e2e/edge/test_load_balancer.py
 standard-profile: pytest tests/e2e/edge/test_standard_profile.py
 install: pytest tests/e2e/install/test_first_deployment.py

@@ -14,12 +14,13 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.locking import (
     access_in,
+    arguments_of,
     build_in,
     destination_of,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import revision_of
 from corrente.errors import Failure
-from corrente.images import arguments_of, locked_name, with_docker, with_tag
+from corrente.images import locked_name, with_docker, with_tag
 from corrente.inventory import Inventory
 
 
@@ -82,7 +83,8 @@ def built(inventory: Inventory, app: str, preview_store: str = "") -> Choice:
     if not locked:
         raise Failure(f"{app} has not been deployed.", f"Run {project.command('deploy')} first.")
     try:
-        destination = destination_of(inventory.view(), inventory.catalog, arguments_of(inventory))
+        view = inventory.view("", "registry")
+        destination = destination_of(view, inventory.catalog, arguments_of(view))
         revision = revision_of(build, str(project.root))
         if revision.content == locked.get("content"):
             return Choice()
@@ -96,7 +98,7 @@ def built(inventory: Inventory, app: str, preview_store: str = "") -> Choice:
         # Without the commit's tag, which production may have.
         earlier = str(project.directory / images.STORE)
         source = images_fetch.Source(name, f"build:{build.context}", build, earlier=earlier)
-        given = source, store, str(project.root), destination, access_in(inventory.view())
+        given = source, store, str(project.root), destination, access_in(view)
         digest = with_docker(inventory, lambda: images_fetch.store_local(*given))
     except ImageError as error:
         raise Failure(f"The image of {app} cannot be built: {error}", "Nothing was changed.") from None

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 import typing as t
 
@@ -16,7 +15,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.builders import NeedsDocker
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.locking import lock_images
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.locking import arguments_of, lock_images
 from corrente import playbooks
 from corrente.edits import Entries, Template
 from corrente.errors import Failure
@@ -24,7 +23,6 @@ from corrente.inventory import Inventory
 from corrente.progress import Progress
 from corrente.text import printable
 
-BUILD_ON = "CORRENTE_BUILD_ON"
 Result = t.TypeVar("Result")
 
 
@@ -64,15 +62,6 @@ def lock_image(inventory: Inventory, name: str, image: str) -> None:
     write_file(str(path.resolve()), TreeFile(path.name, text.encode(), "0644"), None)
 
 
-def arguments_of(inventory: Inventory) -> dict[str, t.Any]:
-    """Those of the module image_lock that the inventory decides. CORRENTE_BUILD_ON overrides registry_build_on."""
-    names = ("sources", "push_to", "architecture", "build_on", "build_memory")
-    found = {name: inventory.value(f"registry_{name}", "", role="registry") for name in names}
-    found["build_on"] = os.environ.get(BUILD_ON) or found["build_on"]
-    found["registry"] = inventory.value("platform_registry", "") if inventory.groups.get("registry") else ""
-    return {**found, "inventory": str(inventory.project.directory)}
-
-
 def with_docker(inventory: Inventory, work: t.Callable[[], Result]) -> Result:
     """Sets up the host that builds, if the ``work`` finds it without Docker."""
     try:
@@ -85,7 +74,8 @@ def with_docker(inventory: Inventory, work: t.Callable[[], Result]) -> Result:
 
 def lock(inventory: Inventory, update: list[str], app: str, again: list[str], before: t.Callable[[], None]) -> bool:
     """Does what playbooks/images.yml does, and calls ``before`` ahead of each build. Returns whether it has changed."""
-    arguments = {**arguments_of(inventory), "update": update, "application": app, "again": again}
+    view = inventory.view("", "registry")
+    arguments = {**arguments_of(view), "update": update, "application": app, "again": again}
 
     def attempt() -> bool:
         with Progress() as progress:
@@ -96,7 +86,7 @@ def lock(inventory: Inventory, update: list[str], app: str, again: list[str], be
                 if line.startswith(WARNING):
                     click.echo(printable(line), err=True)
 
-            return bool(lock_images(inventory.view("", "registry"), arguments, show=show)["changed"])
+            return bool(lock_images(view, arguments, show=show)["changed"])
 
     try:
         return with_docker(inventory, attempt)

@@ -31,6 +31,7 @@ VERBS = {
     "deploy": Verb("deploy", "Build what has changed, and roll it out."),
     "plan": Verb("deploy", "Show what a rollout would do."),
     "test-release": Verb("copies", "Test a release on a copy of the data."),
+    "update": Verb("update", "Test and roll out newer images."),
     "preview": Verb("copies", "Start, remove and list previews with masked data."),
     "status": Verb("status", "Show what runs where.", quick=True),
     "logs": Verb("logs", "Show the logs of all members, merged by time.", quick=True),

@@ -14,7 +14,7 @@ from corrente.errors import Failure
 from corrente.project import Project
 
 # These hold the platform's lock, and do nothing that goes on without them, as a restore does.
-ROLLOUTS = ("site", "rolling_update", "tier", "rollback")
+ROLLOUTS = ("site", "update", "rolling_update", "tier", "rollback")
 
 
 def literal(value: t.Any) -> t.Any:

@@ -33,6 +33,11 @@
   run_once: true  # noqa run-once -- the strategy is linear
   tags: [always]
   tasks:
+    - name: Record the result of the update
+      novacorrente.platform.image_update: {do: end}
+      delegate_to: "{{ rollout.keeper }}"
+      when: __update is defined
+
     - name: Release the platform's lock
       novacorrente.platform.rollout_run: {do: unlock}
       delegate_to: "{{ rollout.keeper }}"

@@ -5,6 +5,11 @@
   gather_facts: false
   become: true
   tasks:
+    - name: Ask the edge
+      ansible.builtin.import_tasks: tasks/visits.yml
+      vars: {visited_apps: "{{ lookup('novacorrente.platform.rollout', 'tests') | map(attribute='app') }}"}
+      when: not (plan_only | default(false) or test_release_skip | default(false) | bool or rollout.back_to is defined)
+
     - name: Test the release on a copy of the data, or read the result
       novacorrente.platform.app_copy: {do: before_rollout, due: "{{ item }}"}
       loop: "{{ lookup('novacorrente.platform.rollout', 'tests') }}"

@@ -17,14 +17,17 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import previews
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import previews, visits
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies.inventory import Original
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies.recipe import as_version_3
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, api_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import record, release_tests
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
 
 IMAGE = v.matching(r"(\w\S*)?", "an image, such as registry.example.org/team/shop:1.4.2")
+# The released programs have no code for it.
+OTHER_VERSION = "The backup host has another version."
 
 
 class ActionModule(RolloutAction):
@@ -67,10 +70,35 @@ class ActionModule(RolloutAction):
         original = self.originals[due["app"]]
         old_image = old_image or self.image_in_cluster(original)
         recipes = {"recipe": original.recipe(image), "old": original.recipe(old_image) if old_image else None}
-        answer = self.ask("test", **recipes, **due, limits=original.read()["test_release"], dry=dry)
+        limits, seen = original.read()["test_release"], []
+        for host in self.inputs.managed:
+            seen += self.inputs.raw["hostvars"].raw_get(host).get("copy_visits", {}).get("pages", {}).get(due["app"], [])
+        request = {**due, "limits": limits, "dry": dry, "visited": visits.joined(seen, limits["pages"])}
+        answer = self.ask("test", **recipes, **request)
+        # In an upgrade, the backup host gets its new program after the rollout.
+        if OTHER_VERSION in answer.get("msg", ""):
+            answer = self.ask("test", **{name: each and as_version_3(each) for name, each in recipes.items()}, **request)
         if "report" in answer and not dry:
             self._display.display(answer["report"])
         return answer
+
+    def do_visits(self, apps: list[str]) -> Result:
+        """On the edge's hosts. The result is registered as `copy_visits`."""
+        pages = {}
+        for name in apps:
+            domain = self.variables["platform_domain"]
+            if command := visits.command_for(self.originals[name].read(), self.inputs.catalog, domain):
+                answer = self.execute(Call(command=command))
+                if answer.get("failed"):
+                    self._display.warning(f"The test of {name} lacks the pages visited on {self.host}: {answer['msg']}")
+                else:
+                    pages[name] = json.loads(answer["stdout"].strip().splitlines()[-1])
+        return {"pages": pages}
+
+    def do_candidate(self, app: str, image: str) -> Result:
+        """For update.yml, which decides what the `findings` mean."""
+        answer = self.test({"app": app, "current": [], "staged": []}, False, image)
+        return answer if answer.get("failed") else {"findings": list(answer["findings"].values())}
 
     def tested_app(self) -> str:
         return str(self.option("test_release_app", v.one_of(*self.originals)))

@@ -45,30 +45,15 @@ known:
   elements: str
 """
 
-import glob
-import os
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
-
-# The images from which services have their programs, see start_from_image.sh of the role logsearch.
-SERVICES = "/opt/platform-*/current/.image"
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.listed_images import images_below
 
 
 def main() -> None:
     module = AnsibleModule(argument_spec={"root": {"type": "path", "default": "/srv/platform"}}, supports_check_mode=True)
-    root = module.params["root"]
-    current: set[str] = set()
-    good: set[str] = set()
-    for tier in os.listdir(root) if os.path.isdir(root) else []:
-        if os.path.islink(os.path.join(root, tier, "current")):
-            releases = Releases(root, tier)
-            current.update(releases.recorded(releases.here().release).get("images", []))
-            good.update(image for entry in releases.known_good() for image in releases.recorded(entry["release"]).get("images", []))
-    for path in glob.glob(SERVICES):
-        current.add((read_file(path) or b"").decode())
+    current, good = images_below(module.params["root"])
     module.exit_json(changed=False, current=sorted(current), known=sorted(current | good))
 
 

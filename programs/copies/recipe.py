@@ -69,6 +69,7 @@ class Recipe:
     # Its host names, and the applications that start before it. `stores` has theirs too.
     names: list[str] = dataclasses.field(default_factory=list)
     companions: list[Recipe] = dataclasses.field(default_factory=list)
+    start_seconds: int = 900
 
     @property
     def all_volumes(self) -> set[str]:

@@ -17,7 +17,6 @@ from . import gateway, pages
 from .place import CPU_SHARES, OOM_SCORE, UID, Place, has_room
 from .recipe import SECRET_VARIABLES, Recipe, with_secrets
 
-START_SECONDS = 120
 # A process without pages has started if it runs this long.
 LASTING_SECONDS = 5
 LINES = 15
@@ -170,8 +169,8 @@ class Release:
         while not self.is_ready(time.monotonic() - began):
             if (status := self.exit_status(pause)) is not None:
                 return f"ended with status {status}\n{self.output()}"
-            if time.monotonic() - began > START_SECONDS:
-                return f"was not healthy within {START_SECONDS} s\n{self.output()}"
+            if time.monotonic() - began > self.recipe.start_seconds:
+                return f"was not healthy within {self.recipe.start_seconds} s (rollout_start_deadline)\n{self.output()}"
             pause = min(pause * 1.5, 2)
         return ""
 

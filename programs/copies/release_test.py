@@ -8,22 +8,23 @@ import time
 import typing as t
 
 from ...plugins.module_utils._base.locks import locked
-from ..backup_base.settings import Settings
+from ..backup_base.settings import Json, Settings
 from . import companions, gateway, locks, pages, place, stores
 from .recipe import Recipe
 from .release import Release
 from .source import Source
-from .verdict import Checked, Measured
+from .verdict import Checked, Measured, working
 
 REQUEST_PAUSE = 0.1
 
 
-def check(release: Release) -> Checked | None:
+def check(release: Release, visited: t.Sequence[Json] = ()) -> Checked | None:
     """Start it, and request its pages. A scheduled job is never started."""
     if release.recipe.kind == "job":
         return None
-    problem = release.start()
-    return Checked(problem=problem, answers={} if problem else release.answers())
+    if problem := release.start():
+        return Checked(problem=problem, answers={})
+    return Checked(problem="", answers=release.answers(), visited=pages.visit(release.socket, visited))
 
 
 def under_load(old: Release | None, found: Measured) -> t.ContextManager[None]:
@@ -41,7 +42,7 @@ def under_load(old: Release | None, found: Measured) -> t.ContextManager[None]:
     return locks.repeated(request_all, REQUEST_PAUSE)
 
 
-def deploy(old: Release | None, new: Release, found: Measured) -> None:
+def deploy(old: Release | None, new: Release, found: Measured, visited: t.Sequence[Json]) -> None:
     """As a rollout does it. Many applications migrate when they start, so the start is watched too."""
     with contextlib.ExitStack() as load:
         load.enter_context(under_load(old, found))
@@ -54,10 +55,16 @@ def deploy(old: Release | None, new: Release, found: Measured) -> None:
         if old and new.recipe.stops_first:
             load.close()
             old.stop()
-        found.new = check(new)
+        found.new = check(new, visited)
 
 
-def measure(settings: Settings, running: Recipe | None, recipe: Recipe, released: float) -> Measured:
+def measure(
+    settings: Settings,
+    running: Recipe | None,
+    recipe: Recipe,
+    released: float,
+    visited: t.Sequence[Json] = (),
+) -> Measured:
     began, outgoing = time.monotonic(), gateway.outgoing_ways(recipe)
     found = Measured(recipe.app, running.image if running else "", recipe.image)
     with place.made(settings, f"test-{recipe.app}", [recipe, running or recipe]) as copy:
@@ -73,10 +80,12 @@ def measure(settings: Settings, running: Recipe | None, recipe: Recipe, released
         old, new = Release(copy, running, gateway.OLD) if running else None, Release(copy, recipe, gateway.NEW)
         if old:
             old.prepare()
-            found.before = check(old)
+            found.before = check(old, visited)
+        # The others need a login, or rows that the backup lacks.
+        visited = [request for request in visited if request["path"] in working(found.before)]
         new.prepare()
         with locks.watched(watchers) as watch:
-            deploy(old, new, found)
+            deploy(old, new, found, visited)
         if watch.longest:
             found.lock = {**watch.longest, "statement": new.redacted(watch.longest["statement"])}
 
@@ -84,6 +93,6 @@ def measure(settings: Settings, running: Recipe | None, recipe: Recipe, released
         if old and found.before and not found.before["problem"] and not found.migration_problem:
             new.stop()
             old.stop()
-            found.after = check(old)
+            found.after = check(old, visited)
     found.seconds = time.monotonic() - began
     return found

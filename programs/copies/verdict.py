@@ -12,6 +12,8 @@ from .pages import Answer, is_worse
 
 # A page is slower if it takes both this many times as long and this many seconds more.
 SLOWER_FACTOR, SLOWER_SECONDS = 2, 0.05
+# The same for a page that is larger or smaller.
+SIZE_FACTOR, SIZE_BYTES = 2, 200
 
 
 class Limits(t.TypedDict):
@@ -20,10 +22,11 @@ class Limits(t.TypedDict):
 
 
 class Checked(t.TypedDict):
-    """Why a release did not start, or its answers by path."""
+    """Why a release did not start, or its answers by path: to its probe, and to what visitors ask."""
 
     problem: str
     answers: dict[str, Answer]
+    visited: t.NotRequired[dict[str, Answer]]
 
 
 @dataclasses.dataclass
@@ -57,6 +60,20 @@ def fault_of(checked: Checked) -> str:
     return checked["problem"] or "; ".join(wrong)
 
 
+def working(checked: Checked | None) -> list[str]:
+    """The visited pages that a release answers."""
+    return [path for path, answer in checked.get("visited", {}).items() if not answer["problem"]] if checked else []
+
+
+def broken_pages(before: Checked | None, later: Checked) -> list[str]:
+    """The test itself may run into the application's rate limit."""
+    found, good = [], working(before)
+    for path, answer in later.get("visited", {}).items():
+        if path in good and answer["problem"] and answer["status"] != 429:
+            found.append(f"GET {path}: {answer['problem']}")
+    return found
+
+
 def rollback_of(found: Measured) -> tuple[str, str]:
     """A finding's code, which is empty unless a rollback may fail, and the words for it."""
     if not found.before:
@@ -72,6 +89,8 @@ def rollback_of(found: Measured) -> tuple[str, str]:
         if is_worse(answers[path], answer):
             got = answer["problem"] or f"status {answer['status']}"
             return "ROLLBACK_UNSAFE", f"NOT safe: on the migrated data the old release fails GET {path}: {got}"
+    if broken := broken_pages(found.before, found.after):
+        return "ROLLBACK_UNSAFE", f"NOT safe: on the migrated data the old release fails {broken[0]}"
     return "", f"safe: the old release {'answers as before' if answers else 'starts'} on the migrated data"
 
 
@@ -95,18 +114,32 @@ def findings(found: Measured, limits: Limits) -> dict[str, str]:
         reasons["REQUESTS_FAILED"] = "the old release fails requests during the migration (safe_rollback)"
     if found.new and fault_of(found.new):
         reasons["RELEASE_FAILED"] = f"the new release fails: {first_line(fault_of(found.new))}"
+    if found.new and (broken := broken_pages(found.before, found.new)):
+        reasons["PAGE_FAILED"] = f"the new release fails pages that visitors use: {', '.join(broken[:3])}"
     return reasons
 
 
-def differences(before: Checked | None, new: Checked) -> list[str]:
+def differences(before: t.Mapping[str, Answer], new: t.Mapping[str, Answer]) -> list[str]:
     found = []
-    for path, answer in new["answers"].items():
-        old = before["answers"].get(path, answer) if before else answer
+    for path, answer in new.items():
+        old = before.get(path, answer)
         if old["status"] != answer["status"]:
             found.append(f"GET {path}: status {old['status']} -> {answer['status']}")
-        elif answer["seconds"] > max(old["seconds"] * SLOWER_FACTOR, old["seconds"] + SLOWER_SECONDS):
+            continue
+        if answer["seconds"] > max(old["seconds"] * SLOWER_FACTOR, old["seconds"] + SLOWER_SECONDS):
             found.append(f"GET {path}: {old['seconds'] * 1000:.0f} ms -> {answer['seconds'] * 1000:.0f} ms")
+        sizes = old.get("size", 0), answer.get("size", 0)
+        if max(sizes) > max(min(sizes) * SIZE_FACTOR, min(sizes) + SIZE_BYTES):
+            found.append(f"GET {path}: {sizes[0]} -> {sizes[1]} bytes")
     return found
+
+
+def visits_of(before: Checked, new: Checked) -> str:
+    if not before.get("visited"):
+        return "none asked"
+    compared, others = len(new["visited"]), len(before["visited"]) - len(working(before))
+    counted = f"{compared} compared" + (f", and {others} that the old release fails in the copy" if others else "")
+    return "\n".join([counted, *differences(before["visited"], new["visited"])])
 
 
 def short(image: str) -> str:
@@ -124,8 +157,11 @@ def rows_of(found: Measured) -> dict[str, str]:
         rows["meanwhile"] = f"{failed}, the slowest took {found.slowest_request:.2f} s"
     rows["rollback"] = rollback_of(found)[1]
     if found.new:
+        before = found.before or found.new
         state = fault_of(found.new) or ("passes its probe" if found.new["answers"] else "starts")
-        rows["new release"] = "\n".join([state, *differences(found.before, found.new)])
+        rows["new release"] = "\n".join([state, *differences(before["answers"], found.new["answers"])])
+        if found.before and "visited" in found.new and (found.new["answers"] or found.new["visited"]):
+            rows["visited pages"] = visits_of(found.before, found.new)
     if found.notes:
         rows["notes"] = "\n".join(found.notes)
     return rows

@@ -24,6 +24,7 @@ VIEW = {
 }
 RUN = {
     "release": "releases",
+    "visited": "visited",
     "record": "one_off",
     "run": "one_off",
     "execute": "one_off",

@@ -8,6 +8,7 @@ import typing as t
 
 import click
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.locking import BUILD_ON
 from corrente import builds, changes, images, installation, playbooks
 from corrente.cache import layout_of
 from corrente.direct import lock
@@ -42,7 +43,7 @@ def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: 
     if app:
         inventory.application(app)
     if place := given.pop("build_on"):
-        os.environ[images.BUILD_ON] = place
+        os.environ[BUILD_ON] = place
     given["test_release_skip"], full = given.pop("skip_test"), given.pop("full")
     overwrite = given["deploy_overwrite"] = given.pop("overwrite")
     if given.pop("wait"):

@@ -35,6 +35,7 @@ MANIFEST_TYPES = (
 TOKEN_USER = "<token>"
 # Seconds before each further attempt.
 PAUSES = (1, 2)
+MOST_PAGES = 300
 Login = t.Optional[t.Tuple[str, str]]
 Result = t.TypeVar("Result")
 
@@ -175,6 +176,19 @@ class Repository:
         if re.fullmatch("sha256:[0-9a-f]{64}", stated):
             return stated
         return digest_of(self.ask("GET", f"manifests/{tag}").body)
+
+    def tags(self) -> list[str]:
+        found, page = [], "tags/list?n=1000"
+        for _number in range(MOST_PAGES):
+            answer = self.ask("GET", page)
+            try:
+                found += [tag for tag in json.loads(answer.body)["tags"] or () if re.fullmatch(r"[\w.-]+", tag)]
+            except (ValueError, LookupError, TypeError):
+                raise ImageError(f"the registry {self.registry} has sent no list of tags") from None
+            if not (link := re.search(r'<([^>]+)>; *rel="?next', answer.headers.get("Link", ""))):
+                return found
+            page = urllib.parse.urljoin(f"{self.origin}/v2/{self.name}/tags/list", link[1])
+        raise ImageError(f"the registry {self.registry} has more than {MOST_PAGES} pages of tags")
 
     def read(self, kind: str, digest: str) -> bytes:
         """``kind`` is manifests or blobs."""

@@ -14,10 +14,14 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.proble
 VARIABLE = v.matching(r"[A-Za-z0-9_][\w.-]*", "a name of letters, digits and ._-, not beginning with . or -")
 ENV = v.dict_of(VARIABLE, v.variable)
 HOST = v.matching(rf"(?![\d.]+$){v.HOST_NAME}", "a host name and a port, such as mail.example.org:587")
+PATHS = v.list_of(v.matching(r"[/*][!-~]*", "a path in which * stands for any text, such as /reports/*"))
 TEST = v.record(
     required=(v.boolean, True),
     max_lock_seconds=(v.number(0.1, 86400, float), 2.0),
     safe_rollback=(v.boolean, True),
+    pages=(v.number(0, 500), 50),
+    exclude=(PATHS, []),
+    include=(PATHS, []),
 )
 
 

@@ -83,9 +83,15 @@ class Inventory:
             locked = self.value("platform_images", {})
             if isinstance(locked, t.Mapping) and builds.image_name(name) in locked:
                 found["image"] = builds.Built(locked[builds.image_name(name)])
+        elif "image" in keys and isinstance(found.get("image"), str):
+            found["image"] = self.updated(found["image"])
         if "uses" in keys:
             found["uses"] = with_named(found.get("uses"), entry.get("env"), applications)
         return found
+
+    def updated(self, image: str) -> str:
+        """update.yml deploys an application's newer image before the inventory names it."""
+        return t.cast(str, self.variables.get("__update_images", {}).get(image, image))
 
     def resolved(self, value: t.Any) -> t.Any:
         """The error of a template may quote a secret, so only the name of an undefined variable is kept."""

@@ -60,9 +60,14 @@ def sticky(value: t.Any) -> str:
         raise
 
 
+def update_policy(value: t.Any) -> str:
+    return str(v.one_of("digest", "patch", "minor", "none")("none" if value is False else value))
+
+
 KEYS: dict[str, Key] = {
     "image": Key(v.matching(r"\S+", "an image, such as registry.example.org/team/backend:1.4.2")),
     "build": Key(build.read),
+    "update": Key(update_policy, "patch"),
     "hosts": Key(v.matching(r"[\w.-]+", "the name of an inventory group"), shapes=True),
     "kubernetes": Key(target.target, shapes=True),
     "command": Key(words.command),

@@ -73,6 +73,7 @@ FORMATS = {
     "line": LINE,
     "word": Format("letters, digits and . _ - + : / @ = , * ? [ ]", matching(r"[\w.+:/@=,*?\[\]-]*")),
     "name": Format("letters, digits and . _ - @", matching(r"[\w.@-]+")),
+    "identifier": Format("letters, digits and _", matching("[A-Za-z0-9_]+")),
     "no_quotes": Format("a text on one line, without double quotes", matching('[^"]*')),
     "path": Format("an absolute path of letters, digits and . _ - + @ = /", matching(r"/[\w.+@=/-]*")),
     "mount": Format("an absolute path without a colon", matching("/[^:]*")),

@@ -37,7 +37,7 @@ TEXTS = (
     "restore_tier", "restore_to", "rollout_forced_because", "rollout_keeper", "rotate_secrets", "secrets_escrow",
     "secrets_file", "secrets_identity", "status_file", "stop_confirm", "stop_tier", "waf_exclusions_file",
     "preview_action", "preview_app", "preview_file", "preview_image", "preview_name", "test_release_app",
-    "test_release_file", "test_release_from", "test_release_image",
+    "test_release_file", "test_release_from", "test_release_image", "update_file", "update_only",
 )  # fmt: skip
 # An empty one of these is removed, because it would hide the playbook's default.
 WITH_DEFAULT = (
@@ -46,7 +46,7 @@ WITH_DEFAULT = (
     "repair_lock", "restore_accept_damage", "restore_end", "restore_hours", "restore_to", "rollback_failed_only",
     "rollback_reminder", "run_tables", "run_timeout", "scan_only_with_gate", "secrets_singly", "validate_online",
     "preview_action", "preview_hours", "restore_json", "restore_online", "test_release_skip",
-    "deploy_overwrite", "move_timeout",
+    "deploy_overwrite", "move_timeout", "update_retry",
 )  # fmt: skip
 ALL = frozenset({*TEXTS, *WITH_DEFAULT, *CHOICES, *NEVER_EMPTY})
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import os
 import pathlib
 import typing as t
@@ -71,6 +72,7 @@ class Original:
             raise AnsibleError("platform_images.haproxy is missing. A copy reaches its stores through that image.")
         launcher = LAUNCHER.read_text(encoding="utf-8")
         site = recipe.Site(value("platform_root", ""), proxy_image, launcher, self.vault(), self.ports())
+        site = dataclasses.replace(site, start_seconds=int(float(value("rollout_start_deadline", site.start_seconds))))
         catalog, others = self.applications.catalog, []
         for name in companions.names_of(self.name, catalog):
             other = Original(name, min(catalog[name]["hosts"]), self.hostvars, self.loader, self.templar)

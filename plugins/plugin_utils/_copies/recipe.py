@@ -28,6 +28,7 @@ class Site:
     ports: t.Mapping[str, list[int]]
     # Secrets of production that the copy needs.
     logins: t.Collection[str] = ()
+    start_seconds: int = 900
 
 
 def placeholder(name: str) -> str:
@@ -148,6 +149,11 @@ def recipe_of(
     return {**own, "stores": list(stores.values()), "companions": others}
 
 
+def as_version_3(recipe: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """For a backup host that still has the program of release 0.3."""
+    return {key: value for key, value in recipe.items() if key not in ("names", "companions", "start_seconds")}
+
+
 def kind_of(app: App) -> str:
     return "job" if app["once"] else "worker" if app["protocol"] != "http" else str(app["kind"])
 
@@ -186,6 +192,7 @@ def part_of(
         "before_deploy": service["command"] if app["once"] else command_of(copy, app["before_deploy"]),
         "mask": command_of(copy, app["copies"]["mask"]),
         "command_seconds": app["before_deploy_seconds"],
+        "start_seconds": site.start_seconds,
         "memory_mib": app["memory_mib"],
         "stores": stores,
         "volumes": {f"{each['from'] or app['name']}/{name}": each["path"] for name, each in copy.volumes.items()},

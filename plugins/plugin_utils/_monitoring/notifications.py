@@ -86,10 +86,10 @@ def send_mail(variables: Values, to: t.Sequence[str], title: str, text: str) -> 
     return f" The mail server has refused {', '.join(refused)}." if refused else ""
 
 
-def send(variables: Values, run: str, event: str, text: str) -> str:
+def send(variables: Values, run: str, event: str, text: str, subject: str = "") -> str:
     """Returns a sentence if a channel was not reached."""
     platform, happened = variables["platform_name"], event.replace("_", " ")
-    title = f"[{platform}] rollout {run} {happened}"
+    title = f"[{platform}] {subject or f'rollout {run} {happened}'}"
     silent, causes = [], ""
     for channel in channels(variables):
         wanted = posts(channel, title, {"platform": platform, "run": run, "event": event, "text": text})
@@ -98,4 +98,5 @@ def send(variables: Values, run: str, event: str, text: str) -> str:
         if cause or not all(sent):
             silent.append(channel["name"])
             causes += cause
-    return f"Nobody was told by {' and '.join(silent)} that the rollout has {happened}.{causes}" if silent else ""
+    news = f"of: {subject}" if subject else f"that the rollout has {happened}"
+    return f"Nobody was told by {' and '.join(silent)} {news}.{causes}" if silent else ""

@@ -24,7 +24,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.ans
 TEMPLATES = os.path.join(ROLES, "init", "files")
 PLAYBOOKS = os.path.join(os.path.dirname(ROLES), "playbooks")
 NO_WRAPPER = ("init.yml", "lab.yml")
-WORKFLOWS = ("deploy", "preview", "rollback", "schedule")
+WORKFLOWS = ("deploy", "preview", "rollback", "schedule", "update")
 # The template of each path. Files that begin with a dot would be left out of the collection's archive.
 PROJECT = {
     "ansible.cfg": "ansible.cfg.j2",

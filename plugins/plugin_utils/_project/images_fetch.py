@@ -191,11 +191,13 @@ def lock(
     show: Show = hide,
     extenders: t.Mapping[str, Extender] | None = None,
     again: t.Collection[str] = (),
+    stores: bool = True,
 ) -> dict[str, t.Any]:
     """Brings the lock file of the directory ``inventory`` up to date. Paths are relative to ``base``. ``in_use`` is the inventory's platform_images.
 
     ``builds`` are those of the sources that belong to applications. Each is built if its files have changed, or ``only`` some.
     ``update`` builds with new base images and packages, and ``again`` with the cache.
+    Unless it ``stores`` them, it returns the `entries` and leaves the file alone.
     """
     path = os.path.join(inventory, images.LOCK_FILE)
     before = (read_file(path) or b"").decode(errors="replace")
@@ -232,6 +234,8 @@ def lock(
         entries[name] = {**images.inputs_of(sources[name], destination), **revision, "digest": digest}
     for name, extender in extending.items():
         entries[name] = extender.extended(entries[name], locked.get(name, {}))
+    if not stores:
+        return {"entries": entries}
     variables = images.variables_of(entries, destination)
     text = images.text_of(entries, destination)
     if text != before and not dry_run:

@@ -35,6 +35,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.postgresql_image import Extender
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
 
+# It overrides registry_build_on for one person.
+BUILD_ON = "CORRENTE_BUILD_ON"
+
 
 def build_in(inventory: Inventory, name: str) -> Build | None:
     """An application's build, with its secrets. Raises ImageError."""
@@ -65,6 +68,14 @@ def extensions_of(inventory: Inventory, member: str) -> tuple[list[str], extensi
     return list(extensions.asked_in(apps, values.get("postgresql_accounts"))), stated
 
 
+def arguments_of(inventory: Inventory) -> dict[str, t.Any]:
+    """Those of the module image_lock that the ``inventory`` decides. It has the defaults of the role registry."""
+    names = ("sources", "push_to", "architecture", "build_on", "build_memory")
+    found = {name: plain(inventory.value(f"registry_{name}", "")) for name in names}
+    found["registry"] = str(inventory.value("platform_registry", "")) if inventory.groups.get("registry") else ""
+    return {**found, "inventory": str(inventory.value("inventory_dir", ""))}
+
+
 def access_in(inventory: Inventory) -> Access:
     return access_of({name: plain(inventory.value(name, "")) for name in REGISTRY_VARIABLES})
 
@@ -75,13 +86,14 @@ def destination_of(inventory: Inventory, catalog: Catalog, args: t.Mapping[str, 
     if args["build_memory"] and not memory:
         accepted = "Accepted is a size such as 512M or 2G, or nothing."
         raise ImageError(f"registry_build_memory is {args['build_memory']!r}. {accepted}")
+    place = os.environ.get(BUILD_ON) or args["build_on"]
     hostvars, reached, host = inventory.variables["hostvars"], [], None
     for name in [*inventory.groups.get("registry", ()), *managed_hosts(catalog, inventory.groups)]:
         if hostvars[name].get("ansible_connection", "ssh").rpartition(".")[2] in ("ssh", "smart"):
             reached.append(str(name))
-    if name := images.build_host_name(args["build_on"], reached):
+    if name := images.build_host_name(place, reached):
         limit = int(memory[1]) * {"M": 2**20, "G": 2**30}[memory[2]] if memory else 0
-        host = images.BuildHost(name, tuple(ssh.command(hostvars[name])), args["build_on"] != "auto", limit)
+        host = images.BuildHost(name, tuple(ssh.command(hostvars[name])), place != "auto", limit)
     return images.Destination(args["registry"], args["push_to"], args["architecture"], host)
 
 
@@ -116,4 +128,4 @@ def lock_images(
         asked, stated = extensions_of(inventory, members[0])
         extenders["postgresql"] = Extender(asked, stated, args["inventory"], destination, show, access)
     given = (sources, destination, access, update, in_use, dry, builds, only, show, extenders, again)
-    return images_fetch.lock(args["inventory"], os.getcwd(), *given)
+    return images_fetch.lock(args["inventory"], os.getcwd(), *given, args.get("stores", True))

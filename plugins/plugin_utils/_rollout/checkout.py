@@ -18,6 +18,7 @@ import yaml
 from ...module_utils._base.files import text_of
 from ...module_utils._base.times import iso
 from .._base.git import git
+from .._base.inventory import inventory_files
 from .._base.places import LOCK_FILE
 from .._base.written import LOADER
 
@@ -40,6 +41,8 @@ class Checkout:
     files: dict[str, str] = dataclasses.field(default_factory=dict)
     # By image, the hash of the files that the committed lock file names, if a newer build has replaced it.
     outdated: dict[str, str] = dataclasses.field(default_factory=dict)
+    # The image that update.yml has deployed, and then written into that checkout.
+    update: str = ""
     # Who has deployed it first, and when.
     person: str = dataclasses.field(default="", compare=False)
     email: str = dataclasses.field(default="", compare=False)
@@ -161,8 +164,19 @@ class Repository:
                 found.append(path)
         return found
 
+    def has_image(self, image: str) -> bool:
+        """Or has had it."""
+        digest = image.rpartition("@")[2]
+        if any(digest in text_of(path) for path in inventory_files([self.inventory])):
+            return True
+        return bool(self.top and self.git("log", "-1", f"-S{digest}", "--", self.inventory))
+
     def objection(self, deployed: Checkout, own: Checkout) -> str:
         """Empty if ``own`` may replace what is deployed."""
+        is_other = deployed.origin != own.origin or own.origin == JOB
+        if is_other and deployed.update not in ("", own.update) and not self.has_image(deployed.update):
+            cause = f"An update deployed {deployed.update} at {iso(deployed.time)}, and this checkout lacks it."
+            return f"{cause}\nRun `git pull`, or `corrente update`, which writes it into the inventory."
         # The workflows decide among themselves which run is the newest.
         if deployed.origin == own.origin == JOB:
             return ""
@@ -190,12 +204,13 @@ def admit(
     person: str,
     overwrites: bool,
     deployed: t.Mapping[str, t.Any],
+    update: str = "",
 ) -> dict[str, t.Any]:
     """Returns the `refusal`, or else the `commit` for the history, and the `checkout` to record if it is a new one."""
     if not os.path.isdir(inventory):
         return {}
     repository, before = Repository(inventory), Checkout.of(deployed)
-    own = repository.checkout(applications, person)
+    own = dataclasses.replace(repository.checkout(applications, person), update=update)
     if not overwrites and (objection := repository.objection(before, own)):
         return {"refusal": f"Nothing was changed. {objection} {OVERWRITE}"}
     found = {"commit": own.commit[:12] + ("-dirty" if own.files else "")}

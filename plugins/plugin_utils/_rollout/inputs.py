@@ -20,7 +20,7 @@ from .._apps.spec import SHAPING
 from .._base.addresses import addresses
 from .._base.values import plain
 from .._host import fingerprints
-from . import calls, checkout, holder, members, plan, rollback, steps, tasks
+from . import calls, checkout, holder, members, plan, rollback, steps, tasks, updating
 from .deployed import Deployed
 from .model import Plan, Task, Turn, Values, outside_turns
 from .state import concerned
@@ -54,7 +54,8 @@ class Inputs(Variables):
         inventory = str(self.variables.get("platform_inventory_source") or self.variables.get("inventory_dir") or "")
         applications, overwrites = list(data_names_of(self.catalog)), self.flag("deploy_overwrite")
         job = {"awx_user_name": self.variables.get("awx_user_name")}
-        return lambda deployed: checkout.admit(inventory, applications, holder.name(job), overwrites, deployed)
+        update = str(self.raw.get("__update", {}).get("image", ""))
+        return lambda deployed: checkout.admit(inventory, applications, holder.name(job), overwrites, deployed, update)
 
     def inspected(self, host: str) -> Values:
         """What validation has found on a host. A result has no templates."""
@@ -120,7 +121,10 @@ class Inputs(Variables):
             return plan.plan(*given, run.dry, run.apart, outages, run.record.tests, refused)
 
         found = planned()
-        if refused := self.deployed.refusals(found):
+        refused = list(self.deployed.refusals(found))
+        if update := self.raw.get("__update"):
+            refused += updating.refusals(found, update["apps"], self.variables.get("platform_update_outages") or ())
+        if refused:
             found = planned(*refused)
         found["table"] += self.deployed.remarks(found)
         return found

@@ -205,7 +205,10 @@ class Validation:
         if online and not asked and "rollout_only" not in task_vars and not misfits:
             unknown_values = dict.fromkeys(resolver.overridden(task_vars), fingerprints.UNKNOWN)
             resolved = {view.name: resolver.all_values(view) | unknown_values for view in views}
-            pin = functools.partial(pinned, folder=run_directory())
+
+            def pin(reference: str) -> str:
+                return pinned(inventory.updated(reference), run_directory())
+
             self._inputs = fingerprints.inputs(catalog, groups, resolved, pin, time.time())
         shown = {view.name: host_summary(view, tiers) for view in views}
         for each in views:

@@ -145,6 +145,7 @@ argument_specs:
           - {template: certificates, every: day, at: "04:15"}
           - {template: drift, every: day, at: "06:00"}
           - {template: restore_drill, every: sunday, at: "07:00"}
+          - {template: update, every: day, at: "03:00", enabled: false}
           - {template: scan_images, every: day, at: "05:00", only_with_gate: "{{ not image_scan_gate | default(false) | bool }}"}
         options:
           template:

@@ -113,6 +113,7 @@ __awx_templates:
   move_cancel: {description: Give up a move before its switch., survey: [move_from]}
   move_finish: {description: End the forwarding after a move., survey: [move_from]}
   drift: {for: viewer, description: Fail if a member does not run what the inventory asks for.}
+  update: {for: deployer, description: Test and roll out one newer image., check: true}
   scan_images: {description: Check the running images for known vulnerabilities., survey: [scan_only_with_gate]}
   alert_test: {for: deployer, description: Send a test alert through each channel., survey: [alert_test_only]}
   audit: {description: Audit the hosts and write a report.}

@@ -43,6 +43,7 @@ edge_auth_rate: 10
 edge_auth_burst: 5
 edge_connections_per_client: "{{ 300 if platform_security_profile == 'standard' else 100 }}"
 edge_unlimited_networks: []
+edge_logged_parameters: []
 edge_client_timeout_seconds: "{{ 15 if platform_security_profile == 'strict' else 300 }}"
 edge_gzip: true
 edge_passed_headers: []

@@ -163,6 +163,11 @@ argument_specs:
         elements: str
         default: []
         description: Networks in CIDR form whose clients have no limit of requests and connections, such as those of load tests.
+      edge_logged_parameters:
+        type: list
+        elements: str
+        default: []
+        description: Query parameters, such as C(page), whose values the log and release tests may have.
       edge_client_timeout_seconds:
         type: int
         description: How long a client may pause while it sends a body or receives an answer. By default 300, and 15 with the profile `strict`.

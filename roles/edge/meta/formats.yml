@@ -9,6 +9,7 @@ edge_keepalived_memory_mib: [6, 16777216]
 edge_threads: [1, 4096]
 edge_haproxy_threads: [1, 4096]
 edge_max_connections: [10, 10000000]
+edge_logged_parameters: identifier
 edge_interface: interface
 edge_vip_prefix: [1, 32]
 edge_virtual_router_id: [1, 255]

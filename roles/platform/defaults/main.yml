@@ -68,6 +68,8 @@ __platform_port_variables: >-
   {{ dict(names | zip(query('ansible.builtin.vars', *names, default=''))) }}
 platform_zones: []
 platform_allow_unpinned_images: false
+platform_update_policies: {}
+platform_update_outages: []
 platform_accept_risks: []
 platform_minimum_disk_gib: 5
 platform_minimum_inodes: 100000

@@ -213,6 +213,17 @@ argument_specs:
         no_log: true
         default: The key of platform_leaf_certificate, opened with platform_ca_passphrase
         description: Private key of O(platform_leaf_certificate) as PEM text. Empty until it has been made.
+      platform_update_policies:
+        type: dict
+        default: {}
+        description: >-
+          For C(update.yml), the policy by name of C(platform_images). Accepted is C(patch), which is the default,
+          C(digest), C(minor) or C(none).
+      platform_update_outages:
+        type: list
+        elements: str
+        default: []
+        description: The tiers and applications that C(update.yml) may interrupt. Without that, their update waits.
       platform_accept_risks:
         type: list
         elements: str

@@ -28,6 +28,7 @@ IMAGES: dict[str, dict[str, str]] = {
     "go-httpbin:crashing": {"VERSION": "2.18.3", "MAX_DURATION": "never"},
     "celery:5.5.3": {"VERSION": "5.5.3"},
     "flower:2": {},
+    "datasette:1": {},
     "tipg:1": {},
     "notes:1": {},
     "tasks:1": {},

@@ -54,7 +54,7 @@ def test_findings(changes, limits, expected):
     [(checked(302), ["GET /: status 200 -> 302"]), (checked(seconds=0.3), ["GET /: 10 ms -> 300 ms"]), (checked(seconds=0.04), [])],
 )
 def test_differences(new, expected):
-    assert verdict.differences(checked(), new) == expected
+    assert verdict.differences(checked()["answers"], new["answers"]) == expected
 
 
 def test_the_longest_lock_has_its_slowest_statement_and_ends_when_it_is_released():

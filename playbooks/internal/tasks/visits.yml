@@ -1,0 +1,7 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Read which pages visitors use
+  novacorrente.platform.app_copy: {do: visits, apps: "{{ visited_apps }}"}
+  become: true
+  register: copy_visits
+  when: "'edge' in group_names and not ansible_check_mode"

@@ -1,0 +1,76 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+---
+module: image_update
+short_description: Find newer images, and keep the results of updates
+version_added: 0.4.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Private to the collection's playbooks, and may change. Use C(update.yml).
+extends_documentation_fragment:
+  - novacorrente.platform.attributes
+  - novacorrente.platform.root
+attributes:
+  check_mode:
+    support: full
+    description: It only lists.
+  idempotent:
+    support: full
+    description: Each image has one result.
+options:
+  store:
+    description: Results by image, which the action writes.
+    type: dict
+    default: {}
+"""
+
+EXAMPLES = r"""
+- name: Read which images run
+  novacorrente.platform.image_update: {do: read}
+"""
+
+RETURN = r"""
+running:
+  description: The images of the host's current releases.
+  returned: success
+  type: list
+  elements: str
+tried:
+  description: The stored results. Only the lock host has any.
+  returned: success
+  type: dict
+"""
+
+import pathlib
+import time
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import read_json, write_json
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.locks import locked
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.listed_images import images_below
+
+KEPT = 1000
+
+
+def main() -> None:
+    arguments = {"root": {"type": "path", "default": "/srv/platform"}, "store": {"type": "dict", "default": {}}}
+    module = AnsibleModule(argument_spec=arguments, supports_check_mode=True)
+    root, new = module.params["root"], module.params["store"]
+    file = pathlib.Path(root, "journal", "updates.json")
+    if new and not module.check_mode:
+        with locked(file.parent):
+            results = {**read_json(file, {}), **{key: {**result, "time": time.time()} for key, result in new.items()}}
+            write_json(file, dict(sorted(results.items(), key=lambda item: item[1]["time"])[-KEPT:]))
+    module.exit_json(changed=bool(new), running=sorted(images_below(root)[0]), tried=read_json(file, {}))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,81 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One update: the variables that make a rollout deploy it, and how the project records it afterwards."""
+
+from __future__ import annotations
+
+import dataclasses
+import pathlib
+
+from ...module_utils._base.files import Json, write
+from .._apps.image import image_of
+from .._apps.load import Inventory
+from .._base.values import plain
+from .._project import images
+from .._project.locking import arguments_of, lock_images
+from . import project_files
+from .entries import Entry
+from .offers import short
+
+
+@dataclasses.dataclass(frozen=True)
+class Update:
+    """``reference`` is the newer one for ``followed``. The hosts get ``image``, and the lock file ``locked``."""
+
+    name: str
+    apps: list[str]
+    followed: str
+    reference: str
+    image: str
+    locked: Json
+
+    @property
+    def title(self) -> str:
+        return f"{', '.join(self.apps) or self.name} {short(self.reference)}"
+
+
+def destination_of(inventory: Inventory) -> images.Destination:
+    given = arguments_of(inventory)
+    return images.Destination(given["registry"], given["push_to"], given["architecture"])
+
+
+def prepared(entry: Entry, reference: str, inventory: Inventory) -> Update:
+    """Builds the image if the platform has to. Raises ImageError."""
+    locked: Json = {}
+    if entry.is_built:
+        # No application has this name, so none is built.
+        arguments = {**arguments_of(inventory), "update": [entry.name], "application": "-", "stores": False}
+        locked = dict(lock_images(inventory, arguments)["entries"][entry.name])
+    elif entry.is_locked:
+        source = reference if image_of(entry.followed).digest else reference.partition("@")[0]
+        locked = {"source": source, "digest": image_of(reference).digest}
+    named = images.variables_of({entry.name: locked} if locked else {}, destination_of(inventory))["platform_images"]
+    return Update(entry.name, list(entry.apps), entry.followed, reference, named.get(entry.name, reference), locked)
+
+
+def variables_for(update: Update, inventory: Inventory) -> Json:
+    """Those of the inventory that an update of the platform's image changes."""
+    if update.apps:
+        return {}
+    if not update.locked:
+        return {"platform_images": {**plain(inventory.value("platform_images", {})), update.name: update.image}}
+    locked = {**plain(inventory.value("registry_locked", {})), update.name: update.locked}
+    found = images.variables_of(locked, destination_of(inventory))
+    for listed in found["registry_images"]:
+        listed["source"] = listed["source"].replace("{{ inventory_dir }}", inventory.value("inventory_dir", ""))
+    return found
+
+
+def record(update: Update, inventory: Inventory) -> list[pathlib.Path]:
+    """Returns the files that have changed. Raises ImageError and OSError."""
+    directory, written = str(inventory.value("inventory_dir", "")), update.locked.get("source", update.reference)
+    changed = []
+    if written not in ("build:", update.followed):
+        changed = project_files.replace(directory, update.followed, written)
+    if update.locked:
+        file = pathlib.Path(directory, images.LOCK_FILE).resolve()
+        locked = images.locked_in(file.read_text(encoding="utf-8"), str(file))[0]
+        write(file, images.text_of({**locked, update.name: update.locked}, destination_of(inventory)))
+        changed.append(file)
+    return changed

@@ -1,0 +1,67 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the updates of an inventory, for playbooks/update.yml and for `corrente`."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._base.files import Json
+from .._apps.image import image_of
+from .._apps.load import Inventory
+from .._base.problem import Problem
+from .._project.locking import access_in
+from . import offers
+from .entries import Entry, entries_of
+
+
+@dataclasses.dataclass(frozen=True)
+class Search:
+    """``entries`` has all images, and ``found`` those that were asked for."""
+
+    entries: list[Entry]
+    found: list[offers.Offer]
+    results: offers.Results
+
+    @property
+    def due(self) -> offers.Offer | None:
+        return offers.next_of(self.found, self.results)
+
+    @property
+    def unannounced(self) -> list[offers.Offer]:
+        return [offer for offer in self.found if offer.beyond and offer.series_key not in self.results]
+
+    @property
+    def errors(self) -> list[str]:
+        return [f"{offer.entry.name}: {offer.error}." for offer in self.found if offer.error]
+
+    def undeployed(self, due: Entry) -> list[str]:
+        """The entries that a rollout would change without a test."""
+        resumed = due if offers.unrecorded(due, self.results) else None
+        return [entry.name for entry in self.entries if entry.differs and entry is not resumed]
+
+    def pins(self) -> dict[str, str]:
+        """A tag that has moved must wait for its own update."""
+        loose = [entry for entry in self.entries if entry.apps and not image_of(entry.used).digest]
+        tags = {entry.used: "" if image_of(entry.used).tag else ":latest" for entry in loose}
+        return {entry.used: f"{entry.used}{tags[entry.used]}@{entry.digests[0]}" for entry in loose if entry.digests}
+
+
+def search(inventory: Inventory, answers: t.Iterable[Json], only: t.Collection[str], retry: bool) -> Search:
+    """``answers`` are those of the module image_update on all hosts. Raises Problem and ImageError."""
+    running: set[str] = set()
+    results: dict[str, Json] = {}
+    for answer in answers:
+        running.update(answer["running"])
+        results.update(answer["tried"])
+    entries = entries_of(inventory, running)
+    names = [name for entry in entries for name in entry.apps or [entry.name]]
+    if unknown := sorted(set(only) - set(names)):
+        raise Problem("update_only", unknown[0], "is no application and no image", f"any of {', '.join(names)}")
+    asked = [entry for entry in entries if not only or {entry.name, *entry.apps} & set(only)]
+    found = offers.offers_for(asked, access_in(inventory))
+    for offer in found:
+        offers.choose(offer, results, inventory.value("platform_update_outages", []), retry)
+    return Search(entries, found, results)
