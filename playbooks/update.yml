@@ -76,6 +76,10 @@
       when: update_findings | length > 0
       run_once: true
 
+- name: Leave out the rollout if there is no update
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'end without update') }}"
+  gather_facts: false
+  tasks: []
+
 - name: Roll it out
   import_playbook: site.yml
-  when: hostvars[groups['all'][0]].__update is defined

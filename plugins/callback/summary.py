@@ -25,6 +25,8 @@ import typing as t
 from ansible import constants, context
 from ansible.plugins.callback.default import CallbackModule as Default
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.advice import for_this_user
+
 # Colours and other control sequences in what a host has printed.
 ESCAPES = re.compile(r"\x1b\[[0-9;?]*[ -/]*[@-~]|[\x00-\x08\x0b-\x1f\x7f]")
 SILENT = (
@@ -81,7 +83,8 @@ class CallbackModule(Default):
         """What several hosts or tasks say alike is shown once."""
         if tuple(lines) not in self.said:
             self.said.add(tuple(lines))
-            self._display.display("\n".join(lines), color=constants.config.get_config_value(colour) if colour else None)
+            text = "\n".join(map(for_this_user, lines))
+            self._display.display(text, color=constants.config.get_config_value(colour) if colour else None)
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
         if not self.brief:

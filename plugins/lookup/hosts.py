@@ -25,6 +25,7 @@ options:
       - V(clusters) matches the first managed host if the inventory has C(platform_kubernetes), and none with C(--limit).
       - V(controller) matches localhost, and needs no inventory.
       - V(registry) is C(platform_registry), also outside a role. The lock file of images uses it.
+      - V(end without update) matches no host. Unless C(update.yml) has chosen an image, neither does any later play.
       - V(unrecorded) matches the hosts that have to record the run.
       - V(tunnel) is the file that says how SSH reaches each host's services. V(tunnel environment) makes a task on the controller use it.
     type: list
@@ -71,6 +72,7 @@ TERMS = (
     "changed",
     "changed names",
     "unrecorded",
+    "end without update",
     "clusters",
     "all",
     "none",
@@ -102,6 +104,11 @@ class LookupModule(LookupBase):
             normalize_run(self._loader)
             align_with_project(manager_of(variables), self._loader)
         preload(self._loader)
+        if terms[0] == "end without update":
+            # Ansible has no task that ends a playbook with success.
+            if "hostvars" in variables and "__update" not in Inventory(variables, self._templar).variables:
+                manager_of(variables).subset("nobody")
+            return ["nobody"]
         if terms[0] in ("all", "none"):
             return ["all" if terms[0] == "all" else "nobody"]
         if terms[0].startswith("tunnel"):

@@ -21,6 +21,7 @@ from .._apps.build import image_name
 from .._apps.image import pinned
 from .._apps.load import Inventory, survey
 from .._base import ssh
+from .._base.advice import for_this_user
 from .._base.inventory import inventory_files, run_directory, unparsed_sources
 from .._base.local_files import is_time_zone
 from .._base.playbook_options import names_in
@@ -104,6 +105,7 @@ class Validation:
         for finding in self.findings:
             for field in ("message", "value", "accepted", "fix"):
                 setattr(finding, field, scrub(getattr(finding, field), secrets))
+            finding.fix = finding.fix and for_this_user(finding.fix)
         errors, warnings = count_levels(self.findings)
         return {
             "changed": False,

@@ -10,7 +10,7 @@ import pytest
 from plays import REPOSITORY, write_files
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import processes
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import proxies, requirements
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import advice, proxies, requirements
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import first_login
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import InitError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import Login
@@ -84,3 +84,20 @@ def test_the_package_lists_are_fetched_when_their_lock_is_free(tmp_path):
     command = ["/bin/sh", REPOSITORY / "roles/init/files/host/install_python.sh"]
     update, install = subprocess.check_output(command, cwd=tmp_path, env={"PATH": "bin"}, text=True).splitlines()
     assert update.endswith("update") and install.endswith("python3 sudo")
+
+
+@pytest.mark.parametrize(
+    ("text", "shown"),
+    [
+        ("Run site.yml.", "Run `corrente deploy`."),
+        ("Use ansible-playbook playbooks/repair.yml -e a=1, then", "Use `corrente playbook repair -e a=1`, then"),
+        ("Then run site.yml -e resume_apps=all.", "Then run `corrente playbook site -e resume_apps=all`."),
+        ("Run `corrente deploy` or playbooks/images.yml.", None),
+        ("Origin: /shop/playbooks/images.yml", None),
+    ],
+)
+def test_advice_names_the_command_that_was_used(monkeypatch, text, shown):
+    monkeypatch.delenv(advice.COMMAND, raising=False)
+    assert advice.for_this_user(text) == text
+    monkeypatch.setenv(advice.COMMAND, "1")
+    assert advice.for_this_user(text) == (shown or text)

@@ -7,7 +7,8 @@ import image_registry
 from plays import HERE, run_playbook, write_files
 
 
-def test_an_image_is_listed_and_only_a_newer_one_starts_a_rollout(tmp_path):
+def test_an_image_is_listed_and_only_a_newer_one_starts_a_rollout(tmp_path, monkeypatch):
+    monkeypatch.setenv("HOME", str(tmp_path))
     tags, tried = {"library/shop:1": "first"}, tmp_path / "tried"
     image = f"shop:1@{image_registry.digest(image_registry.blobs_of('first')[0])}"
     apps = {"shop": {"image": image, "hosts": "app", "update": "digest"}}
@@ -16,7 +17,7 @@ def test_an_image_is_listed_and_only_a_newer_one_starts_a_rollout(tmp_path):
     write_files(tmp_path, files)
 
     def run(*words):
-        return run_playbook(tmp_path, "playbooks/update.yml", "-e", f"update_file={tried}", *words, HOME=str(tmp_path))
+        return run_playbook(tmp_path, "playbooks/update.yml", "-e", f"update_file={tried}", *words)
 
     with image_registry.docker_hub(tmp_path, tags):
         code, shown = run()
