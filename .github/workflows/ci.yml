@@ -66,7 +66,7 @@ jobs:
     name: a project on ${{ matrix.distribution }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    # Ubuntu hosts are not supported until this job has passed.
+    # Ubuntu hosts count as untested until this job has passed.
     continue-on-error: ${{ matrix.distribution == 'ubuntu' }}
     strategy:
       fail-fast: false
@@ -84,3 +84,72 @@ jobs:
         env:
           LAB_IMAGES: registry
           LAB_DISTRIBUTION: ${{ matrix.distribution }}
+
+  runner:
+    # The host is the runner itself: Ubuntu with its own kernel, ssh.socket and docker-ce.
+    name: the journey on the runner
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@a309ff8b426b58ec0e2a45f0f869d46889d02405 # v6.2.0
+        with:
+          python-version: "3.11"
+      - name: Prepare the runner as a server
+        run: |
+          test "$RUNNER_ENVIRONMENT" = github-hosted
+          test -z "${ACT:-}"
+          ssh-keygen -q -t ed25519 -N '' -f "$RUNNER_TEMP/id"
+          sudo useradd --gid operator --shell /bin/bash --password '*' operator
+          sudo install -d -m 0700 -o operator /home/operator /home/operator/.ssh
+          sudo install -m 0600 -o operator "$RUNNER_TEMP/id.pub" /home/operator/.ssh/authorized_keys
+          echo 'operator ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/operator
+          sudo systemctl start ssh.service
+          # Validation refuses to replace the runner's own settings.
+          sudo rm -f /etc/docker/daemon.json
+          sudo systemctl restart docker.service
+      - name: Set up the tests
+        run: make setup-test
+      - name: Run the journey
+        run: |
+          . .cache/env
+          E2E_RUNNER_ADDRESS=$(hostname -I | cut -d ' ' -f 1) pytest tests/e2e/journey
+        env:
+          LAB_IMAGES: registry
+      - name: Keep the logs
+        if: failure()
+        uses: actions/upload-artifact@330a01c490aca151604b8cf639adc76d48f6c5d4 # v5.0.0
+        with:
+          name: runner-logs
+          path: tests/output
+          if-no-files-found: ignore
+
+  macos:
+    name: init and validation on macOS
+    runs-on: macos-15
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@a309ff8b426b58ec0e2a45f0f869d46889d02405 # v6.2.0
+        with:
+          python-version: "3.13"
+      - name: Install the command
+        run: pipx install --python "$(command -v python)" .
+      - name: Write a project and validate it
+        # The runner has neither a server nor Docker, so the images get placeholders.
+        run: |
+          mkdir "$RUNNER_TEMP/project"
+          cd "$RUNNER_TEMP/project"
+          echo '{init_inspect_hosts: false, init_lock_images: false}' >../answers.yml
+          digest=sha256:$(printf '%064d' 1)
+          corrente init --answers ../answers.yml --hosts operator@192.0.2.10 --domain shop.test \
+            --image "registry.test/web@$digest" --services postgresql,redis
+          {
+            echo platform_images:
+            for name in haproxy keepalived nginx postgresql redis; do echo "  $name: registry.test/$name@$digest"; done
+          } >inventories/prod/group_vars/all/images.yml
+          corrente playbook validate -e validate_online=false

@@ -55,9 +55,9 @@ class Journey(Installed):
     # Requests a second.
     reads, writes = 3, 4
 
-    def __init__(self, project, hosts=HOSTS):
+    def __init__(self, project, hosts=HOSTS, site=Site):
         super().__init__(project, {"prod": "wheel"})
-        self.site, self.acknowledged = Site(project, hosts, project.addresses[0]), set()
+        self.site, self.acknowledged = site(project, hosts, project.addresses[0]), set()
         self.base = app_images.build("flower:2")
 
     def commit(self, *mistakes):

@@ -6,7 +6,8 @@ One host, the installed `corrente`, and the defaults of `init`. Each test goes o
 
 import pytest
 
-from harness import journey_site, user_project
+from harness import journey_site, runner_host, user_project
+from harness.app_site import Site
 from harness.journey_site import BREAK_THE_PAGE, BREAK_THE_WRITES
 
 pytestmark = pytest.mark.long
@@ -19,8 +20,12 @@ def converged_lab():
 
 @pytest.fixture(scope="module")
 def journey():
-    with user_project.project("journey", 1, "", journey_site.HOSTS, resumable=True) as project:
-        made = journey_site.Journey(project)
+    if runner_host.address():
+        place, site = runner_host.project("journey"), runner_host.RunnerSite
+    else:
+        place, site = user_project.project("journey", 1, "", journey_site.HOSTS, resumable=True), Site
+    with place as project:
+        made = journey_site.Journey(project, site=site)
         if not project.inventory().exists():
             made.init()
         made.commit()
