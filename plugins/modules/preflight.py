@@ -123,6 +123,11 @@ options:
     type: str
     default: distribution
     version_added: 0.3.0
+  planned:
+    description: Set with O(from_inventory). The settings that are compared with the host's own Docker and packages.
+    type: dict
+    default: {}
+    version_added: 0.3.0
   supported:
     description: Operating systems that are accepted.
     type: list
@@ -274,7 +279,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import address, applications
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import address, applications, existing, takeover
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import check_root
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import Converged, own_fact
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.preflight import Wanted, poll
@@ -326,6 +331,7 @@ def main() -> None:
             "from_inventory": {"type": "bool", "default": False},
             "drift": {"type": "bool", "default": True},
             "engine": {"type": "str", "default": "distribution"},
+            "planned": {"type": "dict", "default": {}},
             "supported": {
                 "type": "list",
                 "elements": "dict",
@@ -350,10 +356,11 @@ def main() -> None:
         tiers=params["tiers"],
         stoppable=params["stoppable"],
         dry_run=module.check_mode,
-        engine=params["engine"],
     )
     try:
         findings, facts = poll(wanted)
+        planned = takeover.Planned(**params["planned"])
+        findings += takeover.check(existing.read(params["root"]), planned, params["engine"], params["tiers"] or ())
         left_open = [record["name"] for record in Journal(params["root"]).open()]
         found: dict[str, t.Any] = {"preflight": facts, "left_open": left_open}
         found["applications"] = applications.report(params["root"])

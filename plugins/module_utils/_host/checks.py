@@ -11,7 +11,6 @@ import time
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.facts import (
-    DAEMON,
     Container,
     Holder,
     Listener,
@@ -24,6 +23,9 @@ WARNING = "warning"
 Finding = t.Dict[str, t.Any]
 
 SUPPORTED = ({"id": "debian", "version": "12"}, {"id": "debian", "version": "13"})
+UNTESTED = ("ubuntu 24.04", "ubuntu 26.04")
+# These have no server for restic, and their restic and database clients are too old.
+OLD_CLIENT_SYSTEMS = ("ubuntu 24.04",)
 ARCHITECTURES = ("x86_64", "aarch64")
 MINIMUM_PYTHON = (3, 9)
 
@@ -38,13 +40,18 @@ def check_os(release: t.Mapping[str, str], supported: t.Sequence[t.Mapping[str, 
     if any(item["id"] == name and version == str(item["version"]) for item in supported):
         return []
     accepted = " or ".join(f"{item['id']} {item['version']}" for item in supported)
+    if f"{name} {version}" in UNTESTED:
+        # Without the version, all hosts share one finding.
+        message = "The platform accepts Ubuntu 24.04 and 26.04, but is not tested on them."
+        fix = "Try a release and a restore before you rely on the host."
+        return [finding("OS_UNTESTED", message, "operating system", name, f"{accepted} (tested)", fix, WARNING)]
     return [
         finding(
             "OS_UNSUPPORTED",
             f"The operating system is {release.get('PRETTY_NAME') or name + ' ' + version}, which the platform is not tested on.",
             "operating system",
             f"{name} {version}",
-            accepted,
+            " or ".join([accepted, *UNTESTED]),
             "Install an accepted system. One of the Debian family with packages as new may do: platform_accept_risks: [OS_UNSUPPORTED].",
         )
     ]
@@ -365,18 +372,6 @@ def check_firewalls(others: t.Iterable[str]) -> list[Finding]:
             f"Turn it off ({'ufw disable' if name == 'ufw' else f'systemctl disable --now {name}'}); rules that you need go into host_firewall_extra_rules.",
         )
         for name in others
-    ]
-
-
-def check_engine(foreign: t.Iterable[str]) -> list[Finding]:
-    """Containers of an engine that is taken over would be gone after its next start."""
-    fix = {
-        "docker-ce": "Set docker_engine: ce. Or remove it (apt-get remove docker-ce docker-ce-cli containerd.io), when nothing needs its containers any more.",
-        DAEMON: "Put what is needed of it into docker_daemon_options, data-root above all, and move the file away.",
-    }
-    return [
-        finding("ENGINE_FOREIGN", f"The host has a Docker that is not the platform's: {item} would be replaced.", item, "present", "absent", fix[item])
-        for item in foreign
     ]
 
 

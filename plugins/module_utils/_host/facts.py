@@ -17,8 +17,6 @@ import typing as t
 from .._base.docker import SOCKET, engine_answer
 from .._base.files import text_of
 
-DAEMON = "/etc/docker/daemon.json"
-
 
 def parse_os_release(text: str) -> dict[str, str]:
     values = {}
@@ -245,12 +243,3 @@ def other_firewalls(root: str = "/") -> list[str]:
 def installed(names: t.Iterable[str], root: str = "/") -> list[str]:
     """Those of the packages that are installed: dpkg keeps the sums of no others."""
     return [name for name in names if os.path.exists(f"{root}/var/lib/dpkg/info/{name}.md5sums")]
-
-
-def foreign_engine(root: str = "/") -> list[str]:
-    """What the role docker would replace although it is not its own."""
-    found = installed(["docker-ce"], root)
-    # The role writes the hold before the settings.
-    if "".join(text_of(f"{root}{DAEMON}").split()) not in ("", "{}") and not os.path.exists(f"{root}/etc/apt/preferences.d/60-platform-docker"):
-        found.append(DAEMON)
-    return found

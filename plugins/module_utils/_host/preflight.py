@@ -23,7 +23,6 @@ from .checks import (
     check_address,
     check_disk,
     check_dry_run,
-    check_engine,
     check_firewalls,
     check_kernel,
     check_kernel_release,
@@ -39,7 +38,6 @@ from .checks import (
 from .facts import (
     ask_engine,
     find_holders,
-    foreign_engine,
     has_nf_tables,
     has_overlay,
     installed,
@@ -68,7 +66,6 @@ class Wanted:
     tiers: t.Collection[str] | None = None
     stoppable: t.Collection[str] | None = None
     dry_run: bool = False
-    engine: str = "distribution"
     recorded_cpus: int = 0
     recorded_memory_mib: int = 0
 
@@ -94,7 +91,7 @@ def poll(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
     findings += check_machine(machine.machine, sys.version_info[:3], init)
     findings += check_processor(machine.machine, text_of("/proc/cpuinfo").partition("\n\n")[0].split(), wanted.tiers or ())
     findings += check_kernel(kernel) + check_kernel_release(machine.release, wanted.tiers or ())
-    findings += check_firewalls(other_firewalls()) + check_engine([item for item in foreign_engine() if item != f"docker-{wanted.engine}"])
+    findings += check_firewalls(other_firewalls())
     findings += check_dry_run(installed(["python3-apt"])) if wanted.dry_run else []
     findings += check_address(wanted.address, addresses)
     findings += check_disk(spaces, wanted.minimum_disk_gib, wanted.minimum_inodes, space_of_images())

@@ -90,9 +90,10 @@ class Answers:
     backup_access_key: str = dataclasses.field(repr=False)
     backup_secret_key: str = dataclasses.field(repr=False)
     alert_chat: str = dataclasses.field(repr=False)
-    # Not answers: they follow from the size of the hosts.
+    # Not answers: they follow from the hosts' facts.
     with_backups: bool = True
     with_monitoring: bool = True
+    closes_root: bool = True
 
 
 class InitError(Exception):

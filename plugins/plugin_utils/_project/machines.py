@@ -12,6 +12,7 @@ import dataclasses
 import ipaddress
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import OLD_CLIENT_SYSTEMS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ARCHITECTURES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import typed
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import Answers, InitError
@@ -35,6 +36,8 @@ class Facts:
     ssh_address: str
     ssh_port: int
     interfaces: t.Mapping[str, str]
+    system: str = ""
+    has_containers: bool = False
 
     @property
     def addresses(self) -> list[str]:
@@ -96,7 +99,16 @@ def entries_of(logins: t.Sequence[typed.Login], hosts: t.Sequence[Facts], vip: s
         if host.ssh_port != entry.get("ansible_port", 22):
             entry["host_ssh_port"] = host.ssh_port
         entry.update(platform_host_cpus=host.cpus, platform_host_memory_mib=host.memory_mib)
+        if host.system in OLD_CLIENT_SYSTEMS:
+            entry["host_pinned_clients"] = True
     return entries
+
+
+def fitted_to_systems(answers: Answers, hosts: t.Sequence[Facts]) -> Answers:
+    """Root's login stays open on hosts that are in use, because the first deployment may still refuse them."""
+    if answers.with_backups and any(host.system in OLD_CLIENT_SYSTEMS for host in hosts):
+        answers = dataclasses.replace(answers, sources={"restic": "build:", **answers.sources})
+    return dataclasses.replace(answers, closes_root=not any(host.has_containers for host in hosts))
 
 
 def gets_backups(answers: Answers, hosts: t.Sequence[Facts]) -> bool:

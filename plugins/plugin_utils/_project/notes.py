@@ -17,6 +17,8 @@ def notes_of(answers: Answers, is_new: bool, inspected: bool) -> list[str]:
     notes = []
     if not inspected:
         notes.append(f"No host was contacted, so the project assumes {answers.architecture} and no NAT, and its limits do not follow the hosts' size.")
+    elif answers.from_root and not answers.closes_root:
+        notes.append(f"The user {answers.user} has root's SSH keys and sudo. The first deployment closes root's login.")
     elif answers.from_root:
         notes.append(f"The user {answers.user} has root's SSH keys and sudo. Root can no longer log in by SSH.")
     notes.append(f"Point {answers.domain} at {answers.vip or answers.hosts[0].host}, and open the ports 80 and 443 at your provider.")

@@ -11,6 +11,9 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.takeover import Planned
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Values, number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.architecture import check_architecture
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
@@ -29,6 +32,8 @@ def unreachable(findings: Findings, host: str, values: Values, text: str) -> Non
         fix = f"Compare the host's key with one you trust and add it to known_hosts (ssh-keyscan -p {port} {address})."
     elif "resolve" in lower or "not known" in lower:
         fix = f"Set ansible_host of {host} to an address, or make the name resolvable."
+    elif "privilege escalation prompt" in lower:
+        fix = "Check the host's load. If sudo asks for a password on Ubuntu 26.04, set ansible_become_exe: sudo.ws."
     elif "refused" in lower:
         fix = f"Start the SSH server of {host}, or correct ansible_port."
     else:
@@ -78,6 +83,31 @@ def check_preflight_result(findings: Findings, host: str, values: Values, result
         )
 
 
+def planned_of(host: Values, groups: t.Iterable[str], value: t.Callable[[str, t.Any], t.Any]) -> dict[str, list[str]]:
+    """The fields of takeover.Planned. Other checks report a value of the wrong type."""
+
+    def items(given: t.Any) -> list[t.Any]:
+        return list(given) if isinstance(given, (t.Mapping, list, tuple)) else []
+
+    ports = [f"{port['port']}/tcp" for port in host["ports"]]
+    for rule in items(value("host_firewall_extra_rules", [])):
+        if isinstance(rule, t.Mapping) and rule.get("tier") in ("all", *groups, *host["tiers"]):
+            ports += [f"{port}/{rule.get('protocol') or 'tcp'}" for port in items(rule.get("ports"))]
+    packages = []
+    if not boolean(value("host_pinned_clients", False), strict=False):
+        packages += ["python3-pymongo", "python3-redis"]
+    has_image = value("backup_programs_image", "restic" in items(value("platform_images", {})))
+    if "backup" in host["tiers"] and not has_image:
+        packages.append("restic")
+    return {
+        "daemon_options": items(value("docker_daemon_options", {})),
+        "registries": items(value("docker_registry_logins", {})) + items(value("docker_credential_helpers", {})),
+        "ports": ports,
+        "bridges": items(value("host_firewall_bridges", Planned.bridges)),
+        "packages": packages,
+    }
+
+
 def wanted_of(variables: t.Mapping[str, t.Any], value: t.Callable[[str, t.Any], t.Any]) -> dict[str, t.Any]:
     """The options of the module preflight. A host without a tier is only asked whether it still runs one."""
     checked = variables["validate_checked"]
@@ -93,7 +123,8 @@ def wanted_of(variables: t.Mapping[str, t.Any], value: t.Callable[[str, t.Any], 
         "stoppable": checked["stoppable"],
         "directories": [host["root"], images or "/var/lib/docker"],
         "memory_limits": host["memory"],
-        "engine": value("docker_engine", "distribution"),
+        "engine": value("docker_engine", "auto"),
+        "planned": planned_of(host, variables["group_names"], value),
     }
 
 

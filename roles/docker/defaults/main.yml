@@ -9,6 +9,6 @@ docker_open_files: 1048576
 docker_daemon_options: {}
 docker_registry_logins: {}
 docker_credential_helpers: {}
-docker_engine: distribution
+docker_engine: auto
 docker_ce_url: https://download.docker.com/linux
 docker_ce_key_checksum: sha256:1500c1f56fa9e26b9b8f42452a553675796ade0807cdce11975eb98170b3a570

@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Installs the distribution's engine and Compose plugin, held at their version, with the platform's settings, and trust in and a login
         for the image registry.
-      - An engine under which containers run is never restarted. Settings that need it wait, the run says so, and the file
+      - After the first run, an engine that runs containers is never restarted. Settings that need it wait, the run says so, and the file
         C(/run/platform-docker-restart-pending) and the fact C(ansible_local.platform.docker_restart_pending) tell it to C(playbooks/maintenance.yml).
       - Supports check mode and diff mode, also on a bare host.
     author:
@@ -55,9 +55,11 @@ argument_specs:
           applications with the login, or else needs the helper too.
       docker_engine:
         type: str
-        choices: [distribution, ce]
-        default: distribution
-        description: Whose packages are installed. V(ce) is Docker's own docker-ce. A host that has the other engine is refused.
+        choices: [auto, distribution, ce]
+        default: auto
+        description: >-
+          Whose packages are installed. V(ce) is Docker's own docker-ce. V(auto) keeps the engine that a host has, and
+          otherwise installs the distribution's. With the other values, a host that has the other engine is refused.
       docker_ce_url:
         type: str
         default: https://download.docker.com/linux

@@ -13,9 +13,19 @@
         - "{{ ansible_facts.distribution }}.yml"
       paths: ["{{ role_path }}/vars"]
 
+- name: Look for docker-ce
+  ansible.builtin.command:
+    argv: [/bin/sh, -c, "{{ lookup('ansible.builtin.file', 'find_ce.sh') }}"]
+    expand_argument_vars: false
+  register: __docker_found
+  changed_when: false
+  check_mode: false
+  when: "'docker.io' not in __docker_local.packages | default([])"
+
+# A host with docker-ce keeps its own entry. apt refuses a second one that names another key file.
 - name: Add Docker's own package repository
   ansible.builtin.include_tasks: ce.yml
-  when: docker_engine == 'ce' and __docker_packages_ce is not subset(__docker_local.packages | default([]))
+  when: docker_engine == 'ce' and 'docker-ce' not in __docker_present
 
 # Before the packages: an engine that starts for the first time starts with these settings and inside the platform's networks.
 - name: Write the engine's configuration
@@ -47,14 +57,14 @@
 
 - name: Install the engine
   ansible.builtin.apt:
-    name: "{{ __docker_packages + docker_packages }}"
+    name: "{{ __docker_missing }}"
     state: present
     install_recommends: false
     cache_valid_time: 86400
     lock_timeout: 120
   register: __docker_installed
   when:
-    - (__docker_packages + docker_packages) | difference(__docker_local.packages | default([])) | length > 0
+    - __docker_missing | length > 0
     - not __docker_without_repository
 
 - name: Keep the engine running

@@ -4,7 +4,10 @@ __docker_required_facts: [distribution, distribution_major_version, virtualizati
 # What facts.d/platform.fact of the role host tells; nothing before its first run.
 __docker_local: "{{ ansible_facts.ansible_local.platform | default({}) }}"
 __docker_is_container: "{{ ansible_facts.virtualization_tech_guest | intersect(['container', 'docker', 'podman', 'lxc', 'systemd-nspawn']) | length > 0 }}"
-__docker_packages: "{{ __docker_packages_ce if docker_engine == 'ce' else __docker_packages_distribution }}"
+__docker_present: "{{ __docker_local.packages | default([]) + __docker_found.stdout_lines | default([]) }}"
+__docker_missing: "{{ (__docker_packages + docker_packages) | reject('in', __docker_present) | list }}"
+__docker_is_ce: "{{ docker_engine == 'ce' or (docker_engine == 'auto' and 'docker-ce' in __docker_present) }}"
+__docker_packages: "{{ __docker_packages_ce if __docker_is_ce else __docker_packages_distribution }}"
 __docker_packages_ce: [docker-ce, docker-ce-cli, containerd.io, docker-buildx-plugin, docker-compose-plugin, iptables]
 __docker_ce_repository: "{{ docker_ce_url }}/{{ ansible_facts.distribution | lower }}"
 # A dry run has not added it.

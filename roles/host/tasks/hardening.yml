@@ -9,7 +9,7 @@
       etc/audit/rules.d/60-platform.rules: "0640"
       usr/local/lib/platform/integrity: "0755"
     validate:
-      etc/ssh/sshd_config.d/00-hardening.conf: [/usr/sbin/sshd, -t, -f, "%s"]
+      etc/ssh/sshd_config.d/00-hardening.conf: "{{ __host_ssh_validation }}"
     reactions:
       - paths: [^/etc/ssh/]
         command: [/bin/sh, -c, "/usr/sbin/sshd -t && systemctl try-reload-or-restart {{ __host_ssh_service }}.service"]

@@ -93,7 +93,7 @@
          + ([] if host_time_servers and not __host_is_container else ['/etc/chrony/sources.d/platform.sources'])
          + ([] if __host_borrows else __host_borrowed_files) }}
     validate:
-      etc/ssh/sshd_config.d/00-platform.conf: [/usr/sbin/sshd, -t, -f, "%s"]
+      etc/ssh/sshd_config.d/00-platform.conf: "{{ __host_ssh_validation }}"
       etc/sudoers.d/60-platform-operators: [/usr/sbin/visudo, -c, -f, "%s"]
       etc/nftables.d/platform.nft: [/usr/sbin/nft, -c, -f, "%s"]
     reactions:

@@ -7,6 +7,13 @@
   # The data tiers remove the logins of those in `former`.
   register: host_people
 
+- name: Ask which sudo the host has
+  ansible.builtin.command: sudo --version
+  register: __host_sudo
+  changed_when: false
+  failed_when: false
+  check_mode: false
+
 - name: Write what people may do
   novacorrente.platform.files:
     tree: people
@@ -17,7 +24,7 @@
     absent: "{{ host_people.former | map('regex_replace', '^', '/etc/ssh/people/') }}"
     directories: [{path: /etc/ssh/people}]
     validate:
-      etc/ssh/sshd_config.d/90-platform-people.conf: [/usr/sbin/sshd, -t, -f, "%s"]
+      etc/ssh/sshd_config.d/90-platform-people.conf: "{{ __host_ssh_validation }}"
       etc/sudoers.d/61-platform-people: [/usr/sbin/visudo, -c, -f, "%s"]
     reactions:
       - paths: [^/etc/ssh/sshd_config\.d/]

@@ -1,5 +1,5 @@
 ---
-# Any other release of the Debian family: untested, with the settings that all of them know.
+# Any other release of the Debian family, with the settings that all of them know.
 __host_packages_release: []
 __host_upgrade_origins:
   - "origin=${distro_id},codename=${distro_codename}-security"

@@ -18,6 +18,8 @@ __host_ssh_users: >-
 # Succeeds where the SSH server does what our file says. It does not without an Include in its own file, as on hosts that came from Debian 10, nor where that
 # has the settings before it. Blocks of Match are exceptions that somebody wanted. A server that does not run has no directory, and cannot be asked.
 __host_ssh_holds: test ! -d /run/sshd || test "$(/usr/sbin/sshd -T | grep -cxE '(permitrootlogin|passwordauthentication) no')" = 2
+# With ssh.socket, as on Ubuntu, the service may have stopped under an open connection, and removed its directory.
+__host_ssh_validation: [/bin/sh, -c, 'mkdir -p -m 0755 /run/sshd && exec /usr/sbin/sshd -t -f "$0"', "%s"]
 
 __host_people: "{{ platform_people | rejectattr('state', 'defined') | list }}"
 __host_line_end: "\n"

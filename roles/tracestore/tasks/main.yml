@@ -1,14 +1,16 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Provide Java
-  when: "'openjdk-21-jre-headless' not in ansible_facts.ansible_local.platform.packages | default([])"
+  when: >-
+    ansible_facts.ansible_local.platform.packages | default([])
+    | intersect(['default-jre-headless', 'openjdk-21-jre-headless']) | length == 0
   block:
     - name: Make the directory that its package needs, and a minimal system lacks
       ansible.builtin.file: {path: /usr/share/man/man1, state: directory, mode: "0755"}
 
     - name: Install Java
       ansible.builtin.apt:
-        name: openjdk-21-jre-headless
+        name: default-jre-headless
         state: present
         install_recommends: false
         cache_valid_time: 86400

@@ -36,8 +36,6 @@ def test_gates_backup_and_drill_need_neither_the_distributions_packages_nor_more
         on_host("dpkg", "--purge", *installed())
         project.init([address], "go-httpbin:2.17.1", services=["mongodb", "redis"], more=["restic"])
         project.edit("group_vars/all/main.yml", lambda settings: settings.update(host_pinned_clients=True))
-        if "ID=ubuntu" in on_host("cat", "/etc/os-release"):
-            project.edit("group_vars/all/main.yml", lambda settings: settings["platform_accept_risks"].append("OS_UNSUPPORTED"))
         (controller,) = project.settings["platform_operations_networks"]
         chain = "add table inet e2e; add chain inet e2e closed { type filter hook prerouting priority -300; }"
         on_host("nft", f"{chain}; add rule inet e2e closed ip saddr {controller} tcp dport != 22 tcp flags & (syn | ack) == syn drop")

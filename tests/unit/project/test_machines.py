@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What init concludes from the facts of hosts, and from a repository's own files."""
 
+import dataclasses
 import json
 import os
 import subprocess
@@ -83,3 +84,16 @@ def test_the_script_prints_the_facts_that_init_reads():
 )
 def test_a_dockerignore_keeps_its_lines(there, wanted):
     assert existing.with_inventories_ignored(there) == wanted
+
+
+@pytest.mark.parametrize(("system", "is_old"), [("ubuntu 24.04", True), ("ubuntu 26.04", False), ("debian 12", False)])
+def test_a_system_with_old_clients_gets_pinned_ones(system, is_old):
+    hosts = [dataclasses.replace(host("203.0.113.5"), system=system)]
+    assert machines.fitted_to_systems(given(), hosts).sources == ({"restic": "build:"} if is_old else {})
+    assert machines.variables_of(given(), hosts)[0].get("host_pinned_clients", False) is is_old
+
+
+@pytest.mark.parametrize("in_use", [True, False])
+def test_root_keeps_its_login_on_a_host_with_containers(in_use):
+    hosts = [dataclasses.replace(host("203.0.113.5"), has_containers=in_use)]
+    assert machines.fitted_to_systems(given(), hosts).closes_root is not in_use

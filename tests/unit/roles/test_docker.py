@@ -82,3 +82,9 @@ def test_containers_inherit_their_open_files_from_containerd(guest: str, limits:
     """A host that is a container cannot raise its own limit."""
     unit = render("docker", "etc/systemd/system/containerd.service.d/60-platform.conf", "files", ansible_facts={"virtualization_tech_guest": [guest]})
     assert [line for line in unit.splitlines() if line.startswith("Limit")] == limits
+
+
+@pytest.mark.parametrize(("driver", "options"), [("json-file", ["max-file", "max-size"]), ("journald", [])])
+def test_a_log_driver_gets_only_options_that_it_knows(driver, options):
+    daemon = render("docker", "etc/docker/daemon.json", "files", docker_daemon_options={"log-driver": driver})
+    assert list(json.loads(daemon)["log-opts"]) == options

@@ -3,12 +3,15 @@
 
 from __future__ import annotations
 
+import contextlib
 import fcntl
 import getpass
 import json
 import os
+import pathlib
 import socket
 import struct
+import subprocess
 
 SIOCGIFADDR = 0x8915
 
@@ -26,6 +29,14 @@ def interfaces() -> dict[str, str]:
     return found
 
 
+def has_containers() -> bool:
+    for path in pathlib.Path("/proc").glob("[0-9]*/comm"):
+        with contextlib.suppress(OSError):
+            if path.read_bytes().startswith(b"containerd-shim"):
+                return True
+    return False
+
+
 def main() -> None:
     _client, _client_port, address, port = os.environ["SSH_CONNECTION"].split()
     facts = {
@@ -36,6 +47,8 @@ def main() -> None:
         "ssh_address": address,
         "ssh_port": int(port),
         "interfaces": interfaces(),
+        "system": subprocess.getoutput('. /etc/os-release && echo "$ID $VERSION_ID"'),
+        "has_containers": has_containers(),
     }
     print(json.dumps(facts))
 

@@ -60,8 +60,9 @@ def codes(findings: list[checks.Finding]) -> list[str]:
     ("text", "expected"),
     [
         (DEBIAN, []),
-        # Its packages of Redis' and MongoDB's clients are too old, and it has no server for backups.
-        (UBUNTU, ["OS_UNSUPPORTED"]),
+        (UBUNTU, ["OS_UNTESTED"]),
+        ("ID=ubuntu\nVERSION_ID=26.04\n", ["OS_UNTESTED"]),
+        ("ID=debian\nVERSION_ID=11\n", ["OS_UNSUPPORTED"]),
         ("ID=debian\nVERSION_ID=12\n", []),
         ("ID=ubuntu\nVERSION_ID=22.04\n", ["OS_UNSUPPORTED"]),
         ("", ["OS_UNSUPPORTED"]),
@@ -71,7 +72,7 @@ def test_operating_system(text: str, expected: list[str]) -> None:
     findings = checks.check_os(host_facts.parse_os_release(text), checks.SUPPORTED)
     assert codes(findings) == expected
     if findings:
-        assert findings[0]["accepted"] == "debian 12 or debian 13"
+        assert findings[0]["accepted"].startswith("debian 12 or debian 13")
 
 
 @pytest.mark.parametrize(
@@ -316,20 +317,15 @@ def test_all_codes_are_known_with_their_level() -> None:
         ({"etc/ufw/ufw.conf": "ENABLED=yes\n"}, []),
         ({"sys/fs/cgroup/system.slice/firewalld.service/cgroup.procs": "812"}, ["firewalld"]),
         ({"etc/systemd/system/multi-user.target.wants/firewalld.service": ""}, ["firewalld"]),
-        ({"var/lib/dpkg/info/docker-ce.md5sums": "", "var/lib/dpkg/info/docker.io.md5sums": ""}, ["docker-ce"]),
-        ({"etc/docker/daemon.json": '{"data-root": "/data"}'}, ["/etc/docker/daemon.json"]),
-        ({"etc/docker/daemon.json": "{\n}\n"}, []),
-        ({"etc/docker/daemon.json": '{"icc": false}', "etc/apt/preferences.d/60-platform-docker": ""}, []),
     ],
 )
 def test_what_is_in_the_way_of_the_platforms_own(tmp_path: pathlib.Path, files: dict[str, str], expected: list[str]) -> None:
     for name, content in files.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(content, encoding="utf-8")
-    firewalls, engine = host_facts.other_firewalls(str(tmp_path)), host_facts.foreign_engine(str(tmp_path))
-    assert firewalls + engine == expected
-    found = codes(checks.check_firewalls(firewalls) + checks.check_engine(engine))
-    assert found == ["FIREWALL_FOREIGN"] * len(firewalls) + ["ENGINE_FOREIGN"] * len(engine)
+    firewalls = host_facts.other_firewalls(str(tmp_path))
+    assert firewalls == expected
+    assert codes(checks.check_firewalls(firewalls)) == ["FIREWALL_FOREIGN"] * len(firewalls)
 
 
 def test_this_machine_can_be_read() -> None:

@@ -16,6 +16,7 @@ from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._
         ("ssh: connect to host 192.0.2.31 port 22: Connection timed out", "is up"),
         ("ssh: connect to host 192.0.2.31 port 22: Connection refused", "SSH server"),
         ("operator@192.0.2.31: Permission denied (publickey).", "authorized_keys"),
+        ("Timeout (12s) waiting for privilege escalation prompt", "sudo.ws"),
         ("Host key verification failed.", "known_hosts"),
         ("Could not resolve hostname data1: Name or service not known", "resolvable"),
     ],
