@@ -9,7 +9,7 @@ import signal
 import pytest
 from plays import write_files
 
-from harness import app_images, lab_hosts, lab_images, support, user_project, visitors
+from harness import app_images, lab_images, lab_registry, support, user_project, visitors
 from harness.app_site import Site
 from harness.laptop import Laptop
 
@@ -27,7 +27,6 @@ ENV HTTPBIN_ENV_VERSION={version}
 EXPOSE 8080
 ENTRYPOINT ["/go-httpbin"]
 """
-REGISTRY = "{version: 0.1, storage: {filesystem: {rootdirectory: /srv}}, http: {addr: ':5000'}}"
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -36,23 +35,17 @@ def converged_lab():
 
 
 class Shop(Laptop):
-    def __init__(self, project, container):
-        """The ``container`` becomes the registry of the base images."""
+    def __init__(self, project, registry):
+        """The ``registry`` gets the base images."""
         super().__init__(project)
         self.site = Site(project, HOSTS, project.addresses[0])
-        serve = 'echo "$0" >/config.yml; exec docker-registry serve /config.yml'
-        lab_hosts.docker("exec", "--detach", container, "sh", "-c", serve, REGISTRY)
-        self.registry = f"{lab_hosts.docker('exec', container, 'hostname', '-i').strip()}:5000"
-        self.publish("go-httpbin", f"oci:{app_images.layout('go-httpbin:2.17.1')}:image")
-        self.publish("debian", lab_images.sources("haproxy")["haproxy"])
-
-    def publish(self, name, source):
-        options = "--dest-tls-verify=false", "--retry-times=3"
-        app_images.run("skopeo", "copy", *options, source, f"docker://{self.registry}/{name}", no_proxy="*")
+        self.registry = registry
+        registry.publish("go-httpbin", f"oci:{app_images.layout('go-httpbin:2.17.1')}:image")
+        registry.publish("debian", lab_images.sources("haproxy")["haproxy"])
 
     def commit(self, step="true"):
         version = secrets.token_hex(4)
-        dockerfile = DOCKERFILE.format(registry=self.registry, step=step, version=version)
+        dockerfile = DOCKERFILE.format(registry=self.registry.address, step=step, version=version)
         write_files(self.directory, {"Dockerfile": dockerfile})
         self.machine.commit(self.directory)
         return version
@@ -77,13 +70,13 @@ class Shop(Laptop):
 def shop():
     with (
         user_project.project("laptop", 1, "", HOSTS, resumable=True, system="debian12") as project,
-        lab_hosts.outsider() as container,
+        lab_registry.started(247) as registry,
     ):
-        made = Shop(project, container)
+        made = Shop(project, registry)
         made.commit()
         if not project.inventory().exists():
             made.init()
-        made.site.write(bases={"docker_daemon_options": {"insecure-registries": ["198.18.0.0/24"]}}, limit={})
+        made.site.write(bases=registry.variables, limit={})
         yield made
 
 
@@ -136,7 +129,7 @@ def test_an_update_gets_the_new_base_and_a_secret_stays_off_the_host(shop):
     shop.corrente("secrets", "set", "vault_token", given=token.encode())
     build = {"secrets": {"token": "{{ vault_token }}"}}
     shop.project.edit("group_vars/all/apps.yml", lambda apps: apps["platform_apps"]["web"].update(build=build))
-    shop.publish("debian", lab_images.sources("nginx")["nginx"])
+    shop.registry.publish("debian", lab_images.sources("nginx")["nginx"])
     shop.commit("--mount=type=secret,id=token test $(wc -c </run/secrets/token) = 32 && test -x /usr/sbin/nginx")
     shop.corrente("playbook", "images", "-e", "images_update=web")
     places = "/var/cache/platform-build /var/lib/docker/buildkit /var/log /tmp"
