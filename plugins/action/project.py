@@ -106,6 +106,7 @@ class ActionModule(ActionBase):
             answers = dataclasses.replace(answers, architecture=machines.architecture_of(answers, hosts))
             answers = dataclasses.replace(answers, with_backups=machines.gets_backups(answers, hosts))
             answers = dataclasses.replace(answers, with_monitoring=machines.gets_monitoring(hosts))
+            answers = machines.fitted_to_systems(answers, hosts)
             entries = machines.variables_of(answers, hosts)
             if hosts and answers.from_root:
                 self._replace_root(answers, hosts)
@@ -157,7 +158,7 @@ class ActionModule(ActionBase):
         for login, host in zip(answers.hosts, hosts, strict=True):
             if host.login == "root":
                 first_login.create_user(login, answers.user, self._known_hosts)
-        for login in answers.hosts:
+        for login in answers.hosts if answers.closes_root else ():
             first_login.close_root(login, answers.user, self._known_hosts)
 
     def _write(self, answers: Answers, inventory: str, entries: list[dict[str, str | int]], secrets: list[TreeFile]) -> dict[str, t.Any]:

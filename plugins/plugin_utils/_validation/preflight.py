@@ -96,7 +96,9 @@ def planned_of(host: Values, groups: t.Iterable[str], value: t.Callable[[str, t.
     packages = []
     if not boolean(value("host_pinned_clients", False), strict=False):
         packages += ["python3-pymongo", "python3-redis"]
-    has_image = value("backup_programs_image", "restic" in items(value("platform_images", {})))
+    # The host may still have to build it.
+    images = items(value("platform_images", {}) or value("registry_sources", {}))
+    has_image = value("backup_programs_image", "restic" in images)
     if "backup" in host["tiers"] and not has_image:
         packages.append("restic")
     return {
