@@ -67,6 +67,7 @@ restores: pytest tests/e2e/data/test_restores.py
 cli: pytest tests/e2e/cli
 copies: pytest tests/e2e/copies
 load-balancer: pytest tests/e2e/edge/test_load_balancer.py
+behind-proxy: pytest tests/e2e/edge/test_behind_proxy.py
 standard-profile: pytest tests/e2e/edge/test_standard_profile.py
 install: pytest tests/e2e/install/test_first_deployment.py
 restricted-hosts: pytest tests/e2e/install/{test_rented_server.py,test_restricted_hosts.py}

@@ -27,6 +27,7 @@ KEYS = (
     "host_ssh_port",
     "platform_host_cpus",
     "platform_host_memory_mib",
+    "platform_host_ipv6",
 )
 Entry = t.Mapping[str, t.Any]
 

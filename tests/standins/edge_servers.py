@@ -130,7 +130,8 @@ def release_files(apps: t.Mapping[str, t.Any] = APPS, **variables: t.Any) -> dic
     }
     paths = [path for path in sorted(RELEASE.rglob("*")) if path.is_file() and not re.search("keepalived|secrets|reload", str(path.relative_to(RELEASE)))]
     texts = {str(path.relative_to(RELEASE)): path.read_text(encoding="utf-8") for path in paths}
-    texts[f"{TOKENS}.j2"] = (RELEASE.parent / f"{TOKENS}.j2").read_text(encoding="utf-8")
+    for name in (TOKENS, "live/acme-challenge.conf"):
+        texts[f"{name}.j2"] = (RELEASE.parent / f"{name}.j2").read_text(encoding="utf-8")
     files = {name.removesuffix(".j2"): (evaluate("edge", text, **given) or "") if name.endswith(".j2") else text for name, text in texts.items()}
     extra = {name.removeprefix("release/"): text for name, text in evaluate("edge", "{{ __edge_files }}", **given).items()}
     return {**{name: text for name, text in files.items() if text.strip()}, **extra}

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import concurrent.futures
 import shutil
-import socket
 import subprocess
 import typing as t
 
@@ -14,15 +13,14 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import requirements
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.git import git
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.certificates import route_hosts
-from corrente import installation, playbooks
+from corrente import installation, playbooks, site_checks
 from corrente.cache import layout_of
+from corrente.checks import FAULT, OK, WARNING, Check
 from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.project import Project, chosen, common_options, find_root
 from corrente.remote import SSH_FAILED, Remote
 
-OK, WARNING, FAULT = "ok", "warning", "fault"
 COLOURS = {OK: "green", WARNING: "yellow", FAULT: "red"}
 # By a part of ssh's message, since its exit status is the same for all.
 SSH_FIXES = {
@@ -32,12 +30,6 @@ SSH_FIXES = {
     "Too many authentication": "Name your key in ANSIBLE_PRIVATE_KEY_FILE.",
     "": "Check that the host runs, its address in hosts.yml, and that your provider's firewall admits SSH.",
 }
-
-
-class Check(t.NamedTuple):
-    level: str
-    text: str
-    fix: str = ""
 
 
 def program(name: str, purpose: str, level: str = FAULT) -> Check:
@@ -73,33 +65,6 @@ def login(remote: Remote) -> Check:
     return Check(OK, f"SSH and sudo on {name}")
 
 
-def addresses_of(name: str) -> set[str]:
-    try:
-        return set(socket.gethostbyname_ex(name)[2])
-    except (OSError, UnicodeError):
-        return set()
-
-
-def dns_check(name: str, found: set[str], edge: t.Sequence[str]) -> Check:
-    if found and found <= set(edge):
-        return Check(OK, f"{name} points at the edge")
-    fix = f"Set its A record to {edge[0]}"
-    if not found:
-        return Check(WARNING, f"{name} has no address in DNS", f"{fix}.")
-    return Check(WARNING, f"{name} points at {', '.join(sorted(found))}", f"{fix}, unless that is your load balancer.")
-
-
-def dns(inventory: Inventory) -> t.Iterator[Check]:
-    hosts = inventory.groups.get("edge", [])
-    edge: list[str] = []
-    for host in hosts:
-        edge += addresses_of(inventory.value("ansible_host", host, host))
-    edge.insert(0 if len(hosts) > 1 else len(edge), inventory.value("platform_vip", ""))
-    for name in dict.fromkeys([inventory.value("platform_domain", ""), *route_hosts(inventory.catalog)]):
-        if hosts and name:
-            yield dns_check(name, addresses_of(name.replace("*", "any")), edge)
-
-
 def pushed(project: Project) -> Check:
     """A recovery begins with a clone."""
     folder = str(project.directory)
@@ -116,7 +81,7 @@ def platform(project: Project) -> t.Iterator[Check]:
     if any(tier.cluster for tier in layout.tiers.values()):
         yield program("kubectl", "reads logs and runs commands on Kubernetes", WARNING)
     yield pushed(project)
-    yield from dns(Inventory(project, secrets=False))
+    yield from site_checks.checks(Inventory(project, secrets=False))
     with concurrent.futures.ThreadPoolExecutor(32) as pool:
         logins = list(pool.map(login, [Remote(project, host) for host in layout.hosts.values()]))
     yield from logins

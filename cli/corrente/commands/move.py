@@ -12,11 +12,11 @@ import typing as t
 
 import click
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.public_names import resolve
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import moves
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import LOCAL_VIP
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import Login
 from corrente import playbooks, survey
-from corrente.commands.doctor import addresses_of
 from corrente.confirmation import confirm
 from corrente.errors import Failure
 from corrente.hosts_file import HostsFile, logins_in, place_of
@@ -91,7 +91,7 @@ class Move:
 
     def finish(self, source: Login, is_sure: bool) -> None:
         domain = self.inventory.value("platform_domain")
-        if not is_sure and addresses_of(domain) & addresses_of(source.host):
+        if not is_sure and resolve(domain) & resolve(source.host):
             confirm(f"{domain} still points at {source.host}, whose visitors would get errors.", domain)
         playbooks.play(self.project, "move_finish")
         self.file.write([{"move_from": None}])

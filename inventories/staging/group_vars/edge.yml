@@ -8,7 +8,7 @@
 # Number of the virtual router, 1 to 255; no other one in the same network may have it.
 edge_virtual_router_id: 52
 
-# Networks of proxies in front of the edge whose X-Forwarded-For is believed.
+# Proxies in front of the edge: [cloudflare], or the networks that they connect from.
 # edge_trusted_proxies: []
 
 # What one client may ask for: requests a second and at once, connections, size of a request's body.

@@ -11,18 +11,18 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import hashlib
-import http.client
 import ipaddress
 import os
 import re
 import secrets
 import shutil
-import socket
 import ssl
 import tempfile
 import typing as t
 
 from .._base import certificate_series
+from .._base.https import Answer
+from .._base.public_names import outcome, resolve, resolve_ipv6, visit
 from .._base.tree import Owner, TreeFile, read_file, write_file
 from .certificate_users import RenewalError, read_json, run, write_json
 
@@ -87,14 +87,6 @@ def may_try(failures: t.Sequence[float], now: float, asked: bool) -> bool:
     if sum(1 for moment in failures if 0 <= now - moment < HOUR) >= FAILURES_IN_AN_HOUR:
         return False
     return asked or not failures or abs(now - failures[-1]) >= HOUR / 4 * 2 ** min(len(failures) - 1, 5)
-
-
-def resolve(name: str) -> set[str]:
-    """IPv4 addresses only. A name needs one, since the edge takes IPv6 only if it is asked to."""
-    try:
-        return {str(entry[4][0]) for entry in socket.getaddrinfo(name, 80, socket.AF_INET, socket.SOCK_STREAM)}
-    except (OSError, UnicodeError):
-        return set()
 
 
 def validity(pem: str) -> tuple[float, float]:
@@ -171,19 +163,27 @@ class PublicCertificates:
         known = set().union(*map(resolve, self.settings.addresses))
         # /etc/hosts often maps the host's own name to the loopback, which says nothing about DNS.
         others = sorted(address for address in found - known if not ipaddress.ip_address(address).is_loopback)
-        wrong = [address for address in others if not self.leads_here(name, address)]
-        return f"its DNS points to {', '.join(wrong)}, which does not lead to the edge" if wrong else ""
+        for address in others:
+            if wrong := self.wrong_answer(name, address):
+                return (
+                    f"its DNS points to {address}, which does not lead to the edge ({outcome(wrong)}). "
+                    "A proxy must be in edge_trusted_proxies, and accept the edge's present certificate"
+                )
+        # Let's Encrypt tries IPv6 first, and IPv4 only if it gets no connection.
+        for address in sorted(resolve_ipv6(name)):
+            wrong = self.wrong_answer(name, address)
+            if wrong and wrong.status:
+                return f"its AAAA record points to {address}, which does not lead to the edge ({outcome(wrong)})"
+        return ""
 
-    def leads_here(self, name: str, address: str) -> bool:
+    def wrong_answer(self, name: str, address: str) -> Answer | None:
+        """Ask for a challenge as an ACME server would. None if the edge has answered."""
         token = secrets.token_hex(16)
         path = os.path.join(self.webroot, CHALLENGES, token)
         write_file(path, TreeFile(token, token.encode()), None)
         try:
-            with contextlib.closing(http.client.HTTPConnection(address, 80, timeout=5)) as connection:
-                connection.request("GET", f"/{CHALLENGES}/{token}", headers={"Host": name})
-                return connection.getresponse().read(100) == token.encode()
-        except (OSError, http.client.HTTPException):
-            return False
+            answer = visit(f"http://{name}/{CHALLENGES}/{token}", address, self.settings.servers)
+            return None if answer.body == token.encode() else answer
         finally:
             os.unlink(path)
 

@@ -81,6 +81,10 @@ FORMATS = {
     "interface": Format("the name of a network interface, of at most 15 characters", matching(r"([A-Za-z0-9_][A-Za-z0-9_.:-]{0,14}\*?)?")),
     "network": Format("an IP address or a network such as 192.0.2.0/24, and no DNS name", is_network),
     "network4": Format("an IPv4 address or a network such as 192.0.2.0/24, and no DNS name", lambda value: is_network(value) and ":" not in value),
+    "proxy": Format(
+        "cloudflare, an IP address or a network such as 192.0.2.0/24, and no DNS name",
+        lambda value: value == "cloudflare" or is_network(value),
+    ),
     # Validation has a finding of its own for what is no address after this.
     "address": Format("an IPv4 address or a DNS name", LINE.accepts, lambda value: ipv4(str(value))),
     "registry": Format("a host and its port without https://, such as registry.example.org:5000", matching(r"([\w.-]+(:[0-9]{1,5})?(/[\w.-]+)*)?")),

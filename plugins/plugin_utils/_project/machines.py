@@ -35,6 +35,7 @@ class Facts:
     ssh_address: str
     ssh_port: int
     interfaces: t.Mapping[str, str]
+    ipv6_interfaces: t.Sequence[str] = ()
 
     @property
     def addresses(self) -> list[str]:
@@ -96,6 +97,8 @@ def entries_of(logins: t.Sequence[typed.Login], hosts: t.Sequence[Facts], vip: s
         if host.ssh_port != entry.get("ansible_port", 22):
             entry["host_ssh_port"] = host.ssh_port
         entry.update(platform_host_cpus=host.cpus, platform_host_memory_mib=host.memory_mib)
+        if any(not name.startswith(VIRTUAL) for name in host.ipv6_interfaces):
+            entry["platform_host_ipv6"] = True
     return entries
 
 

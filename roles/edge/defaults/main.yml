@@ -32,7 +32,7 @@ edge_certificate: "{{ platform_leaf_certificate }}"
 edge_certificate_key: "{{ platform_leaf_key }}"
 edge_server_names: "{{ [platform_domain, platform_vip, platform_address] }}"
 edge_trusted_proxies: []
-edge_ipv6: false
+edge_ipv6: "{{ __platform_edge_ipv6 }}"
 edge_hsts: max-age=31536000; includeSubDomains
 edge_content_security_policy: default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'
 edge_permissions_policy: camera=(), geolocation=(), microphone=(), payment=(), usb=()

@@ -121,7 +121,9 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Networks in CIDR form of load balancers in front of the edge whose C(X-Forwarded-For) names the client.
+        description: >-
+          The proxies in front of the edge, as `cloudflare` or as the networks that they connect from. Their headers name
+          the client and its protocol, and public certificates are ordered through them.
       edge_hsts:
         type: str
         default: max-age=31536000; includeSubDomains
@@ -183,10 +185,9 @@ argument_specs:
           and `%REQUEST_ID%` are filled in.
       edge_ipv6:
         type: bool
-        default: false
         description: >-
           Also take connections on the IPv6 addresses of the edge's hosts. Not with `edge_load_balancer_networks` or `edge_trusted_proxies`, whose proxies
-          take IPv6 themselves.
+          take IPv6 themselves. Without those it follows `platform_host_ipv6` by default.
       edge_vip6:
         type: str
         default: ""

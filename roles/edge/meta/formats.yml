@@ -17,7 +17,7 @@ edge_load_balancer_seconds: [1, 600]
 edge_certificate: pem
 edge_certificate_key: pem
 edge_server_names: word
-edge_trusted_proxies: network
+edge_trusted_proxies: proxy
 edge_hsts: header
 edge_content_security_policy: header
 edge_permissions_policy: header

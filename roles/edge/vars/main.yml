@@ -41,5 +41,5 @@ __edge_files: "{{ __edge_rule_files | combine(__edge_page_files, __edge_login_fi
 __edge_tcp_ports: "{{ __edge_routing.backends | map(attribute='streams') | flatten | map(attribute='port') | sort }}"
 __edge_waf_module: /usr/lib/nginx/modules/ngx_http_modsecurity_module.so
 __edge_never_banned: >-
-  {{ (edge_unlimited_networks + edge_trusted_proxies + edge_load_balancer_networks + platform_operations_networks + [platform_container_networks])
+  {{ (edge_unlimited_networks + __platform_proxy_networks + edge_load_balancer_networks + platform_operations_networks + [platform_container_networks])
      | unique | sort }}

@@ -84,7 +84,7 @@ __host_firewall: >-
 __host_firewall_containers: "{{ host_firewall_bridges | map('regex_replace', '^(.*)$', ' iifname \"\\1\"') | list }}"
 # Whose connections are not counted.
 __host_firewall_unlimited: >-
-  {{ (edge_unlimited_networks | default([]) + edge_trusted_proxies | default([]) + edge_load_balancer_networks | default([]))
+  {{ (edge_unlimited_networks | default([]) + __platform_proxy_networks + edge_load_balancer_networks | default([]))
      | reject('search', ':') | unique | sort }}
 
 # With host_hardening. docs/guides/harden-and-audit.md says what is left out of the baselines, and why.

@@ -38,6 +38,18 @@ __platform_public_names: >-
      if tls_acme_directory | default('') and not __platform_edge_has_own_certificate else [] }}
 __platform_route_hosts: "{{ __platform_catalog.values() | map(attribute='routes') | flatten | map(attribute='host') | select | sort }}"
 __platform_edge_has_own_certificate: "{{ groups['edge'] | default([]) | map('extract', hostvars, 'edge_certificate') | select('defined') | list | length > 0 }}"
+# As published at https://www.cloudflare.com/ips/.
+__platform_cloudflare_networks: [
+  103.21.244.0/22, 103.22.200.0/22, 103.31.4.0/22, 104.16.0.0/13, 104.24.0.0/14, 108.162.192.0/18, 131.0.72.0/22,
+  141.101.64.0/18, 162.158.0.0/15, 172.64.0.0/13, 173.245.48.0/20, 188.114.96.0/20, 190.93.240.0/20, 197.234.240.0/22,
+  198.41.128.0/17, "2400:cb00::/32", "2405:8100::/32", "2405:b500::/32", "2606:4700::/32", "2803:f800::/32",
+  "2a06:98c0::/29", "2c0f:f248::/32"]
+# For the edge and for the firewall: the networks of edge_trusted_proxies, and the default of edge_ipv6.
+__platform_proxy_networks: >-
+  {{ (edge_trusted_proxies | default([]) | reject('eq', 'cloudflare') | list
+      + (__platform_cloudflare_networks if 'cloudflare' in edge_trusted_proxies | default([]) else [])) | unique }}
+__platform_edge_ipv6: >-
+  {{ platform_host_ipv6 | bool and not (edge_trusted_proxies | default([]) or edge_load_balancer_networks | default([])) }}
 # Under this name the edge always shows its certificate of the private CA, so gates, the probe and Prometheus ask for it. Empty without ACME.
 __platform_edge_name: >-
   {{ ['edge.' ~ platform_domain | lower, 'localhost'] | reject('in', __platform_public_names + __platform_route_hosts) | first
@@ -72,6 +84,7 @@ platform_accept_risks: []
 platform_minimum_disk_gib: 5
 platform_minimum_inodes: 100000
 platform_host_cpus: 0
+platform_host_ipv6: false
 platform_host_memory_mib: 0
 platform_memory_reserve_mib: 384
 platform_clock_tolerance: 5

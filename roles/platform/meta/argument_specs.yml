@@ -232,6 +232,10 @@ argument_specs:
         type: int
         default: 0
         description: The host's processors, as C(nproc) counts them. PostgreSQL's parallel workers follow it. 0 is unknown.
+      platform_host_ipv6:
+        type: bool
+        default: false
+        description: Whether the host has an IPv6 address, as C(init) has found. The default of C(edge_ipv6) follows it.
       platform_host_memory_mib:
         type: int
         default: 0

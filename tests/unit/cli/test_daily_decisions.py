@@ -5,7 +5,7 @@ import pytest
 
 from ansible_collections.novacorrente.platform.programs.ops import logs
 from corrente import images, log_lines, playbooks, pod_logs, text
-from corrente.commands import doctor, init, rollback, status
+from corrente.commands import init, rollback, status
 from corrente.edits import Template
 from corrente.layout import Tier
 
@@ -66,11 +66,6 @@ def test_what_a_rollback_has_brought_back():
 def test_the_state_of_a_member(states, expected):
     containers = [{"tier": "shop", "service": service, "state": state, "restarts": 0, "started": "", "image": ""} for service, state in states.items()]
     assert status.member_of(Tier("shop", ["a"], is_application=True), "a", containers).state == expected
-
-
-@pytest.mark.parametrize(("found", "level"), [({"192.0.2.1"}, "ok"), (set(), "warning"), ({"192.0.2.1", "192.0.2.9"}, "warning")])
-def test_dns(found, level):
-    assert doctor.dns_check("example.org", found, ["192.0.2.1"]).level == level
 
 
 @pytest.mark.parametrize(

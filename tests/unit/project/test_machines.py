@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What init concludes from the facts of hosts, and from a repository's own files."""
 
+import dataclasses
 import json
 import os
 import subprocess
@@ -50,6 +51,12 @@ def test_a_host_behind_nat_gets_its_own_address_port_and_size():
         "platform_host_cpus": 1,
         "platform_host_memory_mib": 1967,
     }
+
+
+@pytest.mark.parametrize(("interfaces", "written"), [(["eth0"], True), (["tailscale0", "docker0"], None)])
+def test_ipv6_counts_on_the_host_s_own_interfaces(interfaces, written):
+    (entry,) = machines.variables_of(given(), [dataclasses.replace(host("10.0.0.2"), ipv6_interfaces=interfaces)])
+    assert entry.get("platform_host_ipv6") is written
 
 
 def test_the_architecture_is_that_of_the_hosts():

@@ -148,6 +148,7 @@ def test_an_accepted_text_stays_text(path):
     [
         ("cron", ["0 2 * * *", "*/5 22-2 * jan,JUL mon-fri", "0 0 L * *", "0 0 * * 5#2"], ["@daily", "0 2 * *", "0 0 2 * * *", "61 * * * *", "x * * * *"]),
         ("network", ["192.0.2.1", "10.0.0.0/8", "::/0"], ["vpn.example.org", "10.0.0.0/255.0.0.0", "fe80::1%eth0", "10.0.0.0/8 }", ""]),
+        ("proxy", ["cloudflare", "2001:db8::/32"], ["cloudfare", "proxy.example.org"]),
         ("network4", ["10.0.0.0/8"], ["::/0"]),
         ("interface", ["", "eth0.10", "br-*"], ['a" accept', "a" * 17]),
         ("path", ["/srv/my-platform"], ["srv", "/srv/my platform", "/srv/%h", "/a;b", "/a\n"]),

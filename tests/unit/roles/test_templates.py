@@ -361,6 +361,27 @@ def test_one_address_can_not_take_all_connections_of_the_edge() -> None:
     assert all("ct count" not in text and "public" not in text for text in (without_limit, firewall("app1")))
 
 
+def test_the_firewall_does_not_count_the_connections_of_cloudflare() -> None:
+    assert "173.245.48.0/20" in firewall("edge1", edge_trusted_proxies=["cloudflare"]).partition("set unlimited")[2]
+
+
+@pytest.mark.parametrize(
+    ("settings", "is_on"),
+    [
+        ({}, True),
+        ({"platform_host_ipv6": False}, False),
+        ({"platform_host_ipv6": False, "edge_ipv6": True}, True),
+        ({"edge_ipv6": False}, False),
+        ({"edge_trusted_proxies": ["cloudflare"]}, False),
+        ({"edge_load_balancer_networks": ["10.0.1.0/28"]}, False),
+    ],
+)
+def test_the_edge_and_the_firewall_agree_on_ipv6(settings, is_on) -> None:
+    settings = {"platform_host_ipv6": True, **settings}
+    assert evaluate("edge", "{{ edge_ipv6 }}", **settings) is is_on
+    assert ("nfproto ipv6 tcp dport { 80, 443 }" in firewall("edge1", **settings)) is is_on
+
+
 def test_running_containers_reach_their_host_whatever_addresses_new_ones_get() -> None:
     for host, ports in (("data1", "27017 }"), ("edge1", "9000 } ct original ip daddr 192.0.2.10"), ("app1", "8001, 8002 }")):
         open_to = [line.partition("proto-dst { ")[2] for line in firewall(host).splitlines() if 'iifname "br-*"' in line and "proto-dst" in line]

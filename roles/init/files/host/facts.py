@@ -26,6 +26,15 @@ def interfaces() -> dict[str, str]:
     return found
 
 
+def ipv6_interfaces() -> list[str]:
+    """Those with an IPv6 address of global scope. A kernel without IPv6 lacks the file."""
+    try:
+        with open("/proc/net/if_inet6", encoding="utf-8") as stream:
+            return [name for *_address, scope, _flags, name in map(str.split, stream) if scope == "00"]
+    except OSError:
+        return []
+
+
 def main() -> None:
     _client, _client_port, address, port = os.environ["SSH_CONNECTION"].split()
     facts = {
@@ -36,6 +45,7 @@ def main() -> None:
         "ssh_address": address,
         "ssh_port": int(port),
         "interfaces": interfaces(),
+        "ipv6_interfaces": ipv6_interfaces(),
     }
     print(json.dumps(facts))
 

@@ -17,6 +17,7 @@ from cryptography import x509
 from ansible_collections.novacorrente.platform.plugins.action.certificate_renewal import earlier_certificate
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import certificate_series, manifests
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import Series, stored_series
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.https import Answer
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import path_state
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, decode_payload, encode_payload
@@ -212,6 +213,17 @@ def test_a_wildcard_covers_one_label():
 )
 def test_whether_dns_points_here(monkeypatch, found, obstacle):
     monkeypatch.setattr(public, "resolve", {"a.org": found, "nat": {"192.0.2.1"}}.get)
-    monkeypatch.setattr(public.PublicCertificates, "leads_here", lambda _self, _name, address: address == "192.0.2.2")
+    monkeypatch.setattr(public, "resolve_ipv6", lambda _name: set())
+    answers = {"192.0.2.2": None, "192.0.2.3": Answer(error="silence")}
+    monkeypatch.setattr(public.PublicCertificates, "wrong_answer", lambda _self, _name, address: answers[address])
     said = public.PublicCertificates("/srv", settings(addresses=["nat"])).obstacle("a.org")
     assert obstacle in said and bool(said) == bool(obstacle)
+
+
+@pytest.mark.parametrize(("answer", "stops"), [(None, False), (Answer(error="silence"), False), (Answer(404), True)])
+def test_an_aaaa_record_stops_an_order_if_another_server_answers_there(monkeypatch, answer, stops):
+    monkeypatch.setattr(public, "resolve", lambda _name: {"192.0.2.1"})
+    monkeypatch.setattr(public, "resolve_ipv6", lambda _name: {"2001:db8::9"})
+    monkeypatch.setattr(public.PublicCertificates, "wrong_answer", lambda *_arguments: answer)
+    said = public.PublicCertificates("/srv", settings(addresses=["own"])).obstacle("a.org")
+    assert bool(said) == ("AAAA record points to 2001:db8::9" in said) == stops
