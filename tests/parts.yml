@@ -70,6 +70,7 @@ cli: pytest tests/e2e/cli
 copies: pytest tests/e2e/copies
 updates: pytest tests/e2e/updates
 load-balancer: pytest tests/e2e/edge/test_load_balancer.py
+behind-proxy: pytest tests/e2e/edge/test_behind_proxy.py
 standard-profile: pytest tests/e2e/edge/test_standard_profile.py
 install: pytest tests/e2e/install/test_first_deployment.py
 laptop: pytest tests/e2e/install/test_laptop.py

@@ -38,6 +38,7 @@ class Facts:
     interfaces: t.Mapping[str, str]
     system: str = ""
     has_containers: bool = False
+    ipv6_interfaces: t.Sequence[str] = ()
 
     @property
     def addresses(self) -> list[str]:
@@ -101,6 +102,8 @@ def entries_of(logins: t.Sequence[typed.Login], hosts: t.Sequence[Facts], vip: s
         entry.update(platform_host_cpus=host.cpus, platform_host_memory_mib=host.memory_mib)
         if host.system in OLD_CLIENT_SYSTEMS:
             entry["host_pinned_clients"] = True
+        if any(not name.startswith(VIRTUAL) for name in host.ipv6_interfaces):
+            entry["platform_host_ipv6"] = True
     return entries
 
 

@@ -53,6 +53,12 @@ def test_a_host_behind_nat_gets_its_own_address_port_and_size():
     }
 
 
+@pytest.mark.parametrize(("interfaces", "written"), [(["eth0"], True), (["tailscale0", "docker0"], None)])
+def test_ipv6_counts_on_the_host_s_own_interfaces(interfaces, written):
+    (entry,) = machines.variables_of(given(), [dataclasses.replace(host("10.0.0.2"), ipv6_interfaces=interfaces)])
+    assert entry.get("platform_host_ipv6") is written
+
+
 def test_the_architecture_is_that_of_the_hosts():
     arm, intel = host("10.0.0.2", "aarch64"), host("10.0.0.3")
     assert [machines.architecture_of(given(), hosts) for hosts in ([arm], [intel], [])] == ["arm64", "amd64", "amd64"]

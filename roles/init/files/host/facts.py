@@ -37,6 +37,15 @@ def has_containers() -> bool:
     return False
 
 
+def ipv6_interfaces() -> list[str]:
+    """Those with an IPv6 address of global scope. A kernel without IPv6 lacks the file."""
+    try:
+        with open("/proc/net/if_inet6", encoding="utf-8") as stream:
+            return [name for *_address, scope, _flags, name in map(str.split, stream) if scope == "00"]
+    except OSError:
+        return []
+
+
 def main() -> None:
     _client, _client_port, address, port = os.environ["SSH_CONNECTION"].split()
     facts = {
@@ -49,6 +58,7 @@ def main() -> None:
         "interfaces": interfaces(),
         "system": subprocess.getoutput('. /etc/os-release && echo "$ID $VERSION_ID"'),
         "has_containers": has_containers(),
+        "ipv6_interfaces": ipv6_interfaces(),
     }
     print(json.dumps(facts))
 
