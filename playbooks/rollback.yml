@@ -3,6 +3,7 @@
 # Rolls back to the last known good release set that differs from what runs. It uses the same gates as a rollout.
 #   ansible-playbook playbooks/rollback.yml -i inventories/prod -e tier=api
 # The inventory still describes the newer release. Change it before the next `site.yml`.
+# The data stay as they are. `rollback_with_data.yml` returns them too.
 #
 # Options:
 # - `tier`: a tier or an application. Default: the whole platform.

@@ -65,6 +65,7 @@ volumes: pytest tests/e2e/backup/test_volumes.py
 migrations: pytest tests/e2e/data/test_migrations.py
 changed-settings: pytest tests/e2e/data/test_changed_settings.py
 restores: pytest tests/e2e/data/test_restores.py
+rollback-with-data: pytest tests/e2e/data/test_rollback_with_data.py
 cli: pytest tests/e2e/cli
 copies: pytest tests/e2e/copies
 load-balancer: pytest tests/e2e/edge/test_load_balancer.py

@@ -56,6 +56,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout imp
     rollback,
     tasks,
     turns,
+    with_data,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Turn, Values
@@ -143,7 +144,9 @@ class Questions(Inputs):
             found[host] = [tasks.item_of(step, f"{step.tier} on {host}") for step in asked]
         return found
 
-    def ask_tests(self) -> list[release_tests.Due]:
+    def ask_tests(self) -> t.Sequence[Values]:
+        if self.variables.get("rollout_wants") == "rollback" and self.groups.get("backup"):
+            return release_tests.to_recall(self.tiers, self.reported)
         is_wanted = any(entry["update"]["tested"] for entry in self.tiers.values())
         return release_tests.due(self.tiers, self.reported) if is_wanted else []
 
@@ -247,6 +250,11 @@ class Questions(Inputs):
         asked = self.flag("rollback_failed_only", False), str(self.variables.get("rollback_to") or "")
         named = {**self.variables["rollout"], "back_to": rollback.target(self.reported, *asked).get("set", "")}
         return {**rollback.rollback_facts(self.tiers, self.reported, self.host, *asked), "rollout": named}
+
+    def ask_point(self) -> dict[str, t.Any]:
+        choice = self.variables["rollback_choice"]
+        named = {**self.variables["rollout"], "back_to": choice["back_to"]}
+        return {**with_data.facts(self.tiers, self.reported, self.host, choice), "rollout": named}
 
     def ask_restarts(self) -> dict[str, Values]:
         return maintenance.restart_facts(self.run, self.host)

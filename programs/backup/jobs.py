@@ -83,11 +83,19 @@ def deferred(settings: Settings, tier: str) -> str:
     return ""
 
 
-def back_up(settings: Settings, tier: str, defers: bool = False) -> Json:
+def back_up(
+    settings: Settings,
+    tier: str,
+    defers: bool = False,
+    parts: t.Sequence[str] = (),
+    collected: t.Callable[[Json], None] = lambda _manifest: None,
+) -> Json:
     """Bring the system's set up to date and take it as a snapshot at every repository that can be reached.
 
     Returns the new state: `kept` says how many took it, `problem` what went wrong; all is well where that is empty. Where it `defers` to a rollout, it does
     nothing while one works on the tier, nor while its data are still to be brought back, and says so.
+
+    A recovery point needs only some `parts`, so its state is not stored. `collected` gets the manifest before restic.
     """
     system, config, home = system_of(settings, tier), settings.tiers[tier], settings.set_of(tier)
     with locked(home.with_suffix(".lock")):
@@ -106,10 +114,11 @@ def back_up(settings: Settings, tier: str, defers: bool = False) -> Json:
             now = system.clock(config, settings.ca_file)
             if abs(now - began) > CLOCK:
                 problems.append(f"CLOCK: This host's clock is {began - now:+.0f} s off {tier}'s. The backup has the right times; set the clock.")
-            manifest = system.collect(config, settings.ca_file, home, previous, now)
+            manifest = system.collect({**config, "parts": parts}, settings.ca_file, home, previous, now)
             manifest.update(tier=tier, platform=settings.platform, time=now, ledger=ledger.Journal(settings).entries(tier))
             write(home / "manifest.json", json.dumps(manifest))
             system.tidy(home, manifest)
+            collected(manifest)
             problems += filter(None, [manifest.get("failed")])
             state.update({key: manifest[key] for key in ("oplog", "dumped", "gap", "pause") if key in manifest})
             problems += store(settings, tier, manifest, state)
@@ -118,14 +127,15 @@ def back_up(settings: Settings, tier: str, defers: bool = False) -> Json:
                 state.update(success=now, recovery_point=manifest["to"], notes=manifest.get("notes", []))
                 # A set can have parts that are older than its snapshot.
                 state.update({key: manifest[key] for key in ("recovery_point", "applications") if key in manifest})
-            if state["kept"] and not problems:
+            if state["kept"] and not problems and not parts:
                 optional(system, "after_backup", config, settings.ca_file, manifest)
         except Exception as exc:  # whatever a client raises is a backup that was not made, and has to be told
             problems.append(said(exc))
         state.update(result=int(not problems), problem="; ".join(problems), seconds=round(time.time() - began, 1), time=began)
         state.update(memory=sum(resource.getrusage(who).ru_maxrss for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)) * 1024)
-        write(home.with_suffix(".json"), json.dumps(state))
-        tell(settings)
+        if not parts:
+            write(home.with_suffix(".json"), json.dumps(state))
+            tell(settings)
         return state
 
 

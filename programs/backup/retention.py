@@ -19,6 +19,7 @@ from ..backup_base.settings import Failure, Json, Settings, read, size, write
 from ..backup_base.space import is_crowded
 from ..mongodb import backup as mongodb
 from .jobs import tell
+from .points import pinned
 from .repository import Repository
 from .retention_rules import THINNER, Rules, outdated, portion, rules_of, thinned
 
@@ -44,8 +45,14 @@ def may_trust(snapshots: t.Collection[Snapshot], folder: pathlib.Path) -> list[S
     return [one for one in snapshots if one.time - arrivals[one.id] > FORGED]
 
 
-def to_remove(found: t.Sequence[Snapshot], rules: Rules, sure: bool, suspect: t.Collection[Snapshot] = ()) -> list[str]:
-    removed = outdated(found, rules, time.time(), suspect)
+def to_remove(
+    found: t.Sequence[Snapshot],
+    rules: Rules,
+    sure: bool,
+    needed: t.Container[Snapshot],
+    suspect: t.Collection[Snapshot] = (),
+) -> list[str]:
+    removed = [one for one in outdated(found, rules, time.time(), suspect) if one not in needed]
     return [one.id for one in (removed if sure else portion(removed, len(found)))]
 
 
@@ -98,7 +105,8 @@ def prune_s3(settings: Settings, tier: str, sure: bool) -> list[Failure]:
         repository = Repository(settings, tier, path)
         try:
             repository.forget_ahead()
-            removed = to_remove(repository.snapshots(), rules_of(settings.keep), sure)
+            found = repository.snapshots()
+            removed = to_remove(found, rules_of(settings.keep), sure, pinned(settings, tier, found))
             for first in range(0, len(removed), AT_ONCE):
                 repository.restic("forget", *removed[first : first + AT_ONCE])
             # restic 0.18 ends with 0 even if it could not delete them.
@@ -136,7 +144,7 @@ def remove_old(settings: Settings, tier: str, sure: bool, reading: str, repair: 
         take_out_lost(repository, folder)
     repository.forget_ahead()
     found = repository.snapshots()
-    removed = to_remove(found, rules_of(settings.keep), sure, may_trust(found, folder))
+    removed = to_remove(found, rules_of(settings.keep), sure, pinned(settings, tier, found), may_trust(found, folder))
     try:
         # By their names: rules would be applied again to whatever somebody has added by then.
         if removed:
@@ -161,7 +169,8 @@ def thin_out(settings: Settings, tier: str, limits: Rules) -> int:
         repository = own_repository(settings, tier)
         found = repository.snapshots()
         suspect = may_trust(found, pathlib.Path(repository.where) / "snapshots")
-        removed = to_remove(found, thinned(rules_of(settings.keep), limits), True, suspect)
+        needed = pinned(settings, tier, found, crowded=True)
+        removed = to_remove(found, thinned(rules_of(settings.keep), limits), True, needed, suspect)
         if removed:
             # The first pass frees space without taking any.
             repository.restic("forget", "--prune", "--max-repack-size=0", *removed)

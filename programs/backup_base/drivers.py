@@ -7,13 +7,18 @@ Every driver has REPLAYS, REACHED, clock, collect, tidy, check, revive and bring
     dry_run(scratch, config, ca_file, home, revived)       in a drill: do what `bring` does, without changing the platform; raises Failure
     after_backup(config, ca_file, manifest)                a backup has succeeded, so data that a restore has replaced before it may go
     collect_rest(config, ca_file, home, previous)          the last manifest of a log that cannot be continued, or None
+    present(config, ca_file)                               with REPLAYS: a moment between all earlier and all later writes
+    names_of(manifest)                                     the buckets or volumes of a backup, if it may lack some
+    LAG = 3                                                seconds after which a write is in a backup
+    ONE_AT_A_TIME = True                                   `only` is one name
     BACKS_UP_DURING_RESTORE = True                         `bring` runs without the set's lock, because no backup can see half of it
     MAY_HAVE_NO_BACKUP = True                              a disaster recovery goes on if no repository has a backup of it
     MERGES = True                                          a restore leaves keys alone that the backup does not have
     STAYS_AS_FILES = True                                  a restore beside the platform leaves a directory, and no server
 
 `bring` and `dry_run` may return notes for the report. The `config` of `bring` also has "recovery", which is true in a disaster recovery, "began", the time
-at which the restore began, and "lock", the path of the set's lock.
+at which the restore began, and "lock", the path of the set's lock. With "exact", `only` names whole databases, and what
+the backup lacks is removed from them. The `config` of `collect` may have "parts": no others need to be up to date.
 """
 
 from __future__ import annotations

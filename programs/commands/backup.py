@@ -6,6 +6,7 @@
     platform-backup ledger                       write this minute's number into every store
     platform-backup status                       what there is, and what can be restored
     platform-backup points                       the recovery points, for `corrente backups`
+    platform-backup point --request JSON         make the recovery point of a rollout, or return to one
     platform-backup reach [TIER ...] --to TIME   check that a recovery would find a backup for that time
     platform-backup prune                        remove old snapshots of this host's repositories, read a part of the rest, and spread the escrow
     platform-backup make-room                    thin out this host's repositories if their disk is nearly full
@@ -29,10 +30,11 @@ import sys
 import typing as t
 
 from ...plugins.module_utils._base.times import iso
-from ..backup import escrow, outcome, postgresql_upgrade
+from ..backup import escrow, outcome, point_making, point_return, postgresql_upgrade
 from ..backup.beside import beside, end, tidy
 from ..backup.drill import drill
 from ..backup.jobs import SYSTEMS, back_up, backed_up, enter, renew, state_of, system_of
+from ..backup.points import check, load
 from ..backup.replacement import into_place, out_of_reach
 from ..backup.restore import everywhere
 from ..backup.retention import make_room, prune
@@ -41,7 +43,7 @@ from ..backup_base.space import mark_if_full
 from ..copies.drill import start_applications
 
 COMMANDS = ["run", "base", "ledger", "status", "reach", "prune", "make-room", "drill", "beside", "end", "restore"]
-COMMANDS += ["try-upgrade", "points"]
+COMMANDS += ["try-upgrade", "points", "point"]
 
 
 def moment(text: str) -> float:
@@ -80,6 +82,19 @@ def points(settings: Settings, tier: str) -> Json:
     }
 
 
+def point(settings: Settings, request: Json) -> t.Mapping[str, t.Any]:
+    match request["do"]:
+        case "make":
+            return point_making.make(settings, request["point"], request["seconds"])
+        case "check":
+            check(settings, request["point"])
+            return {}
+        case "return":
+            logins = json.load(sys.stdin)
+            return point_return.return_to(settings, request["point"], request["aside"], request["resumes"], logins)
+    return {"points": load(settings)}
+
+
 def main(arguments: t.Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="platform-backup", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("command", choices=COMMANDS)
@@ -96,6 +111,7 @@ def main(arguments: t.Sequence[str]) -> int:
     parser.add_argument("--sure", action="store_true", help="remove all old snapshots at once, not over several nights")
     parser.add_argument("--repair", action="store_true", help="first take out of all snapshots what their repository has lost (docs/runbooks.md)")
     parser.add_argument("--version", type=int, metavar="N", help="the major version for `try-upgrade`")
+    parser.add_argument("--request", type=json.loads, default={"do": "list"}, metavar="JSON", help="for `point`")
     parser.add_argument("--settings", default=FILE, metavar="FILE", help="another description of the platform, such as one with another repository")
     given = parser.parse_args(arguments)
     settings = Settings.load(given.settings)
@@ -122,6 +138,8 @@ def main(arguments: t.Sequence[str]) -> int:
         answer = status(settings, tiers)
     elif given.command == "points":
         answer = {tier: points(settings, tier) for tier in tiers}
+    elif given.command == "point":
+        print(json.dumps(point(settings, given.request)))
     elif given.command == "reach":
         problems = out_of_reach(settings, tiers, given.to)
     elif given.command == "prune":

@@ -22,7 +22,7 @@ def answer(settings: Settings, request: Json) -> Json:
             rest = {key: request[key] for key in ("limits", "current", "staged", "dry")}
             return results.test(settings, results.Question(recipe.read(request["recipe"]), old, **rest))
         case "recall":
-            return results.recall(settings, request["app"], request["current"])
+            return results.recall(settings, request["app"], request["current"], request.get("images", []))
         case "drill":
             drill.remember(settings, request["applications"])
             return {}

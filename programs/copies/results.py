@@ -101,11 +101,14 @@ def test(settings: Settings, question: Question) -> Json:
         return answer
 
 
-def recall(settings: Settings, app: str, releases: list[str]) -> Json:
-    """What the test of a running release has found about a rollback."""
+def recall(settings: Settings, app: str, releases: list[str], images: list[str] | None = None) -> Json:
+    """What the test of a running release has found about a rollback. A test outside a rollout knows only its image."""
+    digests = {image.rpartition("@")[2] for image in images or ()}
     for result in load(settings, app):
-        if set(releases) & set(result.releases):
-            found = verdict.Measured(**result.measured)
-            words = verdict.first_line(verdict.rollback_of(found)[1])
-            return {"summary": f"a rollback to {verdict.short(found.old_image)} is {words}", "findings": {}}
+        found = verdict.Measured(**result.measured)
+        old, new = (image.rpartition("@")[2] for image in (found.old_image, found.new_image))
+        if set(releases) & set(result.releases) or (new in digests and new != old and found.after):
+            code, words = verdict.rollback_of(found)
+            summary = f"a rollback to {verdict.short(found.old_image)} is {verdict.first_line(words)}"
+            return {"summary": summary, "findings": {}, "unsafe": code == "ROLLBACK_UNSAFE"}
     return {}

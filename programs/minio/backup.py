@@ -32,6 +32,8 @@ from .index import Index
 
 # Seconds for writes that began before the moment and end after it.
 SETTLED = 2.0
+LAG = SETTLED + 1
+ONE_AT_A_TIME = True
 REPLAYS = False
 USER = "restored"  # at the throw-away server
 REACHED = f"http://{{address}}:9000, access key {USER}"
@@ -154,6 +156,10 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
             first = next(iter(unreadable.values()))
             manifest["failed"] = f"SKIPPED: {len(unreadable)} objects of {bucket} were left out. The first: {first}"
     return manifest
+
+
+def names_of(manifest: Json) -> list[str]:
+    return list(manifest["buckets"])
 
 
 def tidy(home: pathlib.Path, manifest: Json | None) -> None:

@@ -29,6 +29,7 @@ from ...plugins.module_utils._base.parallel import repeated
 from ...plugins.module_utils._base.times import iso
 from ..backup_base import ledger, order
 from ..backup_base.containers import Revived, Scratch, client, remove_client
+from ..backup_base.drivers import names_in
 from ..backup_base.order import TOLERANCE
 from ..backup_base.settings import Failure, Json, read, secret_file, size, write
 from ..backup_base.space import guarded
@@ -201,6 +202,19 @@ def clock(config: Json, ca_file: str) -> float:
         return float(cluster.admin.command("hello")["localTime"].timestamp())
 
 
+def present(config: Json, ca_file: str) -> float:
+    """A replay ends at a whole second, so this waits until the oplog has begun the next one."""
+    seconds: list[int] = []
+    with connect(config, ca_file) as cluster:
+        for _attempt in range(30):
+            answer = cluster.admin.command("appendOplogNote", data={"msg": "recovery point"}, writeConcern={"w": 1})
+            seconds.append(answer["operationTime"].time)
+            if seconds[-1] > seconds[0]:
+                return seconds[-1]
+            time.sleep(0.1)
+    raise Failure("CLOCK", f"A clock was ahead, and the oplog stays at {iso(seconds[0])}.")
+
+
 def enter(config: Json, ca_file: str, number: int, entry: str, oldest: int) -> None:
     with connect(config, ca_file, w="majority", wTimeoutMS=20000) as cluster:
         entries = cluster[ledger.DATABASE][ledger.COLLECTION]
@@ -369,6 +383,7 @@ def lack_of_space(config: Json, ca_file: str, needed: int) -> list[str]:
 def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, login: Json, only: str) -> None:
     """Replace the platform's collections: all, or those that `only` names (database.collection, with commas between)."""
     uri = f"mongodb://{login['username']}@{','.join(config['members'])}/?replicaSet={config['replica_set']}&tls=true&tlsCAFile=/ca.crt&authSource=admin"
+    exact = names_in(only) if config.get("exact") else []
 
     def read_oplog() -> None:
         # The copy itself goes through the oplog, and would push out what clients write meanwhile.
@@ -380,7 +395,7 @@ def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, logi
         # The login is not stored beside the data, where it would outlast a kill.
         target = copying.Target(cluster, uri, login["password"], LOGIN, "host", {ca_file: "/ca.crt:ro"})
         with following(read_oplog):
-            chosen = copying.select(server, only)
+            chosen = copying.select_databases(server, exact) if exact else copying.select(server, only)
             needed = copying.measure(server, chosen)
             copying.drop_staged(cluster)
             if lack := lack_of_space(config, ca_file, needed.disk):
@@ -394,6 +409,7 @@ def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, logi
                 with contextlib.suppress(pymongo.errors.PyMongoError):
                     copying.drop_staged(cluster)
                 raise
+        copying.drop_others(cluster, exact, chosen)
         copying.exchange(cluster, chosen)
 
 

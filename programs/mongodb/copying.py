@@ -101,6 +101,20 @@ def select(source: Client, only: str) -> list[Part]:
     return [part for part in parts if part.namespace in wanted]
 
 
+def select_databases(source: Client, databases: t.Container[str]) -> list[Part]:
+    """Reduce the restored server to these. They may have been empty."""
+    drop_staged(source)
+    drop(source, [part for part in parts_of(source) if part.database not in databases])
+    return parts_of(source)
+
+
+def drop_others(server: Client, databases: t.Container[str], parts: list[Part]) -> None:
+    """Remove from these databases what the backup lacks."""
+    wanted = {(part.database, name) for part in parts for name in (part.name, part.staged)}
+    present = [part for part in parts_of(server) if part.database in databases]
+    drop(server, [part for part in present if (part.database, part.name) not in wanted])
+
+
 def measure(source: Client, parts: list[Part]) -> Size:
     source.admin.command("fsync")  # sizes on disk are those of the last checkpoint
     found = [source[database].command("dbStats") for database in {part.database for part in parts}]

@@ -48,6 +48,11 @@ def clock(config: Json, ca_file: str) -> float:
         return time_of(server)
 
 
+def present(config: Json, ca_file: str) -> float:
+    """Commits are dated to the microsecond."""
+    return clock(config, ca_file)
+
+
 def enter(config: Json, ca_file: str, number: int, entry: str, oldest: int) -> None:
     with primary(config, ca_file) as server:
         # No timeout of the server ends the wait for a replica, and a commit that is cancelled there reports success.

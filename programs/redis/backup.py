@@ -176,7 +176,10 @@ def bring(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, log
     def target(number: int) -> Redis:
         return connect({**config, **login}, ca_file, master, number, SLOW)
 
-    return [f"{copying.copy(throw_away(revived.address, revived.password), target, only)} keys were restored"]
+    restored = throw_away(revived.address, revived.password)
+    if config.get("exact"):
+        return [f"{copying.replace_databases(restored, target, list(map(int, only.split(','))))} keys were restored"]
+    return [f"{copying.copy(restored, target, only)} keys were restored"]
 
 
 def dry_run(scratch: Scratch, config: Json, ca_file: str, home: pathlib.Path, revived: Revived) -> None:

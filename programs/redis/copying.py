@@ -8,6 +8,7 @@ import typing as t
 
 from redis import ResponseError
 
+from ..backup_base import ledger
 from ..backup_base.settings import Failure
 
 Server = t.Callable[[int], t.Any]  # connects to a database
@@ -100,3 +101,15 @@ def copy(source: Server, target: Server, pattern: str) -> int:
         for batch in batches(reader, pattern):
             count += copy_batch(reader, writer, list(batch))
     return count
+
+
+def replace_databases(source: Server, target: Server, numbers: t.Collection[int]) -> int:
+    """Make these databases what they were. The ledger and the functions belong to all, and stay. Raises Failure."""
+    source(0).delete(ledger.KEY)
+    for number in set(databases(source)) - set(numbers):
+        source(number).flushdb()
+    for writer in map(target, numbers):
+        for batch in batches(writer, ""):
+            if keys := batch.keys() - {ledger.KEY.encode()}:
+                writer.delete(*keys)
+    return copy(source, target, "*")

@@ -44,15 +44,22 @@ class Collector:
         self.entries = {place: entries[place] for place in kept if (home / str(place)).is_dir()}
         # By it an agent gives all volumes of a stateful application the same instant.
         self.name = str(time.time_ns())
-        self.others: list[str] = []
+        # A recovery point reads only these volumes, and the others keep their last copies.
+        self.parts = config.get("parts", ())
+        self.others: list[str] = list(set(previous["others"])) if previous and self.parts else []
         self.problems: list[str] = []
+
+    def wants(self, volume: str) -> bool:
+        return not self.parts or volume in self.parts
 
     def read_host(self, agent: Agent) -> None:
         """Raises Failure."""
+        if self.parts and not any(agent.host in self.apps.get(part.partition("/")[0], ()) for part in self.parts):
+            return
         listing = agent.ask("list")
         former = {place.volume: place for place in self.entries if self.hosts.get(place) == agent.host}
         for volume, place in former.items():
-            if volume in listing["known"]:
+            if volume in listing["known"] or not self.wants(volume):
                 continue
             if place.app in listing["deployed"]:
                 del self.entries[place]
@@ -60,7 +67,7 @@ class Collector:
                 self.problems.append(f"GONE: {place.app} is not deployed on {agent.host}. Run site.yml.")
         for volume, known in listing["known"].items():
             place = Place.of(f"{volume}/{agent.host}")
-            if agent.host not in self.apps.get(place.app, ()):
+            if agent.host not in self.apps.get(place.app, ()) or not self.wants(volume):
                 continue
             try:
                 self.read_volume(agent, place, known, former.get(volume))
@@ -124,6 +131,10 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
         "from": end,
         "to": end,
     }
+
+
+def names_of(manifest: Json) -> list[str]:
+    return [place.volume for place in entries_of(manifest)]
 
 
 def tidy(home: pathlib.Path, manifest: Json | None) -> None:

@@ -18,6 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
 from corrente import images, playbooks
 from corrente.cache import layout_of
+from corrente.confirmation import confirm
 from corrente.direct import lock
 from corrente.direct.children import Children
 from corrente.errors import Failure, Unsuited
@@ -130,37 +131,95 @@ def by_playbook(project: Project, name: str, to: str) -> list[t.Any]:
         return []
 
 
-@click.command()
-@click.argument("name", metavar="APP")
-@click.option("--to", metavar="RELEASE", help="A release that `corrente releases` lists as kept, or its image's tag.")
-@click.option("--wait", is_flag=True, help="Wait until another rollout has ended.")
-@pass_project
-def rollback_command(project: Project, name: str, to: str | None, wait: bool) -> None:
-    """Return an application or a tier to its last known good release.
+def choice_of(project: Project, name: str, point: str) -> t.Mapping[str, t.Any]:
+    with tempfile.TemporaryDirectory() as folder:
+        file = pathlib.Path(folder, "choice.json")
+        options: dict[str, t.Any] = {"rollback_app": name, "rollback_point": point, "plan_file": str(file)}
+        playbooks.play(project, "internal.choose_point", quiet=True, **options)
+        choice = dict(json.loads(file.read_bytes()))
+    if "refusal" in choice:
+        raise Failure(choice["refusal"], f"{project.command(f'rollback {name}')} rolls back only the release.")
+    return choice
 
-    An application's image, variables, replicas and limits are written to the inventory. If anything else still
-    differs, such as a secret, it is listed and the exit status is 3. Data and migrations are not rolled back.
 
-    \b
-      corrente rollback shop
-      corrente rollback shop --to 3f9a
-    """
-    if to == "":
-        raise Failure("--to is empty.", f"Accepted is a release that {project.command('releases')} lists as kept.")
-    if wait:
-        click.get_current_context().with_resource(lock.awaited(Inventory(project)))
-    children = click.get_current_context().with_resource(Children(Inventory(project)))
+def with_data(children: Children, name: str, point: str, yes: bool) -> list[str]:
+    """Returns the applications that share the data."""
+    project, platform = children.project, children.inventory.value("platform_name")
+    layout_of(project).application(name)
+    choice, before = choice_of(project, name, point), {}
+    for app in choice["releases"]:
+        with contextlib.suppress(Failure):
+            before[app] = release_of(project, app)
+    if choice["done"]:
+        click.echo(choice["text"])
+    else:
+        if not yes:
+            confirm(choice["text"], platform)
+        options = {"rollback_app": name, "rollback_point": choice["point"]["name"], "restore_confirm": platform}
+        playbooks.play(project, "rollback_with_data", **options)
+    for app, release in before.items():
+        try:
+            after = release_of(project, app)
+            changed = differences(release, after)
+            # After a failed migration or a killed rollback, the old release ran before this command too.
+            if not changed and plan_of(children, app)["changes"]:
+                changed = {("image",): after["image"]}
+            write_back(Store(Inventory(project)), app, changed)
+        except Failure as failure:
+            failure.show()
+    return list(choice["releases"])
+
+
+def without_data(children: Children, name: str, to: str) -> list[str]:
     children.start_early(name)
     from corrente.direct import rollback
 
     try:
-        settings = rollback.roll_back(children, name, to or "")
+        settings = rollback.roll_back(children, name, to)
     except Unsuited:
-        settings = by_playbook(project, name, to or "")
+        settings = by_playbook(children.project, name, to)
     try:
         if settings:
-            write_back(Store(Inventory(project)), name, differences(*settings))
+            write_back(Store(Inventory(children.project)), name, differences(*settings))
     except Failure as failure:
         failure.show()
-    check_inventory(children, name)
+    return [name]
+
+
+@click.command()
+@click.argument("name", metavar="APP")
+@click.option("--to", metavar="RELEASE", help="A release that `corrente releases` lists as kept, or its image's tag.")
+@click.option("--with-data", "data", is_flag=True, help="Also return the data to the point before the last migration.")
+@click.option("--point", metavar="NAME", help="With --with-data: the recovery point of another rollout or rollback.")
+@click.option("-y", "--yes", is_flag=True, help="With --with-data: do not ask.")
+@click.option("--wait", is_flag=True, help="Wait until another rollout has ended.")
+@pass_project
+def rollback_command(project: Project, name: str, to: str | None, point: str | None, **flags: bool) -> None:
+    """Return an application or a tier to its last known good release.
+
+    An application's image, variables, replicas and limits are written to the inventory. If anything else still
+    differs, such as a secret, it is listed and the exit status is 3.
+
+    Data are rolled back only with --with-data. That stops the applications that share them, and sets later writes aside.
+
+    \b
+      corrente rollback shop
+      corrente rollback shop --to 3f9a
+      corrente rollback shop --with-data
+    """
+    if to == "":
+        raise Failure("--to is empty.", f"Accepted is a release that {project.command('releases')} lists as kept.")
+    if to and flags["data"]:
+        raise Failure("--to does not go with --with-data.", "Name the first rollout to undo with --point.")
+    if point is not None and not (point and flags["data"]):
+        raise Failure(f"--point is {point!r}.", "Accepted is the name of a recovery point, together with --with-data.")
+    if flags["wait"]:
+        click.get_current_context().with_resource(lock.awaited(Inventory(project)))
+    children = click.get_current_context().with_resource(Children(Inventory(project)))
+    if flags["data"]:
+        apps = with_data(children, name, point or "", flags["yes"])
+    else:
+        apps = without_data(children, name, to or "")
+    for app in apps:
+        check_inventory(children, app)
     click.echo(f"The inventory describes what {name} runs. Commit it.")

@@ -69,6 +69,9 @@ def roll_back(children: Children, app: str, to: str) -> list[dict[str, t.Any]]:
             site.use_tunnel()
             limits.check_authority(site, limits.ask_authority(site))
             limits.check_sessions(site)
+            # It has the results of release tests, and need not answer.
+            for host in site.inventory.groups.get("backup", [])[:1]:
+                site.session(host)
             driver.run(driver.engine.roll_back(to))
         ending.end(driver, "")
         return settings_of(site, app)

@@ -119,7 +119,15 @@ def unmarking(names: t.Iterable[str]) -> str:
     return shlex.join(["rm", "-f", *(f"{HELD}/{name}" for name in names)])
 
 
-def opening(catalog: Catalog, host: str, root: str, names: t.Sequence[str]) -> str:
+def marks_of(catalog: Catalog, host: str, root: str, names: t.Sequence[str]) -> list[str]:
     files = [shlex.quote(f"{HELD}/{name}") for name in names]
-    files += [page for name in names for page in page_of(catalog, host, root, name)]
+    return files + [page for name in names for page in page_of(catalog, host, root, name)]
+
+
+def asking(catalog: Catalog, host: str, root: str, names: t.Sequence[str]) -> str:
+    return f'for file in {" ".join(marks_of(catalog, host, root, names))}; do test ! -e "$file" || echo held; done'
+
+
+def opening(catalog: Catalog, host: str, root: str, names: t.Sequence[str]) -> str:
+    files = marks_of(catalog, host, root, names)
     return f"rm -f {' '.join(files)}" if files else ""

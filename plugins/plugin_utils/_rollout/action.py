@@ -34,12 +34,13 @@ class RolloutAction(CachedModuleAction):
         arguments = dict(self._task.args)
         return {**result, "changed": False, **getattr(self, f"do_{arguments.pop('do')}")(**arguments)}
 
-    def execute(self, call: Call) -> Result:
+    def execute(self, call: Call, given: bytes | None = None) -> Result:
+        """``given`` is the input of a command. It is in no log."""
         try:
             if call.module:
                 name = f"{COLLECTION}.{call.module}"
                 return dict(self._execute_module(name, dict(call.arguments), task_vars=self.inputs.raw))
-            answer = self._low_level_execute_command(call.command, executable="/bin/sh")
+            answer = self._low_level_execute_command(call.command, in_data=given, executable="/bin/sh")
             return {"failed": answer["rc"] != 0, "stdout": answer["stdout"], "msg": answer["stderr"]}
         except AnsibleConnectionFailure:
             return dict(LOST)

@@ -20,7 +20,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contra
     PREFLIGHT,
 )
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, SLOTS, project_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import outcome, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import outcome, points, steps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import (
     BACK,
     DRY_RUN,
@@ -87,6 +87,8 @@ def of(task: Task, context: Context) -> list[Call]:
             return undrain(task, step, context)
         case steps.Retire():
             return [Call("release", {"state": "retired", "tier": step.tier, "root": variables["platform_root"]})]
+        case steps.RecoveryPoint():
+            return recovery_point(step, context)
         case steps.Migrate():
             arguments = {"tier": step.tier, "root": variables["platform_root"]}
             arguments.update(release=release_of(task, run)["release"])
@@ -285,6 +287,12 @@ def in_proxies(task: Task, context: Context, slots: t.Iterable[str], argument: s
 
 
 # Around a release
+
+
+def recovery_point(step: steps.RecoveryPoint, context: Context) -> list[Call]:
+    seconds = float(context.variables["rollout_recovery_point_seconds"])
+    command = points.command("make", point=points.described(context.run, step.tier), seconds=seconds)
+    return [Call(command=command, host=host) for host in context.variables["groups"].get("backup", [])[:1]]
 
 
 def after_migration(step: steps.AfterMigration, run: Run) -> list[Call]:

@@ -18,12 +18,13 @@ from ...module_utils._release.model import NEW
 from .._apps import left_data, ownership, relatives
 from .._apps.inventory import Applications, reported_by
 from .._apps.records import data_names_of
+from .._backup import sharing
 from .._base.playbook_options import names_in
 from .model import Plan, Values
 from .variables import Variables
 
 HELD = (
-    "is held, because a restore of its data has not ended. Run the restore or the recovery again. "
+    "is held, because a restore of its data has not ended. Run the restore, the rollback or the recovery again. "
     "To start it on the data as they are, run site.yml -e resume_apps=all."
 )
 
@@ -86,14 +87,26 @@ class Deployed:
         uses = {name: entry["uses"] for name, entry in self.inputs.catalog.items()}
         return left_data.is_narrowed(self.running, self.validated or {}, uses)
 
+    def sharing(self) -> dict[str, sharing.Group]:
+        """The hosts know the volumes that an image declares."""
+        data = {}
+        for name in data_names_of(self.inputs.catalog):
+            data[name] = list(self.applications.wanted(name, None)["data"])
+            for apps in self.running.values():
+                data[name] += apps.get(name, {}).get("data", ())
+        return sharing.groups(self.inputs.catalog, data)
+
     def groups(self) -> Values:
-        """The applications that are one release, and the `order` that each entry states."""
+        """The applications that are one release or have one recovery point, and the `order` that each entry states."""
         catalog = self.inputs.catalog
+        has_points = not self.inputs.run.back_to and float(self.inputs.variables["rollout_recovery_point_seconds"])
+        found = {"sharing": self.sharing() if has_points else {}}
         if not any("migrate" in catalog[name]["hooks"] for name in data_names_of(catalog)) or self.inputs.run.back_to:
-            return {"relatives": [], "orders": {}}
+            return {**found, "relatives": [], "orders": {}}
         apps = self.applications.outlines
         marks = {name: self.applications.marks(name) for name in apps}
-        return {"relatives": relatives.groups_of(marks), "orders": {name: app["order"] for name, app in apps.items()}}
+        orders = {name: app["order"] for name, app in apps.items()}
+        return {**found, "relatives": relatives.groups_of(marks), "orders": orders}
 
     def starts_empty(self, name: str) -> bool:
         """Whether no member of a service has ever run. One whose data follow from another tier fills itself."""

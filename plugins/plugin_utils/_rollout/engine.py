@@ -12,12 +12,14 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
+import json
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
     aftermath,
     calls,
     members,
+    release_tests,
     results,
     rollback,
     turns,
@@ -70,7 +72,7 @@ class Platform(t.Protocol):
     def plan(self) -> Plan: ...
 
     def relatives(self) -> Values:
-        """The keys `relatives` and `orders` of the record."""
+        """The keys `relatives`, `orders` and `sharing` of the record."""
 
 
 @dataclasses.dataclass
@@ -130,7 +132,7 @@ class Engine:
             has_work = any(tier not in self.run.record.unchanged.tiers for tier in self.tiers)
             probing = [self.start_probe()] if self.probes and has_work else []
             yield Together([self.prepare(read), *probing])
-            yield from self.roll()
+            yield Together([self.roll(), self.recall_tests()])
             yield Together([self.finish(host) for host in self.hosts])
         yield Together([self.close(), self.stop_probe()])
 
@@ -231,6 +233,17 @@ class Engine:
         # What is configured in a cluster, such as its users, does not depend on a release of an application.
         yield from self.walk(turns.forward(self.run, configures=False, in_parallel=self.in_parallel))
         yield from self.walk([[turn] for turn in turns.backward(self.run)])
+
+    def recall_tests(self) -> Flow[None]:
+        """Beside a rollback, which must not wait for the backup host."""
+        hosts = self.platform.context(self.keeper).variables.get("groups", {}).get("backup")
+        if not hosts or not self.run.back_to:
+            return
+        for due in release_tests.to_recall(self.tiers, members.collected(self.tiers, self.run.facts)):
+            request = json.dumps({"do": "recall", **due})
+            result = yield Call("app_copy", {"do": "recall", "request": request}, host=hosts[0])
+            if result.get("answer", {}).get("unsafe"):
+                self.warnings.append(f"{due['app']}: {release_tests.recalled(result['answer'])['note']}")
 
     def start_probe(self) -> Flow[None]:
         self.probe_start = yield Call("probe_program", {"do": "start"})

@@ -16,6 +16,7 @@ import os
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.sharing import Group
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import Unchanged
 
@@ -47,6 +48,9 @@ class Record:
     # The groups of applications that are one release, and the `order` that each application states.
     relatives: list[list[str]] = dataclasses.field(default_factory=list)
     orders: dict[str, int] = dataclasses.field(default_factory=dict)
+    # By application, those that share its data. A rollback with data is limited to one such `scope`.
+    sharing: dict[str, Group] = dataclasses.field(default_factory=dict)
+    scope: list[str] = dataclasses.field(default_factory=list)
     # By host, the list of data without an owner that it has to get, and the applications that are no longer held.
     former: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     to_resume: dict[str, list[str]] = dataclasses.field(default_factory=dict)
@@ -59,6 +63,7 @@ class Record:
     def apply(self, host: str, event: t.Mapping[str, t.Any]) -> None:
         for name in ("rollout", "prober", "locked", "relatives", "orders", "former", "to_resume", "narrowed"):
             setattr(self, name, event.get(name, getattr(self, name)))
+        self.sharing.update(event.get("sharing", {}))
         self.admitted.update(event.get("admitted", {}))
         for tier, images in event.get("kept", {}).items():
             self.kept[tier, host] = images
@@ -75,7 +80,7 @@ class Record:
             self.outcomes[subject, host] = outcome
         for tier, answer in event.get("gates", {}).items():
             self.gates[tier, host] = answer
-        for name in ("problems", "notes", "times", "silent"):
+        for name in ("problems", "notes", "times", "silent", "scope"):
             getattr(self, name).extend(event.get(name, ()))
 
 

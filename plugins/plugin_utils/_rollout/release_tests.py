@@ -50,7 +50,24 @@ def tested(app: str, answer: Values, dry: bool) -> Tested:
     return Tested(note=note, refusal=f"{app}: its test has failed: {causes}. {advice}" if causes and not dry else "")
 
 
+def to_recall(catalog: t.Mapping[str, Values], reported: Reported) -> list[Values]:
+    """In a rollback: the applications that leave a tested release, or `images` that may have been tested."""
+    found: list[Values] = []
+    for name, hosts in reported.items():
+        leaving = [told for told in hosts.values() if told and told.get("release") != told.get("current")]
+        images: set[str] = set()
+        for told in leaving if catalog[name]["backup"]["data_name"] else ():
+            known = told.get("release_images", {})
+            images |= set(known.get(told["current"], [])[:1]) - set(known.get(told["release"], []))
+        if images or (leaving and catalog[name]["update"]["tested"]):
+            found.append({"app": name, "current": [told["current"] for told in leaving], "images": sorted(images)})
+    return found
+
+
 def recalled(answer: Values) -> Tested:
     """Nothing keeps an operator from a rollback."""
+    if answer.get("unsafe"):
+        advice = "`corrente rollback --with-data` brings back the data too."
+        return Tested(note=f"Warning: its test found that {answer['summary'].rstrip('.')}. {advice}", refusal="")
     note = "no test has shown whether the old release works on today's data"
     return Tested(note=f"its test found that {answer['summary']}" if "summary" in answer else note, refusal="")

@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._gate.contract import FAIL
-from . import outcome, steps
+from . import outcome, points, steps
 from .calls import Call
 from .model import Task, Values
 from .record import Record
@@ -19,6 +19,11 @@ from .record import Record
 
 def perform(task: Task, calls: t.Iterable[Call]) -> t.Generator[Call, Values, Values]:
     """Gives each call, also after one has failed. The result has the lines for people in `said`."""
+    if isinstance(task.step, steps.RecoveryPoint):
+        made = None
+        for call in calls:
+            made = yield call
+        return {"notes": [points.note(task.step.tier, made)]}
     answers: list[Values] = []
     failed: list[Values] = []
     silent, said, ids = [], [], {}

@@ -129,6 +129,11 @@ class Retire(Step):
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
+class RecoveryPoint(Step):
+    name = "recovery point"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
 class Migrate(Step):
     """``migrate`` is the phase: plan, expand or migrate."""
 

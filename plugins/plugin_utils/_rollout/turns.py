@@ -14,7 +14,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FINAL, PREFLIGHT
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import migrations, parallel, release, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import migrations, parallel, points, release, steps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, Reported, observer_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import (
     BACK,
@@ -158,7 +158,10 @@ def change_turns(run: Run, tier: str) -> list[Turn]:
         found.append(turn(CHORE, tier, changing[:1], expand, subject=tier + EXPANSION, always=notices))
     if new:
         # They start together, as a new cluster needs it. Nothing runs there that could be taken down.
-        start = member_turn(run, tier, new, [steps.Lock(), release.switch(entry, way)], way, [])
+        taken = [steps.Lock(), release.switch(entry, way)]
+        # A rollback with data has stopped both slots of a killed rollout.
+        taken += [release.retire(entry)] if run.record.scope and not entry["remote"] else []
+        start = member_turn(run, tier, new, taken, way, [])
         found.append(dataclasses.replace(start, kind=START))
     if roll:
         found += chore(tier, planned["roll"][0], backups("held", [entry]) + hook(steps.ConfigureNew, entry))
@@ -209,7 +212,7 @@ def forward(run: Run, configures: bool = True, in_parallel: bool = True) -> list
     for group in groups:
         found += [[each] for tier in group for each in early.get(tier, ())]
         found += parallel.interleaved(own[tier] for tier in group)
-    return found
+    return points.with_points(run, found)
 
 
 def restaging(run: Run) -> list[Turn]:

@@ -39,6 +39,12 @@ argument_specs:
         description: Seconds within which a member must have become healthy; a recovery that advances may take longer.
         type: float
         default: 300.0
+      rollout_recovery_point_seconds:
+        description: >-
+          How long a rollout waits for the recovery point of an application. It then warns, and goes on without one.
+          With 0 it makes none.
+        type: int
+        default: 120
       rollout_start_deadline:
         description: >-
           Seconds within which a new release must have started. A database that recovers from its log opens no port until it is done; a release that is not up

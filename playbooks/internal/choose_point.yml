@@ -1,0 +1,34 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Finds where rollback_with_data.yml leads, and changes nothing. `corrente rollback` reads the answer from plan_file.
+- name: Find the applications that share the data
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  ignore_unreachable: true
+  tasks:
+    - name: Read which data the applications have
+      ansible.builtin.setup:
+        gather_subset: ["!all", "!min", local]
+
+    - name: Limit the run to the applications that share the data
+      novacorrente.platform.recovery_point: {do: scope}
+      run_once: true
+
+- name: Read the releases of the members
+  import_playbook: releases.yml
+
+- name: Choose the recovery point
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Look for the marks of a rollback that has not ended
+      novacorrente.platform.recovery_point: {do: held}
+      register: rollback_marks
+
+    - name: Say which writes will be set aside
+      novacorrente.platform.recovery_point: {do: choose, file: "{{ plan_file | default('') }}"}
+      delegate_to: "{{ groups['backup'][0] | default(omit) }}"
+      run_once: true
+      register: rollback_choice

@@ -1,0 +1,101 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Returns an application to the release and the data that it had before its last migration.
+#   ansible-playbook playbooks/rollback_with_data.yml -i inventories/prod -e rollback_app=shop -e restore_confirm=<platform_name>
+# Applications that share the data go with it. They are stopped meanwhile, and their visitors get the maintenance page.
+# Later writes are set aside, and the run says how to get them back. If it is interrupted, run it again.
+# The inventory still describes the newer release. Change it before the next `site.yml`.
+#
+# Options:
+# - `rollback_app` (required): the application.
+# - `restore_confirm`: the value of `platform_name`. Without it, the run only says which writes it would set aside, and fails.
+# - `rollback_point`: another recovery point, or its last four characters. A point has the name of the run that made it.
+- name: Take the lock and clean up after a run that died
+  import_playbook: internal/open.yml
+  # A restore goes on when its controller dies.
+  vars: {options_whole: true, options_no_tier: name the application by rollback_app, lock_heartbeat: 0}
+
+- name: Choose the recovery point
+  import_playbook: internal/choose_point.yml
+
+- name: Return the data to the recovery point
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  # The play would end the run with its last host, before the lock is released.
+  ignore_unreachable: true
+  vars_files: [backup.yml, ../roles/rollout/vars/main.yml]
+  vars: &held
+    hold_apps: "{{ rollback_choice.releases | list }}"
+  roles: [novacorrente.platform.platform]
+  tasks:
+    - name: Release the lock and fail if the rollback is refused
+      novacorrente.platform.rollout_run: {do: abort}
+      delegate_to: "{{ rollout.keeper }}"
+      run_once: true
+      when: not lookup('novacorrente.platform.rollout', 'succeeded')
+
+    - name: Hold the applications, or keep the restore from starting
+      block:
+        - name: Hold them
+          ansible.builtin.import_tasks: internal/tasks/hold.yml
+      rescue:
+        - name: Note the failure
+          novacorrente.platform.rollout_run:
+            do: record
+            problem: "Applications on {{ inventory_hostname }} could not be stopped: {{ hold_cause }}"
+
+    - name: Set the newer writes aside, and restore the data
+      novacorrente.platform.recovery_point: {do: restore}
+      vars:
+        rollback_logins: "{{ lookup('novacorrente.platform.backups', 'logins', tiers=rollback_choice.point.data | list) }}"
+      delegate_to: "{{ groups['backup'][0] }}"
+      run_once: true
+      register: rollback_restored
+
+    - name: Start the applications again if their data are unchanged
+      ansible.builtin.include_tasks: ../roles/backup/tasks/after_restore.yml
+      loop: "{{ hold_apps if rollback_restored.resumes else [] }}"
+      loop_control: {loop_var: tier}
+      when: "'restored' in __platform_catalog[tier].hooks"
+
+    - name: Let visitors reach them again
+      ansible.builtin.import_tasks: internal/tasks/open.yml
+      when: rollback_restored.resumes
+
+    - name: Release the lock and fail if the data are not back
+      novacorrente.platform.rollout_run: {do: abort}
+      vars: {rollout_outlived: "{{ rollback_restored.goes_on }}"}
+      delegate_to: "{{ rollout.keeper }}"
+      run_once: true
+      when: not lookup('novacorrente.platform.rollout', 'succeeded')
+
+- name: Plan the start of the point's releases
+  import_playbook: internal/recall.yml
+  vars: {rollout_wants: point, resume_apps: all, rollout_probe: false}
+
+- name: Start them
+  import_playbook: internal/roll.yml
+
+- name: End the hold
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  ignore_unreachable: true
+  vars: *held
+  roles: [novacorrente.platform.platform]
+  tasks:
+    # Without the hold, a repeated run takes the rollback for complete.
+    - name: Record the release set that passed
+      novacorrente.platform.rollout_run: {do: finish}
+
+    - name: Let visitors reach the applications again
+      ansible.builtin.import_tasks: internal/tasks/open.yml
+      when: lookup('novacorrente.platform.rollout', 'succeeded')
+
+    - name: Say how to get the newer writes back
+      novacorrente.platform.recovery_point: {do: report}
+      run_once: true
+
+- name: Report and release the lock
+  import_playbook: internal/close.yml

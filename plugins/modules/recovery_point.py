@@ -1,0 +1,41 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+---
+module: recovery_point
+short_description: Choose a recovery point, and return data to it
+version_added: 0.3.0
+author:
+  - Nova Corrente platform team (@novacorrente)
+description:
+  - Private to the collection's playbooks, and may change.
+attributes:
+  check_mode:
+    support: full
+    description: It chooses the point, and refuses the rollback.
+  diff_mode:
+    support: none
+    description: It shows no data.
+options:
+  do:
+    description: The step. Further options depend on it.
+    type: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Limit the run to the applications that share the data of rollback_app
+  novacorrente.platform.recovery_point: {do: scope}
+"""
+
+RETURN = r"""
+refusal:
+  description: Why no recovery point can be used.
+  returned: in that case
+  type: str
+"""

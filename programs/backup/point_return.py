@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Returns the data of stopped applications to a recovery point. What it replaces becomes another point."""
+
+from __future__ import annotations
+
+import time
+import typing as t
+
+from ...plugins.module_utils._base.locks import locked
+from ...plugins.module_utils._base.points import Point
+from ..backup_base.settings import Failure, Json, Settings
+from . import points, restore
+from .attempts import Attempt
+from .jobs import back_up, said, system_of
+from .point_making import Part, demand_backup, take
+from .replacement import is_atomic, replace
+
+
+def set_aside(settings: Settings, asked: Point) -> Point:
+    """Unlike the point of a rollout, it is in a repository when this returns."""
+    point: Point = {**asked, "moments": {}, "problems": [], "began": time.time()}
+    for tier, names in point["data"].items():
+        parts: list[Part] = []
+        take(settings, tier, names, parts.append)
+        if parts[0].names != names:
+            raise Failure("NO_SAFETY", f"Not all of {', '.join(names)} in {tier} are backed up any more.")
+        point["moments"][tier] = parts[0].moment
+    point["time"] = time.time()
+    # People name whole seconds, so the logs have to reach the next one.
+    time.sleep(1)
+    for tier in point["data"]:
+        if (system := system_of(settings, tier)).REPLAYS:
+            system.present(settings.tiers[tier], settings.ca_file)
+            demand_backup(back_up(settings, tier))
+        restore.find(settings, tier, point["moments"][tier])
+    return point
+
+
+def undo_of(aside: Point, earlier: t.Iterable[Point], resumes: bool) -> str:
+    """A repeated rollback finds half replaced data. The writes are in the point of its first attempt."""
+    last = next(each for each in earlier if set(each["apps"]) & set(aside["apps"]))
+    return last["undo"] if resumes and last.get("returned_to") == aside["returned_to"] else aside["name"]
+
+
+def return_to(settings: Settings, point: Point, aside: Point, resumes: bool, logins: t.Mapping[str, Json]) -> Json:
+    """The answer has the point to `undo` it by, or why the data are `unchanged`. Raises Failure after a change."""
+    with locked(settings.directory / "restore.lock"), restore.room(settings), restore.scratch_in(settings) as scratch:
+        found, restored = {}, {}
+        try:
+            aside = set_aside(settings, {**aside, "data": point["data"], "returned_to": point["name"]})
+            points.check(settings, point)
+            for tier, names in point["data"].items():
+                found[tier] = restore.find(settings, tier, point["moments"][tier])
+                restored[tier] = restore.bring_back(settings, tier, found[tier], point["moments"][tier], scratch)
+                if damage := restore.damage_of(restored[tier], ",".join(names)):
+                    raise Failure("WRONG", f"{tier}: {'; '.join(damage)}.")
+        except Exception as exc:  # each client has its own errors, and the applications can start again after any
+            return {"unchanged": said(exc)}
+        aside["undo"] = undo_of(aside, points.load(settings), resumes)
+        points.add(settings, aside)
+        attempt = Attempt(settings, f"the data of {', '.join(point['apps'])}", named=True)
+        attempt.choose(found)
+        context = {"recovery": False, "began": time.time(), "exact": True}
+        for tier, names in point["data"].items():
+            if not is_atomic(settings, tier):
+                attempt.begin_replacing(tier)
+            singly = getattr(system_of(settings, tier), "ONE_AT_A_TIME", False)
+            for only in names if singly else [",".join(names)]:
+                replace(settings, tier, restored[tier], logins[tier], only, context)
+        attempt.complete(list(found))
+    undo = next(each for each in points.load(settings) if each["name"] == aside["undo"])
+    return {"undo": undo, "days": points.kept_days(settings)}
