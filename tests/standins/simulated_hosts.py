@@ -275,6 +275,9 @@ class World:
             promise(tiers[tier] is None or needed <= set(tiers[tier]), "The cleaning would remove a kept image.")
         return {}
 
+    def on_app_copy(self, _host, _dry, **_):
+        return {"answer": {"summary": "a rollback is NOT safe", "unsafe": True}}
+
     def on_diagnostics(self, _host, _dry, **_):
         return {"log": ["Traceback"]}
 

@@ -34,6 +34,7 @@ VARIABLES = {
     "rollout_gate_deadline": 200,
     "rollout_gate_healthy_time": 30,
     "rollout_start_deadline": 900,
+    "rollout_recovery_point_seconds": 120,
 }
 UNCHANGED = {"state": "current", "release": "r", "current": "r", "proven": [{"set": "run-0001", "release": "r"}]}
 WEB = {"image": "example.org/web:1", "hosts": "app", "port": 80, "routes": ["/"]}
@@ -59,11 +60,10 @@ def catalog_of(name):
 class Platform:
     """An inventory that wants one ``release`` of all applications."""
 
-    variables = VARIABLES
-
     def __init__(self, catalog, release):
         self.release = release
         self.hosts = sorted({host for entry in catalog.values() for host in entry["hosts"]})
+        self.variables = {**VARIABLES, "groups": {"backup": self.hosts[-1:]}}
         self.run = Run(catalog, {host: {} for host in self.hosts}, Record())
         others = [name for name, entry in catalog.items() if entry["kind"] != "application"]
         # A deployment is about all tiers, and has found the others unchanged.
@@ -87,7 +87,8 @@ class Platform:
         return plan.plan(self.tiers, members.collected(self.tiers, self.run.facts), gates, {}, {})
 
     def relatives(self):
-        return {}
+        apps = [name for name, entry in self.tiers.items() if entry["kind"] == "application"]
+        return {"sharing": dict.fromkeys(apps, {"apps": apps, "data": {"volumes": ["web/files"]}})}
 
 
 @dataclasses.dataclass
@@ -158,6 +159,14 @@ def check_ending(attempt, run, release):
     if attempt.fault == "fail" and release and run.rolls_back() and release not in BAD:
         promise(world.running() == {"old"}, "A failed run has left its release on a member.")
     faulty = attempt.made[attempt.number] if attempt.fault else calls.Call()
+    if attempt.fault == "fail" and "platform-backup" in faulty.command and release not in BAD:
+        promise(run.succeeded() and "Warning" in run.notes()[0], "A failed recovery point has stopped the rollout.")
+    points = [number for number, call in enumerate(attempt.made) if "platform-backup" in call.command]
+    is_first = run.record.rollout.get("run") == "run-0003"
+    for number, call in enumerate(attempt.made):
+        may_migrate = call.module == "app_command" or call.arguments.get("state") == "active"
+        if may_migrate and release and is_first:
+            promise(len(points) == 1 and points[0] < number, "It has not made one recovery point first.")
     undoes = faulty.arguments.get("state") in ("ready", "released", "reverted", "renewed")
     if attempt.fault in ("", "interrupt") or (attempt.fault == "fail" and not undoes):
         promise(world.is_tidy(), "The run has left a drain or its lock.")

@@ -200,7 +200,7 @@ def rollback_command(project: Project, name: str, to: str | None, point: str | N
     An application's image, variables, replicas and limits are written to the inventory. If anything else still
     differs, such as a secret, it is listed and the exit status is 3.
 
-    Data are rolled back only with --with-data. That stops the applications that share them, and sets later writes aside.
+    Data are rolled back only with --with-data. It stops all applications that share them, and sets later writes aside.
 
     \b
       corrente rollback shop

@@ -82,7 +82,7 @@ def answer_in(result: Values) -> Values:
 
 def note(app: str, result: Values | None) -> str:
     """``result`` is None without a backup host. No failure stops the rollout."""
-    point = {"problem": "the inventory has no group backup"} if result is None else answer_in(result)
+    point: Values = {"problem": "the inventory has no group backup"} if result is None else answer_in(result)
     cause = point.get("problem") or "; ".join(point["problems"]) or ("" if point["data"] else "its data have no backups")
     if cause:
         return f"Warning: {app} has no recovery point, so a rollback cannot bring back its data: {cause.rstrip('.')}."

@@ -79,7 +79,7 @@ def member_turn(run: Run, tier: str, staged: Members, taken: list[Step], way: st
     replaces = bool(first.get("starts_first")) and first["state"] != RELOAD
     if replaces and entry["role"] == ROLE and steps.Drain.name in entry["hooks"]:
         found = dataclasses.replace(found, withdraw=[release.step(steps.Drain, entry, unchecked=True)])
-    return dataclasses.replace(found, replaces=replaces, revert=None if way == BACK else revert)
+    return dataclasses.replace(found, replaces=replaces, revert=None if way == BACK or run.record.scope else revert)
 
 
 def canary_of(planned: PlannedTier, host: str) -> str:
@@ -258,7 +258,8 @@ def backward(run: Run) -> list[Turn]:
             # Any member may be the cause.
             found.append(turn(CHORE, tier, run.answering(tier), [release.step(steps.Diagnose, entry)], way=BACK))
         going = {}
-        for host, staged in to_roll_back(run, tier).items() if run.rolls_back(tier) else ():
+        # After a rollback with data, the newer release no longer fits them.
+        for host, staged in to_roll_back(run, tier).items() if run.rolls_back(tier) and not run.record.scope else ():
             if why := planned["members"][host]["stays"]:
                 found.append(turn(CHORE, tier, [host], [], way=BACK, says=f"{tier} on {host} keeps its release: {why}"))
             else:

@@ -142,7 +142,7 @@ def facts(catalog: t.Mapping[str, Values], reported: Reported, host: str, choice
 
 def way_back(app: str, point: Point, answer: Values, environment: str) -> list[str]:
     """``answer`` is the backup host's, once it has replaced the data."""
-    undo, where = answer["undo"], f"-i inventories/{environment}"
+    undo = answer["undo"]
     second = iso(math.ceil(undo["time"]))
     beside = f"-e restore_tier={','.join(undo['data'])} -e restore_to={second}"
     return [
@@ -150,5 +150,5 @@ def way_back(app: str, point: Point, answer: Values, environment: str) -> list[s
         "To get all of them back, with the release that wrote them:",
         f"  corrente -e {environment} rollback {app} --with-data --point {undo['name']}",
         "To copy single rows or files from temporary servers:",
-        f"  ansible-playbook novacorrente.platform.restore_beside {where} {beside}",
+        f"  corrente -e {environment} playbook restore_beside {beside}",
     ]

@@ -6,8 +6,9 @@ import re
 import subprocess
 
 import pytest
-from harness import noting_site, support, user_project, visitors
 from plays import write_files
+
+from harness import noting_site, support, user_project, visitors
 
 pytestmark = pytest.mark.long
 
@@ -77,6 +78,7 @@ def test_one_command_brings_back_the_release_and_its_data_and_another_applicatio
     with visitors.traffic(notes.count, 1) as visits:
         shown = notes.shown(*ROLLBACK, "--yes")
     notes.undo = re.search(r"corrente -e prod (rollback .*)", shown)[1].split()
+    notes.beside = re.search(r"corrente -e prod (playbook .*)", shown)[1].split()
     assert notes.read(0)[0] == 200 and notes.state() == notes.old
     visits.assert_none_failed("the other application")
     rows = notes.corrente("db", "shell", "other", "postgresql", given=b"COPY (SELECT count(*) FROM visits) TO STDOUT;")
@@ -98,3 +100,19 @@ def test_the_printed_command_brings_back_the_newer_writes_even_if_it_is_killed(n
     assert f"--point {first_attempt}" in notes.shown(*notes.undo, "--yes")
     assert notes.state() == notes.new
     notes.add_notes()
+
+
+def test_the_other_printed_command_shows_the_newer_files_beside_the_platform(notes):
+    folder = re.search(r"the directory\s+(/\S+),", notes.shown(*notes.beside))[1]
+    assert sorted(notes.site.on_host(f"ls {folder}/web/files/*").split()) == notes.new["files"]
+
+
+def test_playbooks_undo_a_migration_that_has_failed_half_way_twice(notes):
+    before = notes.state()
+    notes.edit(lambda apps: apps["web"].update(before_deploy=["sh", "-c", "rm -f /files/*; exit 1"]))
+    assert "web: recovery point" in notes.refused("playbook", "tier", "-e", "tier=web")
+    assert "web: recovery point" in notes.refused("deploy")
+    notes.edit(lambda apps: apps["web"].update(before_deploy="python notes.py"))
+    assert before["files"] and not notes.state()["files"]
+    notes.corrente("playbook", "rollback_with_data", "-e", f"rollback_app=web restore_confirm={notes.platform_name()}")
+    assert notes.state() == before

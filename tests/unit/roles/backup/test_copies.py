@@ -140,3 +140,11 @@ def test_a_failed_test_is_repeated_and_shown_by_the_rollback(ask, tmp_path):
     settings = types.SimpleNamespace(directory=tmp_path)
     assert results.recall(settings, "shop", ["r2"])["summary"].startswith("a rollback to shop:1 is NOT safe")
     assert results.recall(settings, "shop", ["r1"]) == {}
+
+
+def test_a_rollback_finds_a_manual_test_by_the_digest_of_its_image(tmp_path):
+    settings = types.SimpleNamespace(directory=tmp_path)
+    found = {**vars(measured(after=CRASHED)), "new_image": "r/shop:2@sha256:2"}
+    results.save(settings, "shop", [results.Result("new", 0, found)])
+    assert results.recall(settings, "shop", ["r2"], ["mirror/shop@sha256:2"])["unsafe"]
+    assert results.recall(settings, "shop", ["r3"], ["r/shop:2@sha256:3"]) == {}

@@ -30,7 +30,7 @@ def kinds_of(made):
     [
         ("new", {"checkout", "cleanup", "release staged", "app_command", *SWITCH, *PASSED}),
         (ERRS, {"checkout", "release staged", "app_command", *SWITCH, "diagnostics", "release reverted"}),
-        (ROLLBACK, {"release reported", *SWITCH, *PASSED}),
+        (ROLLBACK, {"release reported", "app_copy recall", *SWITCH, *PASSED}),
     ],
     ids=["a release", "a failed release", "a rollback"],
 )
@@ -72,6 +72,14 @@ def test_a_seed_decides_the_order_of_calls():
     assert order(1) == order(1) != order(2)
 
 
+def test_a_rollback_that_its_test_found_unsafe_warns_and_goes_on():
+    world = simulation.World(simulation.catalog_of("one host"), [])
+    platform = simulation.Platform(world.catalog, ROLLBACK)
+    driven = engine.Engine(platform, platform.tiers, platform.hosts, "a")
+    simulation.Attempt(world, 0).drive(driven.roll_back(), driven)
+    assert world.running() == {"older"} and "NOT safe. `corrente rollback --with-data`" in driven.warnings[0]
+
+
 def without(kind):
     planned = release.member_steps
     return lambda *given: [step for step in planned(*given) if not isinstance(step, kind)]
@@ -94,6 +102,7 @@ def rolling_back_for_lost_hosts(decide):
         (release, "after_failure", without_undrain(release.after_failure), "no server left|left a drain"),
         (release, "after_failure", rolling_back_for_lost_hosts(release.after_failure), "lost host has caused"),
         (turns, "migration", lambda *_given, **_fields: [], "before its migration"),
+        (turns.points, "may_migrate", lambda _run, _app: False, "one recovery point first"),
         (turns, "to_roll_back", lambda _run, _tier: {}, "failed run has left"),
         (Run, "passed", lambda _run, _host: [], "not the last known good"),
         (engine.Engine, "repair", lambda *_given, **_options: (yield from ()), "left a drain"),
@@ -105,6 +114,7 @@ def rolling_back_for_lost_hosts(decide):
         "no undrain",
         "blame",
         "no migration",
+        "no recovery point",
         "no rollback",
         "no record",
         "no repair",

@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Recovery points on real servers. tests/e2e/data/test_rollback_with_data.py has PostgreSQL and volumes."""
+
+import json
+
+import pytest
+from backup_host import backed_up
+from store_servers import MinIO, MongoDB, Redis
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.locks import locked
+
+pytestmark = pytest.mark.servers
+
+# The application's data, then a write to another application's and its count.
+STORES = {
+    MongoDB: ("shop", lambda one: one.client.blog.a.insert_one({}), lambda one: one.client.blog.a.count_documents({})),
+    Redis: ("3", lambda one: one.client.incr("a"), lambda one: int(one.client.get("a"))),
+    MinIO: (
+        "shop",
+        lambda one: one.write(one.read()["one"], bucket="plain"),
+        lambda one: len(list(one.client.list_objects("plain"))),
+    ),
+}
+
+
+def words(do, **request):
+    return "point", f"--request={json.dumps({'do': do, **request})}"
+
+
+def returning(point, name, resumes=False):
+    return words("return", point=point, aside={"name": name, "apps": ["shop"]}, resumes=resumes)
+
+
+@pytest.mark.parametrize("kind", STORES)
+def test_a_killed_return_is_repeated_and_undone(tmp_path, kind):
+    server, (name, write_other, count_other) = kind(tmp_path), STORES[kind]
+    with backed_up(server) as host:
+        host.back_up()
+        server.write("one", "before")
+        write_other(server)
+        asked = {"name": "r1", "apps": ["shop"], "data": {kind.tier: [name]}}
+        point = host.succeed(*words("make", point=asked, seconds=120))
+        server.write("one", "migrated")
+        server.write("two", "added")
+        write_other(server)
+        print(f"The point of {kind.tier} took {point['time'] - point['began']:.1f} s.")
+        with host.paused(f"programs.{kind.tier}.backup:bring:", *returning(point, "r2"), kill=True):
+            pass
+        undo = host.succeed(*returning(point, "r3", resumes=True))["undo"]
+        assert (server.read(), count_other(server), undo["name"]) == ({"one": "before"}, 2, "r2")
+        assert "undo" in host.succeed(*returning(undo, "r4"))
+        assert server.read() == {"one": "migrated", "two": "added"}
+
+
+def test_a_point_that_takes_too_long_is_given_up(tmp_path):
+    with backed_up(Redis(tmp_path)) as host:
+        with locked(host.set.with_suffix(".lock")):
+            point = host.succeed(*words("make", point={"data": {"redis": ["3"]}}, seconds=1))
+        assert (point["data"], point["problems"]) == ({}, ["redis: rollout_recovery_point_seconds have passed"])
+        host.back_up()
