@@ -7,7 +7,7 @@ Every driver has REPLAYS, REACHED, clock, collect, tidy, check, revive and bring
     dry_run(scratch, config, ca_file, home, revived)       in a drill: do what `bring` does, without changing the platform; raises Failure
     after_backup(config, ca_file, manifest)                a backup has succeeded, so data that a restore has replaced before it may go
     collect_rest(config, ca_file, home, previous)          the last manifest of a log that cannot be continued, or None
-    present(config, ca_file)                               with REPLAYS: a moment between all earlier and all later writes
+    present(config, ca_file)                               with REPLAYS: a moment between earlier and later writes
     names_of(manifest)                                     the buckets or volumes of a backup, if it may lack some
     LAG = 3                                                seconds after which a write is in a backup
     ONE_AT_A_TIME = True                                   `only` is one name

@@ -58,7 +58,7 @@ def with_points(run: Run, rounds: t.Iterable[Round]) -> list[Round]:
             if point and turn.kind != CHORE:
                 found.append([Turn(CHORE, turn.tier, turn.hosts[:1], point, subject=turn.tier)])
             # In the migration's own turn, nothing comes between the two.
-            kept.append(dataclasses.replace(turn, steps=[*point, *turn.steps]) if point and turn.kind == CHORE else turn)
+            kept.append(dataclasses.replace(turn, steps=[*point, *turn.steps]) if turn.kind == CHORE else turn)
         found.append(kept)
     return found
 
@@ -83,7 +83,7 @@ def answer_in(result: Values) -> Values:
 def note(app: str, result: Values | None) -> str:
     """``result`` is None without a backup host. No failure stops the rollout."""
     point: Values = {"problem": "the inventory has no group backup"} if result is None else answer_in(result)
-    cause = point.get("problem") or "; ".join(point["problems"]) or ("" if point["data"] else "its data have no backups")
+    cause = point.get("problem") or "; ".join(point["problems"]) or ("" if point["data"] else "they have no backups")
     if cause:
         return f"Warning: {app} has no recovery point, so a rollback cannot bring back its data: {cause.rstrip('.')}."
     return f"{app}: recovery point {point['name']} of {in_words(point['data'])}"

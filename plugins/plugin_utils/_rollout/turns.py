@@ -14,7 +14,13 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FINAL, PREFLIGHT
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import migrations, parallel, points, release, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
+    migrations,
+    parallel,
+    points,
+    release,
+    steps,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, Reported, observer_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import (
     BACK,

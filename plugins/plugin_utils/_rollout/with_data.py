@@ -110,7 +110,7 @@ def choose(app: str, group: Group, points: t.Sequence[Point], reported: Reported
     if left:
         lines.append(f"Not rolled back, because the point lacks them: {in_words(left)}.")
     if earlier := [each for each in attempts(points) if each["time"] < point["time"]]:
-        lines.append(f"Failed rollouts may have changed the data earlier. Their points, for --point: {listed(earlier)}.")
+        lines.append(f"Failed rollouts may have changed data earlier. To undo them, use --point: {listed(earlier)}.")
     if done:
         lines = [f"{app} is back at {point['name']} already. To undo that, add --point {points[0]['undo']}."]
     back_to = max(sets.values(), default=point["name"])

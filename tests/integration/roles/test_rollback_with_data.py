@@ -15,7 +15,9 @@ case "$2" in
 esac
 """
 # The marks of a hold are below /var/lib, which this test leaves alone.
-MARKING = '#!/bin/sh\ncase "$*" in *platform-applications*) echo {name} > {home}/mark ;; *) exec /bin/{name} "$@" ;; esac\n'
+MARKING = """#!/bin/sh
+case "$*" in *platform-applications*) echo {name} > {home}/mark ;; *) exec /bin/{name} "$@" ;; esac
+"""
 
 
 @pytest.mark.parametrize(
