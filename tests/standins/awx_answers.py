@@ -7,7 +7,7 @@ from awx_jobs import DATA, SURVEYS, Values
 
 ANSWERS: Values = {
     **{name: "platform-prod" for name in DATA["__awx_questions"] if name.endswith("_confirm")},
-    **dict.fromkeys(("tier", "platform_restart", "rollback_tier", "db_import_app"), "web"),
+    **dict.fromkeys(("tier", "platform_restart", "rollback_tier", "rollback_app", "db_import_app"), "web"),
     **dict.fromkeys(("backup_tier", "restore_tier", "stop_tier", "db_import_service"), "mongodb"),
     **dict.fromkeys(("maintenance_hosts", "gate_target", "gate_from", "db_import_host", "remove_host"), "node1"),
     **dict.fromkeys(("neo4j_rebuild_member", "neo4j_rebuild_from"), "node1"),
@@ -32,6 +32,7 @@ ANSWERS: Values = {
     "restore_hours": 1,
     "restore_only": "web.orders",
     "restore_to": "2026-12-17T14:30:00Z",
+    "rollback_point": "1a2b",
     "rollback_to": "1a2b",
     "rollout_forced_because": "1.10",
     "rollout_policy": "forced",

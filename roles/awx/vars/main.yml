@@ -13,6 +13,8 @@ __awx_questions:
   rollout_forced_because: {title: Reason for forcing, help: Needed with the policy forced. It goes into the journal.}
   rollback_tier: {title: Tier, help: The tier or application to roll back. Blank for the whole platform.}
   rollback_to: {title: Release, help: "A release that is kept, or its image's tag. Blank for the last known good one."}
+  rollback_app: {title: Application, help: The application to roll back with its data., required: true}
+  rollback_point: {title: Recovery point, help: The name of the run that made it. Blank for that of the last rollout.}
   move_from: {title: Old server, help: "Its address for SSH, as host or host:port.", required: true}
   rollback_failed_only:
     title: Only after a failed rollout
@@ -143,6 +145,9 @@ __awx_templates:
   restore:
     description: Replace the platform's data by those of a backup.
     survey: [restore_tier, restore_to, restore_only, restore_safety_copy, restore_confirm]
+  rollback_with_data:
+    description: Return an application to its release and data from before the last migration.
+    survey: [rollback_app, rollback_point, restore_confirm]
   db_import:
     description: Replace an application's database by a dump that is on a host.
     survey: [db_import_app, db_import_service, db_import_host, db_import_file, db_import_from, db_import_confirm]

@@ -29,6 +29,7 @@ VAULT_PASSWORD = ".config/novacorrente/platform/vault-password"
 WITHOUT_SUBJECT = {"contract": "example API", "neo4j_rebuild": "Nothing was changed", "postgresql_upgrade": "has no PostgreSQL"}
 WITHOUT_SUBJECT["alert_test"] = "No alert channel is set"
 WITHOUT_SUBJECT["minio_grow"] = "The group minio has no host"
+WITHOUT_SUBJECT["rollback_with_data"] = "Nothing was changed"
 RESTORING = ("restore", "rebuild", "disaster_recovery")
 MOVING = ("move", "move_cancel", "move_finish")
 WITH_OWN_TEST = {*RESTORING, *MOVING, "restore_beside", "restore_drill", "mongodb_finalize"}
