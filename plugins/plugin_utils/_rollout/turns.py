@@ -14,7 +14,13 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FINAL, PREFLIGHT
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import migrations, parallel, release, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
+    migrations,
+    parallel,
+    points,
+    release,
+    steps,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, Reported, observer_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import (
     BACK,
@@ -79,7 +85,7 @@ def member_turn(run: Run, tier: str, staged: Members, taken: list[Step], way: st
     replaces = bool(first.get("starts_first")) and first["state"] != RELOAD
     if replaces and entry["role"] == ROLE and steps.Drain.name in entry["hooks"]:
         found = dataclasses.replace(found, withdraw=[release.step(steps.Drain, entry, unchecked=True)])
-    return dataclasses.replace(found, replaces=replaces, revert=None if way == BACK else revert)
+    return dataclasses.replace(found, replaces=replaces, revert=None if way == BACK or run.record.scope else revert)
 
 
 def canary_of(planned: PlannedTier, host: str) -> str:
@@ -158,7 +164,10 @@ def change_turns(run: Run, tier: str) -> list[Turn]:
         found.append(turn(CHORE, tier, changing[:1], expand, subject=tier + EXPANSION, always=notices))
     if new:
         # They start together, as a new cluster needs it. Nothing runs there that could be taken down.
-        start = member_turn(run, tier, new, [steps.Lock(), release.switch(entry, way)], way, [])
+        taken = [steps.Lock(), release.switch(entry, way)]
+        # A rollback with data has stopped both slots of a killed rollout.
+        taken += [release.retire(entry)] if run.record.scope and not entry["remote"] else []
+        start = member_turn(run, tier, new, taken, way, [])
         found.append(dataclasses.replace(start, kind=START))
     if roll:
         found += chore(tier, planned["roll"][0], backups("held", [entry]) + hook(steps.ConfigureNew, entry))
@@ -209,7 +218,7 @@ def forward(run: Run, configures: bool = True, in_parallel: bool = True) -> list
     for group in groups:
         found += [[each] for tier in group for each in early.get(tier, ())]
         found += parallel.interleaved(own[tier] for tier in group)
-    return found
+    return points.with_points(run, found)
 
 
 def restaging(run: Run) -> list[Turn]:
@@ -255,7 +264,8 @@ def backward(run: Run) -> list[Turn]:
             # Any member may be the cause.
             found.append(turn(CHORE, tier, run.answering(tier), [release.step(steps.Diagnose, entry)], way=BACK))
         going = {}
-        for host, staged in to_roll_back(run, tier).items() if run.rolls_back(tier) else ():
+        # After a rollback with data, the newer release no longer fits them.
+        for host, staged in to_roll_back(run, tier).items() if run.rolls_back(tier) and not run.record.scope else ():
             if why := planned["members"][host]["stays"]:
                 found.append(turn(CHORE, tier, [host], [], way=BACK, says=f"{tier} on {host} keeps its release: {why}"))
             else:
