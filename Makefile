@@ -30,7 +30,7 @@ areas = $(filter-out vm,$(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/
 
 .PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-three demo-kubernetes host-image
 .PHONY: lint unit unit-roles unit-plugins integration unit-long apps servers molecule molecule-quick e2e machines
-.PHONY: test beside-journey test-vm test-all bench bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
+.PHONY: test beside-journey test-vm test-all bench bench-idle bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -175,6 +175,10 @@ bench: programs converge pipeline ## Measure a converge that has nothing to do, 
 	@$(env); python tests/benchmarks/bench_pipeline.py
 	@$(env); tools/images.py --json postgresql >/dev/null
 	@$(env); POSTGRESQL_TEST_IMAGE=novacorrente-lab/postgresql:latest python tests/benchmarks/bench_postgresql.py
+
+bench-idle: setup-test ## Measure what one idle host uses, beside the last release (as root)
+	@$(call heading,Bench: idle)
+	@$(env); $(harness) python tests/benchmarks/bench_idle.py
 
 bench-kubernetes: setup ## Measure a release on Kubernetes beside kubectl
 	@$(call heading,Bench: Kubernetes)

@@ -53,6 +53,7 @@ s3: pytest tests/e2e/second_year/test_s3.py
 disk-and-loss: pytest tests/e2e/second_year/test_disk_and_loss.py
 small-host: pytest tests/e2e/hosts/test_small_host.py
 alerts: pytest tests/e2e/hosts/test_alerts_of_one_host.py
+light-idle: pytest tests/e2e/hosts/test_light_idle.py
 programs: pytest tests/e2e/apps/test_unchanged_programs.py
 behaviour: pytest tests/e2e/apps/test_behaviour.py
 data-services: pytest tests/e2e/apps/test_data_services.py

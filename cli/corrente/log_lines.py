@@ -32,6 +32,7 @@ class Query:
     follow: bool
     grep: str
     proxy: bool
+    checks: bool = False
 
 
 # The earlier lines in order, then None, then the new lines.

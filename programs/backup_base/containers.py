@@ -3,9 +3,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
+import os
 import pathlib
 import secrets
+import select
 import subprocess
 import typing as t
 import urllib.request
@@ -41,6 +44,32 @@ def client(name: str, image: str, command: t.Sequence[str], folders: t.Mapping[s
     """Run a program of an image on folders of this host, and return all that it says. One of the same name that a dead run left behind ends first."""
     remove_client(name)
     return docker(*client_arguments(name, image, command, folders, network, memory, user), with_errors=True)
+
+
+@contextlib.contextmanager
+def detached_client(name: str, image: str, command: t.Sequence[str], folders: t.Mapping[str, str], memory: str) -> t.Iterator[t.Callable[[], bool]]:
+    """Run a client during the block, without a `docker` process that waits for it and takes more memory than it does.
+
+    Yields a function that says whether the client has ended. If it has, leaving the block raises Failure with its log.
+    """
+    arguments = client_arguments(name, image, command, folders, "host", memory)
+    arguments[arguments.index("--rm")] = "--detach"
+    with contextlib.ExitStack() as stack:
+        stack.callback(remove_client, name)
+        container = docker(*arguments).strip()
+        pid = json.loads(docker("inspect", "--type", "container", container))[0]["State"]["Pid"]
+        running = []
+        with contextlib.suppress(ProcessLookupError):
+            if pid:
+                running.append(os.pidfd_open(pid))
+                stack.callback(os.close, running[0])
+
+        def has_ended() -> bool:
+            return not running or bool(select.select(running, [], [], 0)[0])
+
+        yield has_ended
+        if has_ended():
+            raise Failure("GONE", " ".join(engine.run("logs", "--tail=20", container, merged=True).out.split())[-600:])
 
 
 class Revived(t.NamedTuple):

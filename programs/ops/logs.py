@@ -6,6 +6,7 @@ The lines up to now come first, in order, and then `null`. New lines follow, als
 
 from __future__ import annotations
 
+import collections
 import heapq
 import json
 import queue
@@ -17,11 +18,14 @@ import typing as t
 
 from ...plugins.module_utils._base import docker, times
 from ..ops_base.session import Refusal
-from .members import PROXY, SERVICE, TIER, members
+from .members import HEALTH, PROXY, SERVICE, TIER, members
+from .own_checks import is_passed_check
 
 Line = tuple[int, str, str]
 NANO = 10**9
 BUFFERED_LINES = 10000
+# The last is two days of checks.
+FURTHER_LINES = (100, 5000, 100000)
 
 
 def seconds(nanoseconds: int) -> str:
@@ -48,12 +52,15 @@ def journal_lines(output: t.Iterable[bytes]) -> t.Iterator[Line]:
 
 
 class Reader:
-    def __init__(self, since: int, tail: str, follow: bool) -> None:
+    def __init__(self, since: int, tail: str, follow: bool, checks: bool) -> None:
         self.since, self.tail, self.follow, self.now = since, tail, follow, time.time_ns() // 1000 * 1000
         self.new: queue.Queue[Line | None] = queue.Queue(BUFFERED_LINES)
         self.children: list[subprocess.Popen[bytes]] = []
         # Released at each start of a container, since `docker logs` ends when it stops.
         self.starts: dict[str, threading.Semaphore] = {}
+        self.checks = checks
+        # The health path of each container.
+        self.health: dict[str, str] = {}
 
     def output(self, *words: str) -> t.Iterator[bytes]:
         with subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as child:
@@ -68,14 +75,38 @@ class Reader:
     def container(self, container: str, service: str, *options: str) -> t.Iterator[Line]:
         return container_lines(self.output(*docker.command("logs", "--timestamps", *options, container)), service)
 
+    def is_shown(self, container: str, line: Line) -> bool:
+        return self.checks or not is_passed_check(line[2], self.health[container])
+
+    def earlier(self, container: str, service: str) -> t.Iterator[Line]:
+        """The tail counts the lines that are shown, so it reads further back while too many are hidden."""
+        period = [f"--since={seconds(self.since)}", f"--until={seconds(self.now)}"]
+        if self.tail == "all":
+            yield from (line for line in self.container(container, service, *period) if self.is_shown(container, line))
+            return
+        wanted, read_before = int(self.tail), -1
+        for further in FURTHER_LINES:
+            shown: collections.deque[Line] = collections.deque(maxlen=wanted)
+            read = 0
+            for line in self.container(container, service, *period, f"--tail={wanted + further}"):
+                read += 1
+                if self.is_shown(container, line):
+                    shown.append(line)
+            if len(shown) in (wanted, read) or read == read_before:
+                break
+            read_before = read
+        yield from shown
+
     def follow_container(self, container: str, service: str) -> None:
         last = self.now
         while self.starts[container].acquire():
             for line in self.container(container, service, "--follow", f"--since={seconds(last + 1)}"):
                 last = max(last, line[0])
-                self.new.put(line)
+                if self.is_shown(container, line):
+                    self.new.put(line)
 
-    def started(self, container: str, service: str) -> None:
+    def started(self, container: str, service: str, health: str) -> None:
+        self.health[container] = health
         if container not in self.starts:
             self.starts[container] = threading.Semaphore(0)
             self.meanwhile(self.follow_container, container, service)
@@ -87,16 +118,15 @@ class Reader:
             if raw.startswith(b"{"):
                 actor = json.loads(raw)
                 if (service := actor["Attributes"].get(SERVICE, "?")) != left_out:
-                    self.started(actor["ID"], service)
+                    self.started(actor["ID"], service, actor["Attributes"].get(HEALTH, ""))
         self.new.put(None)
 
     def of_containers(self, tier: str, left_out: str) -> t.Iterable[Line]:
-        period = [f"--since={seconds(self.since)}", f"--until={seconds(self.now)}", f"--tail={self.tail}"]
         earlier = []
         for each in members(tier):
             if each["service"] != left_out:
-                self.started(each["id"], each["service"])
-                earlier.append(self.container(each["id"], each["service"], *period))
+                self.started(each["id"], each["service"], each["health_path"])
+                earlier.append(self.earlier(each["id"], each["service"]))
         self.meanwhile(self.follow_starts, tier, left_out)
         return heapq.merge(*earlier, key=lambda line: line[0])
 
@@ -115,9 +145,18 @@ class Reader:
         return self.journal(units, self.since, f"--until=@{seconds(self.now)[:-3]}", f"--lines={self.tail}")
 
 
-def logs(tier: str, units: list[str], since: float, tail: int | None, follow: bool, grep: str, proxy: bool) -> int:
+def logs(
+    tier: str,
+    units: list[str],
+    since: float,
+    tail: int | None,
+    follow: bool,
+    grep: str,
+    proxy: bool,
+    checks: bool = False,
+) -> int:
     """With ``units`` it reads their journal, as every person may."""
-    reader = Reader(int(float(since) * NANO), "all" if tail is None else str(int(tail)), follow)
+    reader = Reader(int(float(since) * NANO), "all" if tail is None else str(int(tail)), follow, checks or bool(grep))
 
     def show(line: Line) -> None:
         if grep in line[2]:

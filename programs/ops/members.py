@@ -6,10 +6,12 @@ from __future__ import annotations
 import json
 import typing as t
 
+from ...plugins.module_utils._base import port_check
 from ...plugins.module_utils._host import applications
 from ..ops_base.session import docker
 
 TIER, SERVICE = "novacorrente.tier", "com.docker.compose.service"
+HEALTH = "novacorrente.health"
 PROXY = "proxy"
 
 
@@ -23,9 +25,11 @@ class Container(t.TypedDict):
     state: str
     started: str
     restarts: int
+    health_path: str
 
 
 def members(tier: str = "") -> list[Container]:
+    """Without a tier, as for `corrente status`, it also asks the ports of those that the engine checks rarely."""
     ids = docker("ps", "--all", "--quiet", f"--filter=label={TIER}{'=' if tier else ''}{tier}").split()
     found = []
     # A rollout may remove one meanwhile.
@@ -34,6 +38,8 @@ def members(tier: str = "") -> list[Container]:
         if labels.get("com.docker.compose.oneoff") == "True":
             continue
         health = (state.get("Health") or {}).get("Status", "healthy")
+        if not tier and health == "healthy" and (url := labels.get(port_check.LABEL)):
+            health = "healthy" if port_check.passes(url, port_check.timeout_of(each)) else "unhealthy"
         container = Container(
             id=each["Id"],
             tier=labels[TIER],
@@ -43,6 +49,7 @@ def members(tier: str = "") -> list[Container]:
             state=health if state["Status"] == "running" else state["Status"],
             started=state["StartedAt"],
             restarts=each["RestartCount"],
+            health_path=labels.get(HEALTH, ""),
         )
         found.append(container)
     return found

@@ -11,16 +11,13 @@ import contextlib
 import json
 import select
 import signal
-import subprocess
 import sys
-import tempfile
 import threading
 import time
 import typing as t
 
-from ...plugins.module_utils._base import docker as engine
 from ...plugins.module_utils._base.locks import locked
-from ..backup_base.containers import client_arguments, remove_client
+from ..backup_base.containers import detached_client, remove_client
 from ..backup_base.settings import Failure, Json, Settings, demand_space, read, write
 from . import wal
 from .client import TIMEOUT, Endpoint, Server, credentials, leader, primary
@@ -144,26 +141,19 @@ class Collector:
             source = Endpoint.of(server.address, self.config, self.ca_file)
         chain = self.resume(source.address)
         command = ["pg_receivewal", f"--dbname={source.conninfo()}", f"--directory=/set/{chain.folder.name}", "--no-loop", "--no-password"]
-        with credentials(self.spool.folder, [source]) as mounts, tempfile.TemporaryFile("w+") as errors:
-            arguments = client_arguments(RECEIVER, self.config["image"], command, mounts, "host", "128m")
-            receiver = engine.start(*arguments, stdin=subprocess.DEVNULL, stdout=errors, stderr=errors)
-            try:
-                self.watch(receiver, source, chain)
-                if receiver.poll() is not None:
-                    errors.seek(0)
-                    raise Failure("GONE", " ".join(errors.read().split())[-600:])
-            finally:
-                receiver.kill()
-                receiver.wait()
-                remove_client(RECEIVER)
+        with (
+            credentials(self.spool.folder, [source]) as mounts,
+            detached_client(RECEIVER, self.config["image"], command, mounts, "128m") as has_ended,
+        ):
+            self.watch(has_ended, source, chain)
 
     def demand_space(self) -> None:
         """The database may be on the same disk."""
         demand_space(self.spool.folder, wal.SEGMENT, "The next segment of the log")
 
-    def watch(self, receiver: subprocess.Popen[bytes], source: Endpoint, chain: Chain) -> None:
+    def watch(self, has_ended: t.Callable[[], bool], source: Endpoint, chain: Chain) -> None:
         advanced, asked = -1, time.monotonic()
-        while receiver.poll() is None and not self.stopped.wait(0.5):
+        while not has_ended() and not self.stopped.wait(0.5):
             self.demand_space()
             complete = max((number for _timeline, number, file in chain.segments() if not file.suffix), default=0)
             if complete != advanced:

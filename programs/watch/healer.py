@@ -11,7 +11,7 @@ import pathlib
 import time
 import typing as t
 
-from ...plugins.module_utils._base import files, locks, web
+from ...plugins.module_utils._base import files, locks, port_check, web
 from ...plugins.module_utils._base.files import Json
 from . import healing, health, metrics, peers
 from .engine import PROJECT, SERVICE, TIER, Engine, label
@@ -65,7 +65,9 @@ class Healer:
         for key, container in containers.items():
             port = self.settings["tiers"][label(container, TIER)]["handshake"]
             answers = verdicts.get((label(container, PROJECT), label(container, SERVICE)), True)
-            answers = answers and (not port or health.shakes_hands(self.settings["addresses"][self.host], port))
+            address = self.settings["addresses"][self.host]
+            url = f"tls://{address}:{port}" if port else label(container, port_check.LABEL)
+            answers = answers and (not url or port_check.passes(url, port_check.timeout_of(container)))
             records[key] = healing.updated(self.records.get(key, Record()), health.seen_of(container, stopped, answers), self.policy, time.time())
         self.records, self.checked = records, time.monotonic()
         return containers
@@ -111,6 +113,12 @@ class Healer:
             if key in self.reasons:
                 yield Sample("platform_healing_blocked", 1, {**labels, "reason": self.reasons[key]})
 
+    def pause(self) -> float:
+        """Seconds until the next check."""
+        if all(record.state == healing.HEALTHY for record in self.records.values()):
+            return float(self.settings.get("healthy_interval", self.settings["interval"]))
+        return float(self.settings["interval"])
+
     def step(self) -> None:
         reasons = {}
         for key, container in self.check().items():
@@ -136,4 +144,4 @@ def main(arguments: argparse.Namespace) -> None:
             healer.step()
         except web.FAILURES as error:
             log.error("The check failed: %s", error)
-        time.sleep(settings["interval"])
+        time.sleep(healer.pause())

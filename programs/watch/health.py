@@ -6,10 +6,9 @@ from __future__ import annotations
 import contextlib
 import json
 import pathlib
-import socket
 import typing as t
 
-from ...plugins.module_utils._base import web
+from ...plugins.module_utils._base import port_check, web
 from ...plugins.module_utils._base.files import Json
 from .engine import PROJECT, SERVICE, label
 from .healing import Seen
@@ -26,14 +25,6 @@ def stopped_processes(proc: str = "/proc") -> dict[int, int]:
             if state == b"T":
                 found[int(path.parent.name)] = int(parent)
     return found
-
-
-def shakes_hands(address: str, port: int) -> bool:
-    try:
-        with socket.create_connection((address, port), timeout=5) as plain, web.unverified().wrap_socket(plain):
-            return True
-    except OSError:
-        return False
 
 
 def proxy_verdicts(containers: t.Iterable[Json]) -> dict[tuple[str, str], bool]:
@@ -55,6 +46,9 @@ def seen_of(container: Json, stopped: t.Mapping[int, int], answers: bool = True)
     health = state.get("Health") or {"Status": "healthy", "FailingStreak": 0}
     running = state["Status"] == "running"
     frozen = state["Pid"] in stopped or (bool(container["HostConfig"].get("Init")) and state["Pid"] in stopped.values())
+    if label(container, port_check.LABEL) and (health["Status"] != "starting" or health["FailingStreak"]):
+        # The engine's last result may be minutes old, and must not get a container restarted that has recovered.
+        return Seen(container["Id"], state["StartedAt"], running, answers and not frozen)
     if health["Status"] == "starting" and not frozen:
         return Seen(container["Id"], state["StartedAt"], running, None)
     dead = frozen or not answers or health["Status"] == "unhealthy"

@@ -32,7 +32,11 @@ class HostLog:
     def __init__(self, remote: Remote, tier: Tier, query: Query, stack: contextlib.ExitStack) -> None:
         self.remote, self.failed, self.closed = remote, False, False
         self.errors = stack.enter_context(tempfile.TemporaryFile())  # noqa: SIM115
-        words = remote.words(VIEW, "logs", {"tier": tier.name, "units": tier.units, **dataclasses.asdict(query)})
+        request = {"tier": tier.name, "units": tier.units, **dataclasses.asdict(query)}
+        if not query.checks:
+            # A host that has not been upgraded yet refuses the key.
+            del request["checks"]
+        words = remote.words(VIEW, "logs", request)
         streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": self.errors}
         self.ssh = stack.enter_context(processes.started(words, cwd=remote.project.root, **streams))
         stack.callback(setattr, self, "closed", True)
@@ -71,6 +75,7 @@ def shown(line: Line, as_json: bool) -> str:
 @click.option("--grep", default="", help="Only lines that have this text.")
 @click.option("--host", metavar="HOST", help="Only this host or pod.")
 @click.option("--proxy", is_flag=True, help="Also the lines of the proxy beside the application.")
+@click.option("--checks", is_flag=True, help="Also the platform's own checks that passed. --grep searches them too.")
 @click.option("--json", "as_json", is_flag=True, help="One JSON object for each line.")
 @pass_project
 def logs_command(
@@ -82,6 +87,7 @@ def logs_command(
     grep: str,
     host: str | None,
     proxy: bool,
+    checks: bool,
     as_json: bool,
 ) -> None:
     """Show the logs of all members of an application, a job or a tier, merged by time.
@@ -94,7 +100,7 @@ def logs_command(
     tier, hosts = layout.tier(name), []
     if tail is None and since is None and not grep:
         tail = DEFAULT_TAIL
-    query = Query(since or 0, tail, follow, grep, proxy or not tier.is_application)
+    query = Query(since or 0, tail, follow, grep, proxy or not tier.is_application, checks)
     with contextlib.ExitStack() as stack:
         if tier.cluster:
             sources = [PodLogs(Pods(project, tier), query, host, stack).lines()]

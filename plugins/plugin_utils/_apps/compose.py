@@ -19,6 +19,7 @@ import typing as t
 
 import yaml
 
+from ...module_utils._base import port_check
 from ...module_utils._release.assets import image_id
 from ...module_utils._release.model import LABEL_APP, LABEL_RELEASE, LABEL_TIER
 from ...module_utils._release.on_disk import FROM_IMAGE, MOUNTED
@@ -34,7 +35,10 @@ LAUNCHER = [BUSYBOX, "sh", "/.platform/launch.sh"]
 # What programs that start as root use to set up their files and become another user.
 ROOT_CAPABILITIES = ["CHOWN", "DAC_OVERRIDE", "FOWNER", "KILL", "NET_BIND_SERVICE", "SETGID", "SETUID"]
 PROXY_PORT = 8443
+PROXY_CHECK = ["wget", "-q", "-Y", "off", "-O", "/dev/null", "http://127.0.0.1:8405/live"]
 CHECK_SECONDS = {"interval": 30, "start_period": 60, "start_interval": 1, "timeout": 5}
+# With platform_light_idle, where the check cannot fail or the healer asks the port.
+RARE_CHECK_SECONDS = {**CHECK_SECONDS, "interval": 120}
 # Between the first checks of a web application's containers: with its own command, and with BusyBox's.
 OWN_START_MS, WEB_START_MS = 200, 50
 CONFINED = {"init": True, "cap_drop": ["ALL"], "security_opt": ["no-new-privileges:true"]}
@@ -66,6 +70,7 @@ class Member:
     check_factor: int = 1
     tokens: t.Sequence[str] = ()
     data_names: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    light_idle: bool = False
 
     @property
     def proxied(self) -> list[str]:
@@ -194,8 +199,9 @@ def command_of(member: Member, command: list[str] | None) -> list[str]:
     return [*member.image.entrypoint, *(member.image.command if command is None else command)]
 
 
-def health_check(member: Member, words: list[str]) -> dict[str, t.Any]:
-    times = {name: f"{seconds * member.check_factor}s" for name, seconds in CHECK_SECONDS.items()}
+def health_check(member: Member, words: list[str], may_be_rare: bool) -> dict[str, t.Any]:
+    chosen = RARE_CHECK_SECONDS if member.light_idle and may_be_rare else CHECK_SECONDS
+    times = {name: f"{seconds * member.check_factor}s" for name, seconds in chosen.items()}
     if member.app["kind"] == "web":
         # The proxy, not this check, decides when it gets requests. A release waits for it twice.
         milliseconds = OWN_START_MS if member.app["health_command"] else WEB_START_MS
@@ -230,7 +236,7 @@ def app_service(member: Member, words: list[str]) -> Service:
         "pids_limit": 1024,
         "stop_grace_period": f"{app['stop_seconds']}s",
         # Instead of the image's, which may need curl or ask a port that a worker does not have. Compose stops waiting as soon as such a container exits.
-        "healthcheck": health_check(member, ["true"]),
+        "healthcheck": health_check(member, ["true"], may_be_rare=not app["health_command"]),
         # Compose stops them in the other order, so the application has its services to the end.
         **({"depends_on": {"proxy": {"condition": awaited}}} if waits else {}),
         # RabbitMQ and others keep their data under the host's name.
@@ -271,7 +277,7 @@ def proxy_service(member: Member, inbound: bool) -> Service:
         "pids_limit": 32,
         # The application has stopped by then.
         "stop_signal": "SIGTERM",
-        "healthcheck": health_check(member, ["wget", "-q", "-Y", "off", "-O", "/dev/null", "http://127.0.0.1:8405/live"]),
+        "healthcheck": health_check(member, PROXY_CHECK, may_be_rare=inbound),
     }
 
 
@@ -293,7 +299,14 @@ def member_services(member: Member) -> dict[str, Service]:
     if app["kind"] == "web":
         found["proxy"]["ports"] = [f"{member.address}:{'${SLOT_PORT}' if app['starts_first'] else app['slots']['a']}:{PROXY_PORT}"]
     labels = {LABEL_TIER: app["name"], LABEL_RELEASE: "${RELEASE_ID}", LABEL_APP: app["name"]}
-    return {name: {**service, "restart": "unless-stopped", "labels": labels} for name, service in found.items()}
+    if app["health"]:
+        # For `corrente logs`, which hides the checks.
+        labels["novacorrente.health"] = literal(app["health"])
+    found = {name: {**service, "restart": "unless-stopped", "labels": labels} for name, service in found.items()}
+    if app["kind"] == "web" and member.light_idle:
+        published = found["proxy"]["ports"][0].removesuffix(f":{PROXY_PORT}")
+        found["proxy"]["labels"] = {**labels, port_check.LABEL: f"tls://{published}"}
+    return found
 
 
 def once_services(member: Member, command: list[str] | None) -> dict[str, Service]:

@@ -227,6 +227,7 @@ class Applications:
             int(value("platform_health_check_factor", 1)),
             self.tokens(name) if self.is_private(name) or app["ports"] else (),
             self.data_names,
+            boolean(value("platform_light_idle", False)),
         )
         if not compose.command_of(member, app["command"]):
             raise AnsibleError(f"platform_apps.{name}.command is missing, and the image has none. Accepted is a text or a list of words.")

@@ -58,6 +58,9 @@
         command: [systemctl, try-restart, restic-rest-server.service]
       - paths: ['\.timer']
         command: [systemctl, try-restart, platform-backup*.timer]
+      # The services cannot write the bytecode, and would compile the program every minute.
+      - paths: [/platform_backup/]
+        command: [/usr/bin/python3, -I, -m, compileall, -qf, /usr/local/lib/platform/programs/platform_backup]
       - paths: [/platform_backup/, /settings\.json$, /platform-backup-wal\.service$]
         command: [systemctl, try-restart, platform-backup-wal.service]
 

@@ -157,6 +157,7 @@ __platform_otel_all:
 platform_restart: ""
 platform_scrape_seconds: "{{ 15 if platform_small_monitoring | bool else 5 }}"
 platform_health_check_factor: 1
+platform_light_idle: false
 platform_canary_seconds: 60
 platform_canary_requests: "{{ 0 if __platform_sets_waits else 100 }}"
 # hostvars lacks the defaults of roles.

@@ -393,6 +393,13 @@ argument_specs:
       platform_scrape_seconds:
         type: int
         description: Seconds between two scrapes of Prometheus, and between two checks of a canary. By default 5, or 15 with O(platform_small_monitoring).
+      platform_light_idle:
+        type: bool
+        default: false
+        description:
+          - Uses less processor time and memory while idle. C(init) sets it for one host, and it may stay on with more.
+          - The engine checks most containers every two minutes, and the healer asks their ports in between.
+          - Changing it restarts the edge, PostgreSQL and Redis, and releases the applications again.
       platform_health_check_factor:
         type: int
         default: 1

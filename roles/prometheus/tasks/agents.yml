@@ -7,6 +7,9 @@
     tree: watch
     program: watch
     reactions:
+      # The services cannot write the bytecode, and would keep the memory that compiling takes.
+      - paths: [^/usr/local/]
+        command: [/usr/bin/python3, -I, -m, compileall, -qf, /usr/local/lib/platform/programs/platform_watch]
       - paths: [^/usr/local/]
         command: [systemctl, try-restart, platform-watch-*.service]
 

@@ -168,8 +168,26 @@ def test_after_three_restarts_a_person_has_to_act():
 )
 def test_what_a_container_shows(status, check, stopped, answers, expected):
     state = {"Status": status, "Pid": 10, "StartedAt": "then", "Health": check and dict(zip(("Status", "FailingStreak"), check, strict=True))}
-    seen = health.seen_of({"Id": "id", "State": state, "HostConfig": {"Init": True}}, stopped, answers)
+    container = {"Id": "id", "State": state, "HostConfig": {"Init": True}, "Config": {"Labels": {}}}
+    seen = health.seen_of(container, stopped, answers)
     assert (seen.running, seen.passes, seen.confirmed) == expected
+
+
+@pytest.mark.parametrize(
+    ("status", "streak", "answers", "passes"),
+    [
+        ("healthy", 0, False, False),
+        ("unhealthy", 3, True, True),
+        ("starting", 0, False, None),
+        ("starting", 1, False, False),
+    ],
+)
+def test_the_port_decides_where_the_engine_checks_rarely(status, streak, answers, passes):
+    state = {"Status": "running", "Pid": 10, "StartedAt": "then", "Health": {"Status": status, "FailingStreak": streak}}
+    labels = {"novacorrente.check": "tcp://127.0.0.1:1"}
+    container = {"Id": "id", "State": state, "HostConfig": {}, "Config": {"Labels": labels}}
+    seen = health.seen_of(container, {}, answers)
+    assert (seen.passes, seen.confirmed) == (passes, True)
 
 
 def test_stopped_processes_are_found_whatever_their_names(tmp_path):

@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One host from `init`, which sets platform_light_idle, still notices faults and grows to three hosts."""
+
+import json
+import shlex
+
+import pytest
+
+from harness import support, user_project
+from harness.app_site import Site
+
+pytestmark = pytest.mark.long
+
+HOSTS = {"light1": 233, "light2": 234, "light3": 235}
+# Holds a process as a debugger does, until it is killed. The healer would see SIGSTOP without asking the port.
+HANG = """import ctypes, os, sys
+PTRACE_ATTACH, pid = 16, int(sys.argv[1])
+assert ctypes.CDLL(None).ptrace(PTRACE_ATTACH, pid, 0, 0) == 0
+while os.WIFSTOPPED(os.waitpid(pid, 0)[1]):
+    pass
+"""
+CONSOLE = "docker exec postgresql-session-1 psql -At -h /tmp -p 6435 -U pgbouncer pgbouncer -c"
+RECEIVER = "novacorrente.backup.postgresql-pg_receivewal"
+
+
+@pytest.fixture(scope="module", autouse=True)
+def converged_lab():
+    """The lab's own hosts are left alone."""
+
+
+@pytest.fixture(scope="module")
+def site():
+    with user_project.project("light-idle", 3, names=HOSTS, resumable=True) as project:
+        if not project.inventory().exists():
+            project.init(project.addresses[:1], "go-httpbin:2.18.3", services=["postgresql", "redis"])
+            project.play()
+        yield Site(project, ["light1"], project.addresses[0])
+
+
+def corrente(site, *words, status=0):
+    code, shown = site.project.machine.run(support.REPO / "tools/corrente", *words)
+    assert code == status, shown
+    return shown
+
+
+def started(site):
+    listed = site.on_host("docker inspect -f '{{.Name}} {{.State.StartedAt}}' $(docker ps -q) || true")
+    return dict(line.lstrip("/").split() for line in listed.splitlines() if line)
+
+
+def test_the_logs_show_visitors_and_no_checks(site):
+    assert site.visit("/get?visitor")[0] == 200
+    shown = corrente(site, "logs", "web")
+    assert "/get?visitor" in shown and "novacorrente-" not in shown
+    assert "novacorrente-" in corrente(site, "logs", "web", "--checks")
+
+
+def test_what_hangs_or_dies_is_restarted_and_a_forgotten_pause_ends(site):
+    before, hung = started(site), {"redis-cache-1", "postgresql-transaction-1"}
+    for name in hung:
+        site.on_host(f"systemd-run python3 -c {shlex.quote(HANG)} $(docker inspect -f '{{{{.State.Pid}}}}' {name})")
+    site.on_host(f"docker kill {RECEIVER} && {CONSOLE} PAUSE")
+    assert "paused|yes" in site.on_host(f"{CONSOLE} 'SHOW STATE'")
+    assert corrente(site, "status", status=1).count("unhealthy") >= 2
+    support.wait_for("the pause ends", lambda: "paused|no" in site.on_host(f"{CONSOLE} 'SHOW STATE'"), 80, 5)
+
+    def restarted():
+        return {name for name, moment in started(site).items() if before.get(name, moment) != moment}
+
+    def all_are_healthy():
+        records = json.loads(site.on_host("cat /var/lib/platform-healer/state.json"))
+        return {record["state"] for record in records.values()} == {"healthy"}
+
+    support.wait_for("the restarts", lambda: restarted() >= hung, 120, 5)
+    support.wait_for("all are healthy", all_are_healthy, 60, 5)
+    assert restarted() == {*hung, RECEIVER}
+    site.on_host("platform-backup run")
+
+
+def test_it_grows_to_three_hosts_and_keeps_the_data(site):
+    def shell(service, *words):
+        return corrente(site, "db", "shell", "web", service, "--", *words)
+
+    def grow(inventory):
+        for number, address in enumerate(site.project.addresses[1:], 2):
+            inventory["all"]["hosts"][f"node{number}"] = {"ansible_host": address}
+            for group in ("app", "postgresql", "redis"):
+                inventory["all"]["children"][group]["hosts"][f"node{number}"] = {}
+
+    shell("postgresql", "-c", "CREATE TABLE IF NOT EXISTS notes AS SELECT 'kept' AS word")
+    shell("redis", "SET", "word", "kept")
+    site.project.edit("hosts.yml", grow)
+    site.project.play()
+    site.project.play("playbooks/status.yml")
+    assert site.on_host("docker exec postgresql-server-1 patronictl list").count("streaming") == 2
+    assert "kept" in shell("postgresql", "-c", "TABLE notes") and "kept" in shell("redis", "GET", "word")
+    assert site.visit("/get")[0] == 200

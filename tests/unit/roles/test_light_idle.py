@@ -1,0 +1,25 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What platform_light_idle changes in the releases."""
+
+import pytest
+import yaml
+from templates import render
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.port_check import LABEL
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import LOCAL_VIP
+
+
+@pytest.mark.parametrize("role", ["edge", "postgresql", "redis"])
+@pytest.mark.parametrize("light", [False, True])
+def test_the_healer_asks_the_containers_that_the_engine_checks_rarely(role, light):
+    text = render(role, "compose.yml", platform_light_idle=light, edge_ipv6=True, postgresql_image="postgresql")
+    for name, service in yaml.safe_load(text)["services"].items():
+        is_rare = service["healthcheck"]["interval"] == "120s"
+        assert is_rare == ("://" in service["labels"].get(LABEL, "")) == (light and name != "keepalived")
+        assert service["labels"]["novacorrente.tier"] == role
+
+
+@pytest.mark.parametrize(("address", "polls"), [(LOCAL_VIP, False), ("192.0.2.10", True)])
+def test_keepalived_polls_the_edge_where_the_address_can_move(address, polls):
+    text = render("edge", "config/keepalived/keepalived.conf", platform_light_idle=True, platform_vip=address)
+    assert ("edge_answers" in text) == polls
