@@ -5,8 +5,9 @@ import json
 import shlex
 
 import pytest
+from plays import write_files
 
-from harness import support, user_project
+from harness import observed, support, user_project
 from harness.app_site import Site
 
 pytestmark = pytest.mark.long
@@ -21,6 +22,7 @@ while os.WIFSTOPPED(os.waitpid(pid, 0)[1]):
 """
 CONSOLE = "docker exec postgresql-session-1 psql -At -h /tmp -p 6435 -U pgbouncer pgbouncer -c"
 RECEIVER = "novacorrente.backup.postgresql-pg_receivewal"
+ALERTS = {"prometheus_channels": [{"name": "team", "webhook": "http://127.0.0.1:9199/team"}]}
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -33,6 +35,7 @@ def site():
     with user_project.project("light-idle", 3, names=HOSTS, resumable=True) as project:
         if not project.inventory().exists():
             project.init(project.addresses[:1], "go-httpbin:2.18.3", services=["postgresql", "redis"])
+            write_files(project.inventory(), {"group_vars/all/alerts.yml": ALERTS})
             project.play()
         yield Site(project, ["light1"], project.addresses[0])
 
@@ -75,6 +78,19 @@ def test_what_hangs_or_dies_is_restarted_and_a_forgotten_pause_ends(site):
     support.wait_for("all are healthy", all_are_healthy, 60, 5)
     assert restarted() == {*hung, RECEIVER}
     site.on_host("platform-backup run")
+
+
+def test_a_stopped_member_reaches_the_channel(site):
+    def is_reported():
+        pages = map(json.loads, site.on_host("cat /run/e2e-pages").splitlines())
+        return any(page["groupLabels"].items() >= {("alertname", "MemberDown"), ("tier", "redis")} for page in pages)
+
+    site.on_host(f": > /run/e2e-pages; systemd-run python3 -c {shlex.quote(observed.RECEIVER)}")
+    site.on_host("docker stop redis-cache-1")
+    try:
+        support.wait_for("the alert", is_reported, 330, 10)
+    finally:
+        site.on_host("docker start redis-cache-1")
 
 
 def test_it_grows_to_three_hosts_and_keeps_the_data(site):
