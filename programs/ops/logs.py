@@ -52,7 +52,7 @@ def journal_lines(output: t.Iterable[bytes]) -> t.Iterator[Line]:
 
 
 class Reader:
-    def __init__(self, since: int, tail: str, follow: bool, checks: bool) -> None:
+    def __init__(self, since: int, tail: str, follow: bool, checks: bool = True) -> None:
         self.since, self.tail, self.follow, self.now = since, tail, follow, time.time_ns() // 1000 * 1000
         self.new: queue.Queue[Line | None] = queue.Queue(BUFFERED_LINES)
         self.children: list[subprocess.Popen[bytes]] = []

@@ -116,7 +116,7 @@ class Healer:
     def pause(self) -> float:
         """Seconds until the next check."""
         if all(record.state == healing.HEALTHY for record in self.records.values()):
-            return float(self.settings.get("healthy_interval", self.settings["interval"]))
+            return float(self.settings.get("healthy_interval") or self.settings["interval"])
         return float(self.settings["interval"])
 
     def step(self) -> None:
