@@ -55,6 +55,7 @@ small-host: pytest tests/e2e/hosts/test_small_host.py
 debian12: pytest tests/e2e/hosts/test_debian12.py
 takeover: pytest tests/e2e/hosts/test_takeover.py
 alerts: pytest tests/e2e/hosts/test_alerts_of_one_host.py
+light-idle: pytest tests/e2e/hosts/test_light_idle.py
 programs: pytest tests/e2e/apps/test_unchanged_programs.py
 behaviour: pytest tests/e2e/apps/test_behaviour.py
 data-services: pytest tests/e2e/apps/test_data_services.py
