@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The manual as a searchable site. CONTRIBUTING.md has the commands.
+# The manual as a searchable site. tools/check-docs builds it.
 site_name: Nova Corrente platform
 repo_url: https://github.com/novacorrente/platform
 edit_uri: ""
@@ -9,12 +9,102 @@ strict: true
 theme:
   name: material
   font: false
-  features: [content.code.copy, search.highlight]
+  features: [content.code.copy, navigation.footer, navigation.sections, search.highlight]
 hooks: [tools/docs_site.py]
 markdown_extensions:
   - pymdownx.superfences
-  - pymdownx.tasklist
   - toc: {permalink: true}
 validation:
   anchors: warn
+  omitted_files: warn
   unrecognized_links: warn
+nav:
+  - Start:
+      - Overview: index.md
+      - tutorial.md
+      - concepts.md
+      - guides/install.md
+      - guides/move-from-compose.md
+      - guides/commands-compared.md
+      - guides/production-checklist.md
+      - Português: pt-BR.md
+  - Every day:
+      - guides/operate.md
+      - guides/deploy-an-application.md
+      - guides/test-a-release.md
+      - guides/secrets.md
+      - guides/logs.md
+      - guides/dump-and-import.md
+      - guides/work-in-a-team.md
+      - guides/previews.md
+      - guides/github-actions.md
+      - guides/upgrade.md
+  - Incidents:
+      - runbooks.md
+      - runbooks/site-down.md
+      - runbooks/bad-release.md
+      - runbooks/rollout-failed.md
+      - runbooks/interrupted-run.md
+      - runbooks/data-lost.md
+      - runbooks/site-lost.md
+      - Other incidents:
+          - runbooks/recover-single-items.md
+          - runbooks/member-lost.md
+          - runbooks/quorum-lost.md
+          - runbooks/postgresql-recovery.md
+          - runbooks/postgresql-collation.md
+          - runbooks/certificates-expired.md
+          - runbooks/registry-full.md
+          - runbooks/ransomware.md
+          - runbooks/backup-password-leaked.md
+          - runbooks/images-vulnerable.md
+      - Alerts: runbooks/alerts/*
+      - guides/escalation.md
+      - guides/training.md
+  - Data:
+      - guides/off-site-backups.md
+      - guides/back-up-volumes.md
+      - guides/run-a-database.md
+      - guides/postgresql-extensions.md
+      - guides/upgrade-postgresql.md
+      - guides/managed-services.md
+  - Monitoring and security:
+      - guides/monitoring.md
+      - guides/on-call.md
+      - guides/dashboards.md
+      - guides/self-healing.md
+      - guides/people.md
+      - guides/protect-the-edge.md
+      - guides/harden-and-audit.md
+      - guides/scan-images.md
+  - Growing:
+      - guides/move-to-another-server.md
+      - guides/add-or-remove-a-host.md
+      - guides/load-balancer.md
+      - guides/grow-s3.md
+      - guides/kubernetes.md
+      - awx.md
+  - Reference:
+      - reference/corrente.md
+      - reference/applications.md
+      - reference/http.md
+      - reference/restores.md
+      - reference/sizes.md
+      - reference/versions.md
+      - validation.md
+      - reference/kubernetes.md
+      - reference/state.md
+      - reference/testing.md
+      - measurements.md
+      - reference/deprecated.md
+      - Playbooks: reference/playbooks/*
+      - Roles and variables: reference/roles/*
+  - Development:
+      - contributing.md
+      - guides/lab.md
+      - guides/inventories.md
+      - guides/add-a-tier.md
+      - reference/tier-descriptor.md
+      - reference/hooks.md
+      - dependencies.md
+      - Design: design/*

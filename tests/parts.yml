@@ -76,6 +76,7 @@ managed-services: pytest tests/e2e/install/test_managed_services.py
 secrets: pytest tests/e2e/install/test_secret_rotation.py
 hardening: pytest tests/e2e/security/test_hardening_and_people.py
 renewal: pytest tests/e2e/security/test_renewal.py
+tutorial: pytest tests/e2e/manual/test_tutorial.py
 runbooks: pytest tests/e2e/manual/test_runbooks.py
 last-resorts: pytest tests/e2e/manual/test_last_resorts.py
 postgresql: pytest tests/e2e/postgresql/test_postgresql.py

@@ -22,6 +22,7 @@ ROOT = Path(__file__).resolve().parent.parent
 INDEX = "README.md"
 # The index leads with these, in this order.
 MOST_USED = ("site", "plan", "status", "rolling_update", "rollback", "backup", "restore", "maintenance")
+IN_A_PROJECT = r"ansible-playbook playbooks/(\w+)\.yml -i inventories/prod"
 
 
 def header(source: str) -> list[str]:
@@ -52,6 +53,7 @@ def blocks(lines: t.Iterable[str]) -> t.Iterator[str]:
         if kind == "code":
             # A remark that is aligned behind a command becomes a comment.
             commands = re.sub(r"(?<=\S) {3,}(?:# )?", "  # ", textwrap.dedent(text))
+            commands = re.sub(IN_A_PROJECT, r"corrente playbook \1", commands)
             yield f"```sh\n{commands}\n```"
         elif kind != "blank":
             yield "## Options" if text == "Options:" else escaped(text)
@@ -68,7 +70,10 @@ def pages(playbooks: Path) -> dict[str, str]:
         found[f"{path.stem}.md"] = page(path.name, *parts, source)
         summary = re.split(r"(?<=\.)\s", " ".join(parts[0].split()))[0].replace("|", "\\|")
         rows[path.stem] = f"| [{path.name}]({path.stem}.md) | {summary} |"
-    about = "Run them in your project's directory, and give options with `-e name=value`. `site.yml` in that directory does the same as `playbooks/site.yml`."
+    about = (
+        "Run one with `corrente playbook NAME`, and give options with `-e name=value`. With Ansible alone, run\n"
+        "`ansible-playbook playbooks/NAME.yml -i inventories/prod` in your project's directory."
+    )
     unwrapped = "A project has no file for `init.yml` and `lab.yml`. Run `init` as `ansible-playbook novacorrente.platform.init`."
     first = table(rows[name] for name in MOST_USED if name in rows)
     others = table(row for name, row in rows.items() if name not in MOST_USED)

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import fnmatch
 import importlib
 import posixpath
 import re
@@ -27,10 +28,21 @@ def on_config(config: t.Any) -> None:
     config.mdx_configs["pymdownx.superfences"] = {"custom_fences": [fence]}
 
 
+def expanded(entry: t.Any, pages: list[str]) -> t.Any:
+    """An entry of the navigation, with the matching pages in place of each pattern."""
+    if isinstance(entry, list):
+        return [expanded(each, pages) for each in entry]
+    if isinstance(entry, dict):
+        return {title: expanded(each, pages) for title, each in entry.items()}
+    return fnmatch.filter(pages, entry) if "*" in entry else entry
+
+
 def on_files(files: t.Any, config: t.Any) -> t.Any:
     structure = importlib.import_module("mkdocs.structure.files")
     added = [structure.File.generated(config, site, abs_src_path=str(ROOT / source)) for source, site in ADDED.items()]
-    return structure.Files(sorted([*files, *added], key=structure.file_sort_key))
+    ordered = sorted([*files, *added], key=structure.file_sort_key)
+    config.nav = expanded(config.nav, [file.src_uri for file in ordered])
+    return structure.Files(ordered)
 
 
 def on_page_markdown(markdown: str, page: t.Any, config: t.Any, files: t.Any) -> str:

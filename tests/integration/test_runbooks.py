@@ -21,20 +21,18 @@ from ansible_collections.novacorrente.platform.programs.backup.jobs import SYSTE
 
 PAGES = [REPOSITORY / "docs/runbooks.md", *sorted(REPOSITORY.glob("docs/runbooks/**/*.md"))]
 VALUES = {
-    **dict.fromkeys(["another host", "backup host", "host", "member"], "node1"),
-    **dict.fromkeys(["application", "bucket", "collection", "database", "names"], "web"),
-    **dict.fromkeys(["device", "directory", "mountpoint", "packs", "reason", "remote", "repository", "run"], "any"),
-    **dict.fromkeys(["number", "pid", "port"], "1"),
+    **dict.fromkeys(["host", "member"], "node1"),
+    **dict.fromkeys(["application", "bucket", "collection", "database"], "web"),
+    **dict.fromkeys(["device", "mountpoint", "packs", "repository", "run"], "any"),
     "address": "192.0.2.1",
-    "backup_directory": "/srv/platform/backup",
-    "container": "postgresql-server-1",
     "name": "nightly",
+    "number": "1",
     "platform_name": "platform-prod",
     "tier": "postgresql",
     "time": runbook_text.EXAMPLE_TIME,
 }
 ON_THE_CONTROLLER = ("openssl", "ssh", "ssh-keygen")
-NAMES_OF_VENDORS = ("_ccnew", "replay_lsn")
+NAMES_OF_VENDORS = ("_ccnew", "pg_prepared_xacts")
 
 
 def options_of(playbook):
@@ -64,7 +62,7 @@ class Page:
         self.groups = {name: list(group["hosts"]) for name, group in children.items()}
         apps = yaml.safe_load((self.inventory / "group_vars/all/apps.yml").read_text())["platform_apps"]
         self.tiers = [name for name in self.groups if (REPOSITORY / "roles" / name / "meta/tier.yml").exists()]
-        self.tiers += [*apps, *re.findall(r"Only the deprecated role `(\w+)`", text)]
+        self.tiers += apps
 
     def mistakes(self):
         checks = [(self.check_line, line) for line in runbook_text.commands(self.text)]
@@ -86,7 +84,7 @@ class Page:
     def check_span(self, span):
         if span.startswith("-e "):
             given = variables_in(shlex.split(span))
-            playbooks = re.findall(r"\w+\.yml", self.text)
+            playbooks = [f"{name}.yml" for name in re.findall(r"corrente playbook (\w+)", self.text)]
             assert any(given.keys() <= options_of(name).keys() for name in playbooks), "unknown option"
             self.check_values(given)
         elif re.fullmatch(r"\w+\.yml", span):
@@ -120,12 +118,10 @@ class Page:
     def check_command(self, words, line):
         for word in words:
             self.check_path(word.rpartition("=")[2])
-        if words[0] == "ansible-playbook":
-            self.check_play(*words[1:])
-        elif words[0] == "corrente":
+        if words[0] == "corrente":
             corrente_commands.check(words[1:])
             if words[1] == "playbook":
-                self.playbook_of(f"playbooks/{words[2]}.yml")
+                self.check_play(f"playbooks/{words[2]}.yml", *words[3:])
         elif words[0] not in ON_THE_CONTROLLER:
             runbook_hosts.check_command(words, line, self.text)
 
@@ -140,8 +136,7 @@ class Page:
     def check_play(self, path, *words):
         options, given = options_of(self.playbook_of(path)), variables_in(words)
         for before, word in itertools.pairwise(["", *words]):
-            assert before in ("-e", "-i") or word in ("-e", "-i", "--check"), f"unknown option {word}"
-        assert values_after("-i", words) == ["inventories/prod"], "no inventory"
+            assert before == "-e" or word in ("-e", "--check"), f"unknown option {word}"
         assert given.keys() <= options.keys(), "unknown option"
         assert all(name in given for name in options if options[name]), "missing option"
         self.check_values(given)
@@ -174,7 +169,7 @@ def test_a_runbook_fits_the_project(project, page):
 
 
 def play(name, options=""):
-    return f"`ansible-playbook playbooks/{name}.yml -i inventories/prod {options}`"
+    return f"`corrente playbook {name} {options}`"
 
 
 @pytest.mark.parametrize(
@@ -184,14 +179,11 @@ def play(name, options=""):
         ("    df -h | frobnicate", "unknown command frobnicate"),
         ("`playbooks/images.yml -e images_update=all`", "unknown command"),
         ("    df <disk>", "KeyError"),
-        (play("lab"), "no path"),
         ("`lab.yml`", "no playbook"),
-        ("`ansible-playbook status.yml -i inventories/prod`", "no playbook"),
-        ("`ansible-playbook site.yml`", "no inventory"),
-        ("`ansible-playbook site.yml -i inventories/lab`", "no path"),
+        ("`ansible-playbook site.yml -i inventories/prod`", "unknown command ansible-playbook"),
         (play("status", "-e tier=web"), "unknown option"),
         (play("status", "--dry"), "unknown option"),
-        ("Run `status.yml` with `-e rollout_policy=no_worse`", "unknown option"),
+        ("Run `corrente playbook status` with `-e rollout_policy=no_worse`", "unknown option"),
         (play("gate"), "missing option"),
         (play("gate", "-e tier=api"), "wrong value"),
         (play("gate", "-e tier=redis -e gate_target=data1"), "wrong value"),
@@ -224,6 +216,14 @@ def play(name, options=""):
 def test_a_mistake_is_found(project, text, cause):
     (found,) = Page(project, text).mistakes()
     assert cause in found
+
+
+@pytest.mark.parametrize(
+    ("printed", "fits"),
+    [("a 5 s\nb\nc", True), ("...\nb\n...", True), ("a 5 s", False), ("a s\n...", False), ("...\nc\nb", False)],
+)
+def test_output_may_differ_only_in_numbers_and_omitted_lines(printed, fits):
+    assert runbook_text.is_output(printed, "a  12 s\n\nb\nc\n") == fits
 
 
 def test_commands_are_found_in_blocks_lists_and_tables():

@@ -5,9 +5,12 @@ from __future__ import annotations
 
 import pathlib
 import re
+import shlex
 import textwrap
 
+import corrente_commands
 import pytest
+import runbook_text
 import yaml
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services, spec
@@ -16,22 +19,52 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog imp
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 GREETER = ROOT / "tests" / "e2e" / "tiers" / "roles" / "greeter"
+PAGES = [*ROOT.glob("README*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("roles/*/README.md")]
 
 
 def examples(page):
     return [yaml.safe_load(textwrap.dedent(block)) for block in re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / page).read_text())]
 
 
-@pytest.mark.parametrize("page", ["README.md", "docs/guides/deploy-an-application.md", "docs/guides/kubernetes.md"])
+@pytest.mark.parametrize("page", ["deploy-an-application", "kubernetes", "lab", "run-a-database"])
 def test_the_applications_are_valid(page):
     sources = catalog_sources.own_sources()
     groups = {source.name: ["host"] for source in sources}
     providers = services.providers_of(catalog.build(sources, groups, lambda _host, variable: True if variable == "platform_postgresql" else None))
-    entries = [entry for example in examples(page) for entry in example.get("platform_apps", {}).items()]
+    shown = examples(f"docs/guides/{page}.md")
+    entries = [entry for example in shown for entry in example.get("platform_apps", {}).items()]
     assert entries
     for name, given in entries:
         app, problems = spec.parse(name, given)
         assert [*problems, *services.problems(app, providers)] == []
+
+
+def test_corrente_accepts_the_commands(tmp_path, monkeypatch):
+    """A verb without arguments is only a name."""
+    monkeypatch.chdir(tmp_path)
+    for name in ("shop.dump", ".env.production", "docker-compose.yml", "FILE"):
+        (tmp_path / name).touch()
+    text = "".join(page.read_text() for page in PAGES).replace("\\\n", "")
+    lines = re.findall(r"(?m)(?:^[ $]*|`)corrente (?!db \w+`)([a-z][a-z-]+ [^`\n]+)", text)
+    assert len(lines) > 100
+    for line in lines:
+        words = shlex.split(line, comments=True)
+        corrente_commands.check(words)
+        assert words[0] != "playbook" or words[1] == "NAME" or (ROOT / f"playbooks/{words[1]}.yml").exists(), line
+
+
+def test_only_the_installation_with_ansible_names_its_programs():
+    """pipx puts only `corrente` on the path."""
+    pages = [page for page in PAGES if page.parent.name != "playbooks"]
+    naming = [page.name for page in pages if re.search(r"ansible-(playbook|galaxy|doc) ", page.read_text())]
+    assert naming == ["install.md"]
+
+
+@pytest.mark.parametrize("name", ["README.md", "README.pt-BR.md"])
+def test_the_readme_shows_output_of_the_tutorial(name):
+    tutorial = runbook_text.session((ROOT / "docs/tutorial.md").read_text())
+    shown = runbook_text.session((ROOT / name).read_text())
+    assert shown and {*shown} <= {*tutorial}
 
 
 def test_the_guide_shows_the_tier_that_the_lab_runs():

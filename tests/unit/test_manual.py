@@ -18,7 +18,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier i
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 REPOSITORY_URL = "https://github.com/novacorrente/platform/blob/main/"
 RULES = "etc/prometheus/platform/rules"
-SECTIONS = ["Symptom", "Check", "Action", "Verification", "When to escalate"]
+SECTIONS = ["Symptom", "Check", "Action", "Verification"]
+# The index says how to verify that an alert is fixed.
+SECTIONS_OF_ALERTS = (["Symptom", "Check", "Action"], ["Symptom", "Action"])
 # What to write instead of each pattern. Names in code spans are exempt.
 STANDARD_WORDS = {
     "roll back": r"(take|takes|taken|taking|took)( \w+){0,2} back|ways? back|(go|goes|going|went|gone) back",
@@ -100,6 +102,14 @@ def test_a_missing_file_or_heading_is_a_broken_link(tmp_path: pathlib.Path) -> N
     assert list(broken_links(tmp_path / "page.md")) == ["page.md#other", "gone.md"]
 
 
+def test_the_pages_that_the_code_names_exist() -> None:
+    named = set()
+    for path in files(*(f"{folder}/**/*" for folder in ("cli", "playbooks", "plugins", "programs", "roles"))):
+        if path.suffix in (".py", ".yml", ".j2"):
+            named.update(re.findall(r"docs/(?:design|guides|reference|runbooks)/[\w/-]+\.md", path.read_text("utf-8")))
+    assert named and [name for name in named if not (ROOT / name).exists()] == []
+
+
 def test_every_alert_links_to_its_runbook() -> None:
     described = [rule for path in files("roles/*/meta/tier.yml") for rule in load(path.read_text(encoding="utf-8")).get("alerts", [])]
     tiers = {"rule_groups": [{"name": "all", "rules": [*described, failing_alert("web"), *job_alerts("nightly")]}]}
@@ -123,7 +133,8 @@ def test_rules_of_other_tiers_stay_as_they_are() -> None:
 def test_every_runbook_is_complete_and_in_the_index() -> None:
     index = (ROOT / "docs/runbooks.md").read_text(encoding="utf-8")
     for page in files("docs/runbooks/**/*.md"):
-        assert re.findall(r"(?m)^## (.*)", without_blocks(page)) == SECTIONS, page
+        sections = re.findall(r"(?m)^## (.*)", without_blocks(page))
+        assert sections in (SECTIONS_OF_ALERTS if page.parent.name == "alerts" else [SECTIONS]), page
         assert f"]({page.relative_to(ROOT / 'docs')})" in index, page
 
 

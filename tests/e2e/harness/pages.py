@@ -1,14 +1,29 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs the commands of the manual as they are written. Only the inventory's path and the <placeholders> are filled in."""
+"""Runs the commands of the manual as they are written. Only the <placeholders> are filled in."""
 
 from __future__ import annotations
 
+import pathlib
 import re
+import shutil
 import subprocess
+import sys
 
 from harness import support
 
-COMMAND = re.compile(r"(?m)^\s*((?:ansible|ansible-playbook|docker|make|openssl) (?:.*\\\n)*.*)$|`(ansible-playbook [^`]+)`")
+COMMAND = re.compile(r"(?m)^\s*((?:corrente|docker|make) .*)$|`(corrente [^`]+)`")
+# Git and SSH, and what both macOS and Linux come with.
+PROGRAMS = ["git", "ssh", "scp", "sftp", "ssh-add", "ssh-keygen", "ssh-keyscan"]
+PROGRAMS += ["bash", "cat", "chmod", "cp", "curl", "date", "dirname", "env", "mkdir", "ps", "rm", "sh", "sleep"]
+
+
+def readers_path(corrente: pathlib.Path) -> str:
+    """A value of PATH that has only the installed command, and what the README asks for."""
+    programs = {"python3": pathlib.Path(sys.executable).resolve(), **{name: shutil.which(name) for name in PROGRAMS}}
+    for name, program in programs.items():
+        (corrente.parent / name).unlink(missing_ok=True)
+        (corrente.parent / name).symlink_to(program)
+    return str(corrente.parent)
 
 
 def section(page: str, title: str = "") -> str:
@@ -24,10 +39,18 @@ def commands(text: str, **values: str) -> list[str]:
 
 
 def run(command: str) -> support.Run:
-    """The lab's inventory takes the place of `inventories/prod`, whose hosts no test may contact."""
-    command = command.replace("inventories/prod", str(support.INVENTORY))
-    options = {"cwd": support.REPO, "env": support.environment(), "stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
-    done = subprocess.run(["bash", "-c", command], **options, text=True, timeout=2400, check=False)
+    """With the checkout's `corrente`, on the lab's inventory. The command finds only those in inventories/."""
+    environment = support.environment(CORRENTE_ENVIRONMENT=support.INVENTORY.name)
+    environment["PATH"] = f"{support.REPO}/tools:{environment['PATH']}"
+    streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
+    inventory = support.REPO / "inventories" / support.INVENTORY.name
+    if not inventory.exists():
+        inventory.symlink_to(support.INVENTORY)
+    try:
+        done = subprocess.run(["bash", "-c", command], cwd=support.REPO, env=environment, timeout=2400, **streams)
+    finally:
+        if inventory.is_symlink():
+            inventory.unlink()
     support.OUTPUT.mkdir(exist_ok=True)
     with open(support.OUTPUT / "manual.log", "a") as log:
         log.write(f"$ {command}\n{done.stdout}\n")

@@ -169,7 +169,7 @@ def test_the_guide_moves_the_database_and_the_bucket(site):
         env={"SSL_CERT_FILE": "${s3.ca_file}", "PGSSLROOTCERT": "${postgresql.ca_file}"},
         files={"/etc/gitea.ini": APP_INI.replace("SSL_MODE = disable", "SSL_MODE = verify-full")},
     )
-    site.play("site.yml", "--diff", "-v")
+    site.play("site.yml", "--diff", "-v", "-e", "leave_data=shop")
     site.upload("after")
     for name in ("before", "meanwhile", "after"):
         assert site.curl(f"{UPLOAD}/{name}") == f"text {name}"

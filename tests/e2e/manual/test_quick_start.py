@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The README's first screen with the playbooks. tests/e2e/cli has the command."""
+"""The guide to the lab: the demo, and an image of your own in it."""
 
 from __future__ import annotations
 
@@ -14,10 +14,9 @@ pytestmark = pytest.mark.long
 
 
 def test_an_image_is_deployed_upgraded_and_rolled_back():
-    text = pages.section("README.md")
-    demo, site = "make demo", "ansible-playbook site.yml -i inventories/prod"
-    assert f"`{demo}`" in text and f"`{site}`" in text
-    rollback = "ansible-playbook playbooks/rollback.yml -i inventories/prod -e tier=backend"
+    text = (support.REPO / "docs/guides/lab.md").read_text()
+    demo, site, rollback = "make demo", "corrente deploy", "corrente rollback backend"
+    assert {demo, site, rollback} <= {*pages.commands(text)}
     (example,) = re.findall(r"(?s)```yaml\n(.*?)```", text)
     # Ansible reads this file after apps.yml, which has the example's entries unless the lab runs the roles.
     entries, file = (support.INVENTORY / "group_vars/all" / name for name in ("apps.yml", "quick_start.yml"))
@@ -44,7 +43,8 @@ def test_an_image_is_deployed_upgraded_and_rolled_back():
             succeed(site)
             assert version() == wanted
         shown = succeed(rollback)
-        assert re.search(r"go-httpbin:2\.18\.3 \S+ -> \S*go-httpbin:2\.17\.1", shown) and "The inventory is unchanged" in shown, shown
+        assert re.search(r"2\.18\.3.* -> .*2\.17\.1", shown), shown
+        assert "go-httpbin:2.17.1" in file.read_text()
         assert version() == "2.17.1"
     finally:
         file.unlink(missing_ok=True)

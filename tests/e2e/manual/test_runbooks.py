@@ -2,8 +2,8 @@
 """Makes the fault of a runbook on one host from `init`, and runs the page's commands for that fault as written."""
 
 import json
+import re
 import shlex
-import subprocess
 import time
 
 import pytest
@@ -11,42 +11,60 @@ import runbook_text
 
 from harness import pages, support, user_project
 from harness.app_site import Site
+from harness.installed import Installed
 
 pytestmark = pytest.mark.long
 
 HOST = "runbooks1"
 ON_HOST = ("docker", "exec", f"{support.LAB}-{HOST}")
 JOB = {"image": "{{ platform_images.haproxy }}", "hosts": "app", "entrypoint": ["sleep", "8"], "schedule": "0 0 1 1 *"}
-VALUES = {"platform_name": "platform-prod", "backup_directory": "/srv/platform/backup", "name": "report"}
+VALUES = {"platform_name": "platform-prod", "name": "report"}
 SERVER, RESTORED = "postgresql-server-1", "novacorrente.backup.restored-beside.postgresql"
 REGISTRY = "/var/lib/docker-registry"
 
 
+class OperatedSite(Site):
+    """Its operator has only what the README installs."""
+
+    def __init__(self, project):
+        super().__init__(project, [HOST], project.addresses[0])
+        self.command = Installed(project, {"prod": "wheel"})
+        self.command.variables["PATH"] = pages.readers_path(self.command.programs["prod"])
+
+    def run(self, line):
+        """The exit status and the output. There is no terminal in which to confirm a restore."""
+        program, *words = shlex.split(line)
+        if program != "corrente":
+            return self.project.machine.run(*ON_HOST, "bash", "-c", line)
+        done = self.command.corrente(*words, *(["--yes"] if words[0] == "restore" else []), status=None)
+        return done.returncode, (done.stdout + done.stderr).decode()
+
+    def succeed(self, line):
+        code, shown = self.run(line)
+        assert code == 0, f"{line}: {shown[-4000:]}"
+        return shown
+
+
 class Runbook:
     def __init__(self, site, name, **values):
-        self.project, self.page, self.values = site.project, f"docs/runbooks/{name}.md", {**VALUES, **values}
+        self.site, self.page, self.values = site, f"docs/runbooks/{name}.md", {**VALUES, **values}
 
     def commands(self, section, having):
-        """The arguments of each. tests/e2e/cli has `corrente`, which the pages offer as an alternative."""
-        found = []
-        for command in runbook_text.commands(pages.section(self.page, section)):
-            if having in command and not command.startswith("corrente"):
-                place = () if command.startswith("ansible-playbook") else ON_HOST
-                found.append([*place, "bash", "-c", runbook_text.filled(command, self.values)])
+        found = [line for line in runbook_text.commands(pages.section(self.page, section)) if having in line]
         assert found, f"{self.page} has no command with {having!r} under {section}"
-        return found
+        return [runbook_text.filled(line, self.values) for line in found]
 
     def follow(self, section, having=""):
         """All have to succeed. Returns their output."""
-        return "".join(self.project.run(*words).text for words in self.commands(section, having))
+        return "".join(map(self.site.succeed, self.commands(section, having)))
 
     def diagnose(self):
         """The first command under Check has to fail, and the others to succeed. Returns the output of the first."""
         first, *others = self.commands("Check", "")
-        code, shown = self.project.machine.run(*first)
+        code, shown = self.site.run(first)
         assert code != 0, shown
-        for words in others:
-            self.project.run(*words)
+        for line in others:
+            self.site.succeed(line)
         return shown
 
 
@@ -94,8 +112,8 @@ def lose_rows(site):
 @pytest.fixture(scope="module", autouse=True)
 def converged_lab():
     """The lab's own hosts are left alone."""
-    with user_project.project("runbooks", 1, names={HOST: 166}, resumable=True) as project:
-        made = Site(project, [HOST], project.addresses[0])
+    with user_project.project("runbooks", 1, "", {HOST: 166}, resumable=True) as project:
+        made = OperatedSite(project)
         made.init("go-httpbin:2.18.3", services=["postgresql"])
         if not (project.machine.home / "healthy").exists():
             converge(made)
@@ -106,8 +124,8 @@ def converge(site):
     """Deploys the project, or ends the fault that a failed test has left."""
     site.on_host(f"docker exec {SERVER} patronictl resume --wait; platform-backup end; true")
     describe(site, "good")
-    site.project.play()
-    site.project.play("playbooks/backup.yml")
+    site.succeed("corrente deploy")
+    site.succeed("corrente backups --now")
     (site.project.machine.home / "healthy").touch()
 
 
@@ -126,44 +144,33 @@ def site(converged_lab, request):
 def test_bad_release(site):
     page, before = Runbook(site, "bad-release", tier="web"), served(site)
     describe(site, "bad")
-    site.project.play()
+    site.succeed("corrente deploy")
     assert served(site) == "bad"
-    page.follow("Check")
-    assert list(site.project.inventory().glob(".platform/reports/*/report.html"))
-    page.follow("Action")
+    assert "current" in page.follow("Check")
+    page.follow("Action", "corrente rollback")
     assert served(site) == before
-    describe(site, before)
     assert "Nothing to change" in page.follow("Verification")
 
 
 def test_interrupted_run(site):
-    page, machine, release = Runbook(site, "interrupted-run"), site.project.machine, f"at-{time.time():.0f}"
+    page, release = Runbook(site, "interrupted-run"), f"at-{time.time():.0f}"
     describe(site, release)
-    command, log = ["ansible-playbook", "site.yml", "-i", "inventories/prod"], support.OUTPUT / "runbooks-killed.log"
-    with log.open("w") as out:
-        streams = {"stdin": subprocess.DEVNULL, "stdout": out, "stderr": out}
-        process = subprocess.Popen(command, cwd=machine.project, env=machine.variables(), **streams)
-    try:
-        support.wait_for("the canary", lambda: process.poll() is not None or "): canary" in log.read_text(), 600)
-        assert process.poll() is None, log.read_text()
-    finally:
-        if process.poll() is None:
-            support.kill(process)
+    site.command.kill_at("canary", "deploy")
     assert json.loads(page.follow("Check", "lock.json"))["run"]
     page.follow("Action")
     assert not json.loads(site.on_host("cat /srv/platform/journal/lock.json || true") or "{}").get("run")
     assert "nothing was open" in page.follow("Action")
-    site.project.run(*command)
+    site.succeed("corrente deploy")
     page.follow("Verification")
     assert served(site) == release
 
 
-def test_tier_down(site):
-    page = Runbook(site, "alerts/TierDown", tier="web")
+def test_site_down(site):
+    page = Runbook(site, "site-down", tier="web")
     site.on_host("docker ps --quiet --filter label=novacorrente.tier=web | xargs docker stop --time 1")
     assert site.visit("/env")[0] != 200
-    assert "app is exited" in page.diagnose()
-    page.follow("Action")
+    assert "Not healthy: web" in page.diagnose()
+    page.follow("Action", "deploy")
     page.follow("Verification")
     assert site.visit("/env")[0] == 200
 
@@ -172,7 +179,7 @@ def test_probes_missing(site):
     page, unit = Runbook(site, "alerts/ProbesMissing"), "prometheus-blackbox-exporter"
     site.on_host(f"systemctl stop {unit}")
     assert "Active: " in page.diagnose()
-    page.follow("Action", "ansible-playbook")
+    page.follow("Action")
     assert state_of(site, unit) == "active"
 
 
@@ -199,7 +206,7 @@ def test_backup_late(site):
     """Without waiting for the alert's limit."""
     page, timer = Runbook(site, "alerts/BackupLate", tier="postgresql"), "platform-backup@postgresql.timer"
     site.on_host(f"systemctl stop {timer}")
-    assert "recovery_point" in page.follow("Check")
+    assert "any second from" in page.follow("Check")
     began = time.time()
     page.follow("Action")
     assert backup_state(site)["recovery_point"] > began
@@ -213,7 +220,6 @@ def test_backup_unchecked(site):
     assert "platform-backup-prune.timer" in page.follow("Check")
     page.follow("Action")
     assert "checked" in backup_state(site)
-    page.follow("Verification")
 
 
 def test_postgresql_failover_disabled(site):
@@ -221,14 +227,14 @@ def test_postgresql_failover_disabled(site):
     site.on_host(f"docker exec {SERVER} patronictl pause --wait")
     assert "PG_PAUSED" in page.diagnose()
     page.follow("Action")
-    page.follow("Verification")
+    site.succeed("corrente playbook gate -e tier=postgresql")
 
 
 def test_recover_single_items(site):
     good = lose_rows(site)
     page = Runbook(site, "recover-single-items", tier="postgresql", time=good)
-    first, last = json.loads(page.follow("Check"))["postgresql"]["reach"]
-    assert first <= good <= last
+    spans = re.findall(r"any second from (\S+) to (\S+)", page.follow("Check"))
+    assert any(first <= good <= last for first, last in spans)
     assert "psql --host=" in page.follow("Action", "restore_tier")
     assert sql(site, "SELECT count(*) FROM orders", RESTORED) == "100"
     assert sql(site, "SELECT count(*) FROM orders") == "0"
@@ -236,12 +242,14 @@ def test_recover_single_items(site):
     assert RESTORED not in site.on_host("docker ps")
 
 
-def test_postgresql_recovery(site):
-    page = Runbook(site, "postgresql-recovery", database="web", time=lose_rows(site))
-    assert "Leader" in page.follow("Check")
-    page.follow("Action", "restore.yml")
+def test_data_lost(site):
+    page = Runbook(site, "data-lost", database="web", time=lose_rows(site))
+    assert "any second from" in page.follow("Check")
+    page.follow("Action", "postgresql")
     assert sql(site, "SELECT count(*) FROM orders") == "100"
-    page.follow("Verification")
+    cluster = Runbook(site, "postgresql-recovery")
+    assert "Leader" in cluster.follow("Check")
+    cluster.follow("Verification")
 
 
 def test_registry_full(site):
@@ -249,9 +257,9 @@ def test_registry_full(site):
     images = site.on_host(listing)
     site.on_host(f"fallocate --length 50M {REGISTRY}/old-images")
     assert REGISTRY in page.follow("Check")
-    assert "Images removed from" in page.follow("Action", "clean.yml")
+    assert "Images removed from" in page.follow("Action", "clean")
     page.follow("Action", "systemctl")
     site.on_host(f"mv {REGISTRY} $(mktemp -d -p /var/tmp)")
-    page.follow("Action", "site.yml")
+    page.follow("Action", "deploy")
     assert state_of(site, "docker-registry") == "active" and site.on_host(listing) == images
     assert "old-images" not in site.on_host(f"ls {REGISTRY}")

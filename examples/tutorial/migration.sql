@@ -1,0 +1,1 @@
+CREATE TABLE IF NOT EXISTS products AS SELECT 'Coffee' AS name, 4 AS price;
