@@ -26,11 +26,13 @@ nav:
       - guides/install.md
       - guides/move-from-compose.md
       - guides/commands-compared.md
+      - guides/behind-a-proxy.md
       - guides/production-checklist.md
       - Português: pt-BR.md
   - Every day:
       - guides/operate.md
       - guides/deploy-an-application.md
+      - guides/build-images.md
       - guides/test-a-release.md
       - guides/secrets.md
       - guides/logs.md
