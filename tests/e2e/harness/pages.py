@@ -13,7 +13,7 @@ from harness import support
 
 COMMAND = re.compile(r"(?m)^\s*((?:corrente|docker|make) .*)$|`(corrente [^`]+)`")
 # Git and SSH, and what both macOS and Linux come with.
-PROGRAMS = ["git", "ssh", "scp", "sftp", "ssh-add", "ssh-keygen", "ssh-keyscan"]
+PROGRAMS = ["git", "ssh", "scp", "sftp", "ssh-add", "ssh-keygen", "uname"]
 PROGRAMS += ["bash", "cat", "chmod", "cp", "curl", "date", "dirname", "env", "mkdir", "ps", "rm", "sh", "sleep"]
 
 

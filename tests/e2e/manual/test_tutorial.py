@@ -10,13 +10,24 @@ import pytest
 import runbook_text
 from plays import write_files
 
-from harness import app_images, pages, support, user_project
+from harness import app_images, lab_hosts, pages, support, user_project
 from harness.app_site import Site
 
 pytestmark = pytest.mark.long
 
 HOSTS = {"tutorial1": 244}
 URL = "https://github.com/novacorrente/platform"
+REGISTRY = "{version: 0.1, storage: {filesystem: {rootdirectory: /srv}}, http: {addr: ':5000'}}"
+
+
+def start_hub(container):
+    """The address of a registry whose image `python` has the shop's package already."""
+    script = f'echo "{REGISTRY}" >/config.yml; exec docker-registry serve /config.yml'
+    lab_hosts.docker("exec", "--detach", container, "sh", "-c", script)
+    hub = lab_hosts.docker("exec", container, "hostname", "-i").strip() + ":5000"
+    places = f"oci:{app_images.layout('flower:2')}:image", f"docker://{hub}/python"
+    app_images.run("skopeo", "copy", "--dest-tls-verify=false", "--retry-times=3", *places, no_proxy="*")
+    return hub
 
 
 class Reader:
@@ -35,12 +46,11 @@ class Reader:
         write_files(self.home, files)
         self.path = ""
 
-    def install(self):
+    def install(self, hub):
         self.path = pages.readers_path(self.machine.install_command("git"))
         source = self.machine.source()
         dockerfile = source / "examples/tutorial/Dockerfile"
-        # This base has the shop's Python package already.
-        dockerfile.write_text(re.sub(r"(?m)^FROM .*", f"FROM {app_images.build('flower:2')}", dockerfile.read_text()))
+        dockerfile.write_text(re.sub(r"(?m)^FROM .*", f"FROM {hub}/python", dockerfile.read_text()))
         self.machine.commit(source)
 
     def adapted(self, text):
@@ -68,17 +78,18 @@ def converged_lab():
 def test_the_tutorial():
     page = (support.REPO / "docs/tutorial.md").read_text()
     write_files(support.OUTPUT, {"tutorial.log": ""})
-    with user_project.project("tutorial", 1, "", HOSTS) as project:
+    with user_project.project("tutorial", 1, "", HOSTS) as project, lab_hosts.outsider() as container:
         site, keys = Site(project, HOSTS, project.addresses[0]), ".ssh/authorized_keys"
         site.on_host(f"install -D -m 0600 /home/operator/{keys} /root/{keys} && rm /home/operator/{keys}")
-        reader = Reader(project)
+        reader, hub = Reader(project), start_hub(container)
         for language, block in re.findall(r"(?s)```(\w+)\n(.*?)```", page):
             if language == "yaml":
                 with (project.inventory() / "group_vars/all/apps.yml").open("a") as apps:
                     apps.write(block)
+                site.write(hub={"docker_daemon_options": {"insecure-registries": [hub]}})
             for command, printed in runbook_text.session(block):
                 if command == f"pipx install git+{URL}":
-                    reader.install()
+                    reader.install(hub)
                 else:
                     reader.run(command, printed)
         assert site.visit("/") == (200, "Coffee\n")
