@@ -34,6 +34,8 @@ nav:
       - guides/deploy-an-application.md
       - guides/build-images.md
       - guides/test-a-release.md
+      - guides/update-images.md
+      - guides/roll-back-with-data.md
       - guides/secrets.md
       - guides/logs.md
       - guides/dump-and-import.md
