@@ -118,9 +118,7 @@ OPTIONAL = [Image(name, ROOT / "images" / name, f"{PREFIX}/{name}:latest", True)
 HOST = Image("host", ROOT / "tests/images/lab-host", f"{PREFIX}/host:latest", weight=10)
 if os.environ.get("LAB_DISTRIBUTION") == "ubuntu":
     HOST = dataclasses.replace(HOST, context=ROOT / "tests/images/lab-host-ubuntu", siblings=("lab-host",))
-DEBIAN_12 = Image(
-    "host-debian12", ROOT / "tests/images/lab-host-debian12", f"{PREFIX}/host-debian12:latest", siblings=("lab-host",)
-)
+DEBIAN_12 = Image("host-debian12", ROOT / "tests/images/lab-host-debian12", f"{PREFIX}/host-debian12:latest", siblings=("lab-host",))
 IMAGES = {image.name: image for image in [*BASES, HOST, DEBIAN_12, *PRODUCTS, *STORES, *OPTIONAL]}
 
 _print_lock = threading.Lock()
@@ -207,7 +205,7 @@ def dockerfile_of(image: Image) -> str:
         named = IMAGES.get(match[2])
         return f"{match[1]}{named.tag if named else match[2]}"
 
-    return re.sub(r"(?mi)^(FROM\s+|COPY\s+--from=)(\S+)", replace, path.read_text())
+    return re.sub(r"(?mi)^(FROM\s+(?:--\S+\s+)?|COPY\s+--from=)(\S+)", replace, path.read_text())
 
 
 def plan(image: Image, ids: dict[str, str]) -> str:
@@ -227,7 +225,7 @@ def plan(image: Image, ids: dict[str, str]) -> str:
 
 def needs_of(image: Image) -> list[str]:
     """The bases an image is built from."""
-    names = re.findall(r"(?mi)^(?:FROM\s+|COPY\s+--from=)(\S+)", (image.context / "Dockerfile").read_text())
+    names = re.findall(r"(?mi)^(?:FROM\s+(?:--\S+\s+)?|COPY\s+--from=)(\S+)", (image.context / "Dockerfile").read_text())
     return sorted({name for name in names if name in IMAGES and name != image.name})
 
 

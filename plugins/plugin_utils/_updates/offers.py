@@ -97,7 +97,7 @@ def choose(offer: Offer, results: Results, outages: t.Collection[str], retry: bo
         if result["state"] in (BEGUN, WAITING) or retry:
             offer.chosen = reference
             return
-        offer.remarks.append(f"{short(reference)} is skipped: {result.get('cause') or 'it was rolled back'}")
+        offer.remarks.append(f"{short(reference)} is skipped: {result.get('cause') or 'it was deployed before'}")
         # After a rollback, the versions between are no better.
         if result["state"] == DEPLOYED:
             return

@@ -4,7 +4,8 @@
 import json
 
 import image_registry
-from plays import HERE, run_playbook, write_files
+from plays import HERE, REPOSITORY, run_playbook, write_files
+from projects import Machine
 
 
 def test_an_image_is_listed_and_only_a_newer_one_starts_a_rollout(tmp_path, monkeypatch):
@@ -30,3 +31,24 @@ def test_an_image_is_listed_and_only_a_newer_one_starts_a_rollout(tmp_path, monk
     assert code != 0 and "Trying the update shop" in shown and "platform_ca_passphrase" in shown, shown
     assert json.loads((tmp_path / "journal/updates.json").read_text())[tried.read_text().strip()]["state"] == "begun"
     assert image in (tmp_path / "group_vars/all.yml").read_text()
+
+
+# A stand-in for the playbook. The first image fails, the second is deployed, and then none is left.
+PLAYBOOK = """#!/bin/sh
+eval "$5"
+echo >>"$HOME/runs"
+case $(wc -l <"$HOME/runs") in
+1) echo web shop:3@a >"$update_file"; exit 2;;
+2) echo web shop:2@a | tee "$update_file" >inventories/prod/hosts.yml;;
+esac
+"""
+
+
+def test_the_workflow_goes_on_after_a_failure_and_pushes_what_is_deployed(tmp_path):
+    machine, step = Machine(tmp_path), ("bash", REPOSITORY / "roles/init/files/ci", "update", "prod")
+    write_files(tmp_path, {"bin/ansible-playbook": PLAYBOOK, "project/inventories/prod/hosts.yml": ""})
+    machine.commit(machine.project)
+    assert "has to push" in machine.run(*step)[1] and not (tmp_path / "runs").exists()
+    machine.succeed("sh", "-c", "git init --bare ../origin && git remote add origin ../origin && git push -u origin @")
+    assert machine.run(*step)[0] == 2 and (tmp_path / "runs").read_text() == "\n" * 3
+    assert machine.succeed("git", "-C", "../origin", "log", "--format=%s") == "Update prod: web shop:2\nAll\n"

@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 from build_contexts import FILES, IGNORED
-from plays import write_files
+from plays import REPOSITORY, write_files
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._images import building, layers
 from ansible_collections.novacorrente.platform.plugins.module_utils._images.errors import ImageError
@@ -80,6 +80,11 @@ def test_the_bases_of_a_dockerfile():
         "FROM a@sha256:0\nFROM $UNSET\nRUN <<END\nfrom os import path\nEND\n"
     )
     assert building.bases_of(text, {"B": "2"}) == ["python:3-slim", "go:2"]
+
+
+def test_go_is_never_compiled_under_emulation():
+    texts = [text for file in REPOSITORY.glob("images/*/Dockerfile") if "golang:" in (text := file.read_text())]
+    assert texts and all("${BUILDPLATFORM:-linux} golang:" in text and "GOARCH=$TARGETARCH" in text for text in texts)
 
 
 def sent(folder):
