@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - edge - ``edge_trusted_proxies`` accepts ``cloudflare``.
+  - edge - ``edge_trusted_proxies`` accepts ``cloudflare``, and can be combined with ``edge_ipv6``.
   - edge - IPv6 is on where ``init``, ``move`` or ``recover`` finds it on the host (``platform_host_ipv6``).
   - edge - behind a proxy or a load balancer, limits count an IPv6 /64 as one client.
   - host - ``host_firewall_new_per_second`` also applies to IPv6.

@@ -32,7 +32,7 @@ PATH, HEADER = "/.platform/hop", "x-platform-hop"
 # Cloudflare's status for a certificate that it does not accept.
 CERTIFICATE_REFUSED = 526
 USE_TLS = "Let the proxy connect by HTTPS. At Cloudflare, change the SSL/TLS mode from Flexible to Full (strict)."
-TRUST = "Add the networks that the proxy connects from, or cloudflare, to edge_trusted_proxies, and deploy."
+TRUST = "Add its networks, or cloudflare, to edge_trusted_proxies, and deploy. The proxy must connect by IPv4."
 
 
 @dataclasses.dataclass(frozen=True)
@@ -102,8 +102,8 @@ def ipv6_check(site: Site, address: str, edge: Edge) -> Check:
     answer, record = site.ipv6[address], f"The AAAA record of {site.name}, {address},"
     is_own = address in (edge.ipv6 or ())
     if is_own and not edge.takes_ipv6:
-        fix = "Point it at your proxy" if edge.proxies else "Set `edge_ipv6: true` and deploy"
-        return Check(FAULT, f"{record} points at the edge, whose IPv6 is off", f"{fix}, or remove the record.")
+        fix = "Set `edge_ipv6: true` and deploy, or remove the record."
+        return Check(FAULT, f"{record} points at the edge, whose IPv6 is off", fix)
     if is_own or HEADER in answer.headers:
         return Check(OK, f"{record} leads to the edge")
     if site.ipv4 and all(is_inside(each, edge.cloudflare) for each in (address, *site.ipv4)):

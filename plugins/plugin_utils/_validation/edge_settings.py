@@ -54,9 +54,8 @@ def load_balancer_problems(values: Values) -> t.Iterator[Problem]:
 
 
 def ipv6_problems(values: Values) -> t.Iterator[Problem]:
-    for name in ("edge_load_balancer_networks", "edge_trusted_proxies"):
-        if values.get("edge_ipv6") is True and values.get(name):
-            yield Problem("edge_ipv6", True, "", f"false with {name}, since the proxy before the edge takes IPv6")
+    if values.get("edge_ipv6") is True and values.get("edge_load_balancer_networks"):
+        yield Problem("edge_ipv6", True, "", "false with edge_load_balancer_networks, whose load balancer takes IPv6")
     if address := values.get("edge_vip6"):
         try:
             ipaddress.IPv6Address(str(address))

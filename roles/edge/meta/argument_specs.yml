@@ -123,7 +123,7 @@ argument_specs:
         default: []
         description: >-
           The proxies in front of the edge, as `cloudflare` or as the networks that they connect from. Their headers name
-          the client and its protocol, and public certificates are ordered through them.
+          the client and its protocol, and public certificates are ordered through them. They must connect by IPv4.
       edge_hsts:
         type: str
         default: max-age=31536000; includeSubDomains
@@ -186,8 +186,8 @@ argument_specs:
       edge_ipv6:
         type: bool
         description: >-
-          Also take connections on the IPv6 addresses of the edge's hosts. Not with `edge_load_balancer_networks` or `edge_trusted_proxies`, whose proxies
-          take IPv6 themselves. Without those it follows `platform_host_ipv6` by default.
+          Also take connections on the IPv6 addresses of the edge's hosts. By default it follows `platform_host_ipv6`.
+          Not with `edge_load_balancer_networks`, since the load balancer takes IPv6 itself.
       edge_vip6:
         type: str
         default: ""

@@ -48,8 +48,7 @@ __platform_cloudflare_networks: [
 __platform_proxy_networks: >-
   {{ (edge_trusted_proxies | default([]) | reject('eq', 'cloudflare') | list
       + (__platform_cloudflare_networks if 'cloudflare' in edge_trusted_proxies | default([]) else [])) | unique }}
-__platform_edge_ipv6: >-
-  {{ platform_host_ipv6 | bool and not (edge_trusted_proxies | default([]) or edge_load_balancer_networks | default([])) }}
+__platform_edge_ipv6: "{{ platform_host_ipv6 | bool and not edge_load_balancer_networks | default([]) }}"
 # Under this name the edge always shows its certificate of the private CA, so gates, the probe and Prometheus ask for it. Empty without ACME.
 __platform_edge_name: >-
   {{ ['edge.' ~ platform_domain | lower, 'localhost'] | reject('in', __platform_public_names + __platform_route_hosts) | first

@@ -14,7 +14,7 @@ import pytest
 from authority import Authority
 from plays import write_files
 
-from harness import acme_server, app_images, lab_hosts, small_platform, support, user_project
+from harness import acme_server, app_images, lab_hosts, small_platform, support, user_project, visitors
 from harness.app_site import Site
 from harness.installed import Installed
 from harness.user_project import DOMAIN
@@ -39,7 +39,8 @@ defaults
 listen site
     bind :80
     bind :443 ssl crt /proxy/own.pem
-    http-request redirect scheme https code 301 unless { ssl_fc }
+    # Pebble has the port in its Host header, which `redirect scheme` would keep.
+    http-request redirect location https://%[req.hdr(host),host_only]%[pathq] code 301 unless { ssl_fc }
     http-request set-header X-Forwarded-Proto https
     option forwardfor
 """
@@ -48,6 +49,7 @@ LIMITS = {
     "host_firewall_new_per_second": 100,
 }
 CURL = ("--silent", "--show-error", "--insecure", "--location", "--noproxy", "*", "--max-time", "60")
+CLAIM = ("--header", "X-Forwarded-For: 192.0.2.9")
 FIVE_STATUSES = ("--output", "/dev/null", "--write-out", "%{http_code} ", f"https://{DOMAIN}/anything/[1-5]")
 LIMITED = ["200", "200", "200", "429", "429"]
 
@@ -123,10 +125,20 @@ def shop():
 
 
 def curl(visitor, *words, via=PROXY):
-    """Each request claims another client's address."""
     container = ["--rm", f"--network={support.LAB}", f"--ip={visitor}", f"--add-host={DOMAIN}:{via}"]
-    program = ["--entrypoint=curl", f"{support.LAB}/nginx:latest", *CURL, "--header", "X-Forwarded-For: 192.0.2.9"]
+    program = ["--entrypoint=curl", f"{support.LAB}/nginx:latest", *CURL, *CLAIM]
     return lab_hosts.docker("run", *container, *program, *words)
+
+
+def curl6(*words):
+    return app_images.run("curl", *CURL, *CLAIM, "--connect-to", f"::[{EDGE6}]:", *words)
+
+
+def through_proxy(_number):
+    """For visitors.traffic. Status 0 stands for no answer."""
+    words = ["curl", *CURL, "--connect-to", f"::{PROXY}:", "--write-out", "%{http_code}", f"https://{DOMAIN}/get"]
+    done = subprocess.run(words, capture_output=True, text=True)
+    return int(done.stdout[-3:]), done.stderr
 
 
 def test_without_the_setting_deploy_and_doctor_name_it(shop):
@@ -139,18 +151,18 @@ def test_without_the_setting_deploy_and_doctor_name_it(shop):
 
 
 def test_ipv6_is_on_since_the_host_has_it(shop):
-    words = ["curl", *CURL, "--connect-to", f"::[{EDGE6}]:"]
-    seen = json.loads(app_images.run(*words, f"http://{DOMAIN}/headers"))
-    assert seen["headers"]["X-Forwarded-For"] == [OWN6]
-    assert app_images.run(*words, *FIVE_STATUSES).split() == LIMITED
+    assert json.loads(curl6(f"http://{DOMAIN}/headers"))["headers"]["X-Forwarded-For"] == [OWN6]
+    assert curl6(*FIVE_STATUSES).split() == LIMITED
     assert "fd00:236::" in shop.site.on_host("nft list set inet platform connection_rate6")
     report = shop.doctor(EDGE, EDGE6, STALE6)[1]
     assert f"{EDGE6}, leads to the edge" in report and f"{STALE6}, does not lead to the edge" in report
 
 
 def test_with_the_setting_the_site_gets_its_certificate(shop):
-    with shop.proxy("full"):
-        shop.deploy(edge_trusted_proxies=[PROXY])
+    with shop.proxy("full"), visitors.traffic(through_proxy, 3) as seen:
+        assert "no public certificate" not in shop.deploy(edge_trusted_proxies=[PROXY])
+    seen.assert_none_failed("trusting the proxy")
+    assert json.loads(curl6(f"http://{DOMAIN}/headers"))["headers"]["X-Forwarded-For"] == [OWN6]
     with shop.proxy("strict"):
         assert json.loads(curl(VISITORS[0], f"https://{DOMAIN}/get"))["url"] == f"https://{DOMAIN}/get"
         status, report = shop.doctor(PROXY)
@@ -175,7 +187,7 @@ def test_a_certificate_is_also_ordered_through_a_proxy_that_speaks_plain_http(sh
         shop.acme.point(DOMAIN, PROXY)
         with shop.proxy("flexible"):
             shop.deploy(edge_trusted_proxies=[PROXY])
-            report = shop.doctor(PROXY, EDGE6)[1]
-        assert "not encrypted between the proxy and the edge" in report and "whose IPv6 is off" in report
+            report = shop.doctor(PROXY)[1]
+        assert "not encrypted between the proxy and the edge" in report
         with shop.proxy("strict"):
             assert json.loads(curl(VISITORS[0], f"https://{DOMAIN}/get"))["url"] == f"https://{DOMAIN}/get"

@@ -372,7 +372,7 @@ def test_the_firewall_does_not_count_the_connections_of_cloudflare() -> None:
         ({"platform_host_ipv6": False}, False),
         ({"platform_host_ipv6": False, "edge_ipv6": True}, True),
         ({"edge_ipv6": False}, False),
-        ({"edge_trusted_proxies": ["cloudflare"]}, False),
+        ({"edge_trusted_proxies": ["cloudflare"]}, True),
         ({"edge_load_balancer_networks": ["10.0.1.0/28"]}, False),
     ],
 )

@@ -3,6 +3,7 @@
 
 import contextlib
 import http.client
+import socket
 
 import pytest
 from edge_servers import DOMAIN, Answer
@@ -25,9 +26,13 @@ SETTINGS = {
 @pytest.fixture(scope="module", params=["127.0.3.0/24", "cloudflare"])
 def edge(make_edge, request):
     """The setting comes by a reload, as on a platform that runs."""
-    with make_edge(**SETTINGS) as running:
+    settings = {**SETTINGS, "edge_ipv6": request.param == "cloudflare"}
+    running = make_edge(**settings)
+    # That container would take this machine's ports 80 and 443.
+    running.services.pop("ipv6", None)
+    with running:
         assert by_http(running, "/shop", headers=naming(VISITOR), client=PROXY).status == 308
-        running.reload(edge_trusted_proxies=[request.param], **SETTINGS)
+        running.reload(edge_trusted_proxies=[request.param], **settings)
         yield running
 
 
@@ -119,3 +124,16 @@ def test_a_client_cannot_set_cloudflare_s_header(edge):
     assert [value for name, value in headers.items() if name.startswith("cf")] == [STRANGER]
     inside = "127.0.3.2"
     assert by_https(edge, "/shop", naming(inside), PROXY).json()["headers"]["x-forwarded-for"] == inside
+
+
+@pytest.mark.parametrize("edge", ["cloudflare"], indirect=True)
+@pytest.mark.parametrize(("port", "status"), [(8880, 308), (8843, 200)])
+def test_a_direct_client_by_ipv6_keeps_its_address(edge, port, status):
+    """Also if the host's own proxy for IPv6 connects from a trusted network."""
+    with contextlib.closing(http.client.HTTPConnection(DOMAIN)) as connection:
+        stream = socket.create_connection(("127.0.0.1", edge.ports[port]), 60, (PROXY, 0))
+        stream.sendall(b"PROXY TCP6 2001:db8::9 2001:db8::1 12345 443\r\n")
+        connection.sock = edge.context.wrap_socket(stream, server_hostname=DOMAIN) if port == 8843 else stream
+        connection.request("GET", "/shop", headers={**naming(VISITOR), "X-Request-ID": f"ipv6-{port}"})
+        assert connection.getresponse().status == status
+    assert edge.events(f"ipv6-{port}")[-1]["client"] == "2001:db8::9"

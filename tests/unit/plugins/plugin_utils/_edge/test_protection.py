@@ -45,6 +45,7 @@ def exclusion(**keys):
         ({"edge_limits": [{"application": "shop", "rate": 1}, {"application": "shop", "path": "/", "rate": 2}]}, ["edge_limits[1]"]),
         ({"edge_limits": "text", "edge_waf_exclusions": [7], "edge_waf_applications": [], "edge_waf_rule_set": 7}, []),
         ({"edge_ipv6": True, "edge_vip6": "2001:db8::1", "edge_error_pages": {503: "<p>", "default": "<p>"}}, []),
+        ({"edge_ipv6": True, "edge_trusted_proxies": ["cloudflare"]}, []),
         ({**BALANCED, "edge_ipv6": True}, ["edge_ipv6"]),
         ({"edge_vip6": "2001:db8::1"}, ["edge_vip6"]),
         ({"edge_ipv6": True, "edge_vip6": "192.0.2.1"}, ["edge_vip6"]),
