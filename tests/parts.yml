@@ -53,7 +53,7 @@ s3: pytest tests/e2e/second_year/test_s3.py
 disk-and-loss: pytest tests/e2e/second_year/test_disk_and_loss.py
 small-host: pytest tests/e2e/hosts/test_small_host.py
 debian12: pytest tests/e2e/hosts/test_debian12.py
-takeover: pytest tests/e2e/hosts/test_takeover.py
+takeover: pytest tests/e2e/hosts/test_{takeover,old_engine}.py
 alerts: pytest tests/e2e/hosts/test_alerts_of_one_host.py
 programs: pytest tests/e2e/apps/test_unchanged_programs.py
 behaviour: pytest tests/e2e/apps/test_behaviour.py

@@ -119,7 +119,10 @@ HOST = Image("host", ROOT / "tests/images/lab-host", f"{PREFIX}/host:latest", we
 if os.environ.get("LAB_DISTRIBUTION") == "ubuntu":
     HOST = dataclasses.replace(HOST, context=ROOT / "tests/images/lab-host-ubuntu", siblings=("lab-host",))
 DEBIAN_12 = Image(
-    "host-debian12", ROOT / "tests/images/lab-host-debian12", f"{PREFIX}/host-debian12:latest", siblings=("lab-host",)
+    "host-debian12",
+    ROOT / "tests/images/lab-host-debian12",
+    f"{PREFIX}/host-debian12:latest",
+    siblings=("lab-host",),
 )
 IMAGES = {image.name: image for image in [*BASES, HOST, DEBIAN_12, *PRODUCTS, *STORES, *OPTIONAL]}
 

@@ -26,7 +26,7 @@ argument_specs:
       host_debian_security_mirror:
         type: str
         default: http://deb.debian.org/debian-security
-        description: The archive with the security updates of those packages.
+        description: The archive with the security updates of those packages. Empty for none.
       host_pinned_clients:
         type: bool
         default: false

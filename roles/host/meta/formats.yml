@@ -1,5 +1,7 @@
 ---
 # Formats of this role's options, see docs/validation.md. Other texts must fit on a line, and other numbers must not be negative.
+host_debian_mirror: url
+host_debian_security_mirror: url
 host_upgrade_hour: [0, 23]
 host_upgrade_blacklist: no_quotes
 host_time_servers: word

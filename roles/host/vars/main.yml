@@ -42,7 +42,10 @@ __host_packages: >-
 __host_borrows: "{{ ansible_facts.distribution_release == 'bookworm' and host_debian_mirror | length > 0 }}"
 __host_borrowed_packages: [docker.io, docker-buildx, docker-cli, docker-compose, python3-bson, python3-pymongo,
                            python3-redis, restic, restic-rest-server]
-__host_borrowed_files: [/etc/apt/sources.list.d/platform-borrowed.sources, /etc/apt/preferences.d/70-platform-borrowed]
+__host_borrowed_files:
+  - /etc/apt/sources.list.d/platform-borrowed.sources
+  - /etc/apt/preferences.d/70-platform-borrowed
+  - /var/lib/novacorrente/manifests/host-borrowed.json
 
 # Never upgraded behind the operator's back: what restarts containers, and what needs a reboot to take effect.
 __host_upgrade_blacklist:
