@@ -262,7 +262,7 @@ def _stranger(port: t.Mapping[str, t.Any], holder: Holder | None, containers: t.
 
 def _free_port(port: t.Mapping[str, t.Any], holders: t.Sequence[Holder]) -> str:
     for holder in holders:
-        if holder.container is None and holder.unit:
+        if holder.container is None and holder.unit and holder.name not in ENGINE:
             return f"Stop and disable {holder.unit} (systemctl disable --now {holder.unit}), or move it to another port."
     choice = f", or set {port['variable']} to a free port" if port.get("variable") else ""
     return f"Stop that process or container, or move it to another port{choice}."

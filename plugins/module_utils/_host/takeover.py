@@ -127,6 +127,8 @@ def lacking(variable: str, names: t.Iterable[str], message: str, fix: str) -> Fi
 
 def check_settings(found: Existing, planned: Planned) -> list[Finding]:
     defaults = {"bip": found.bridge_address, "icc": "true", "log-driver": "json-file", "no-new-privileges": "false"}
+    # Without the proxy, a container cannot reach a port that is published from the default bridge.
+    defaults["userland-proxy"] = "true"
     changed = [name for name in defaults if name not in (*planned.daemon_options, *found.daemon_options)]
     findings = []
     if changed:

@@ -17,7 +17,13 @@ tar -C /usr -c bin/busybox | docker import - blog
 docker run -d --init --restart unless-stopped --name blog -p 127.0.0.1:8090:80 blog busybox httpd -f -h /
 docker exec blog busybox sh -c 'echo kept >/index.html'
 """
-OPTIONS = {"bip": "172.17.0.1/16", "icc": True, "log-driver": "json-file", "no-new-privileges": False}
+OPTIONS = {
+    "bip": "172.17.0.1/16",
+    "icc": True,
+    "log-driver": "json-file",
+    "no-new-privileges": False,
+    "userland-proxy": True,
+}
 
 
 @pytest.fixture(scope="module", autouse=True)

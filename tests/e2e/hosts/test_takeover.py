@@ -82,6 +82,7 @@ def test_the_host_is_refused_before_any_change(site):
     assert code != 0 and site.on_host(FILES) == before, shown
     for text in ("held by the container proxy", "Compose project named web", "would lose these settings: labels"):
         assert text in shown
+    assert "disable docker.service" not in shown
     rules = [yaml.safe_load(rule) for rule in sorted(set(re.findall(r"Add (\{[^}]*}) to host_firewall_extra", shown)))]
     assert [rule["ports"] for rule in rules] == [[8090], [8092]]
 
@@ -108,6 +109,20 @@ def test_the_other_containers_are_reached_as_before(site):
     for network, target in (("theirs", "private"), ("bridge", "172.17.0.2"), ("theirs", f"{site.address}:8090")):
         fetch = f"docker run --rm --init --network {network} blog busybox timeout 10 busybox wget -qO- {target}"
         assert site.on_host(fetch) == "blog\n"
+    assert site.on_host(f"timeout 20 docker exec blog busybox wget -qO- {site.address}:8090") == "blog\n"
+
+
+def test_a_release_fails_no_request_of_either_site(site):
+    site.use_images(web="go-httpbin:2.18.3")
+    before = site.container_of("web")
+    with (
+        visitors.traffic(lambda _number: site.visit("/get"), 5) as ours,
+        visitors.traffic(lambda _number: page(site, 8090), 5) as theirs,
+    ):
+        site.project.play()
+    assert site.container_of("web") != before
+    ours.assert_none_failed("the platform's site")
+    theirs.assert_none_failed("the other site")
 
 
 def test_the_host_keeps_its_engine_with_the_settings_of_both(site):

@@ -9,7 +9,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 
 HOST = {"ports": [{"port": 443}], "tiers": ["web", "backup"]}
 CE = {"docker-ce": "5:28.0.4-1~ubuntu.24.04~noble"}
-KEPT = {"docker_daemon_options": dict.fromkeys(["bip", "icc", "log-driver", "no-new-privileges"])}
+KEPT = {"docker_daemon_options": dict.fromkeys(["bip", "icc", "log-driver", "no-new-privileges", "userland-proxy"])}
 BLOG = {"projects": {"blog-1": "blog"}}
 DNS = {**BLOG, "ports": {"53/udp": "blog-1", "443/tcp": "blog-1"}}
 RULES = "host_firewall_extra_rules"
