@@ -38,7 +38,7 @@ def groups(catalog: Catalog, data: t.Mapping[str, t.Sequence[Data]]) -> dict[str
 
 
 def in_words(data: t.Mapping[str, t.Sequence[str]]) -> str:
-    return ", ".join(f"{tier} ({', '.join(names)})" for tier, names in data.items() if names)
+    return ", ".join(f"{tier} ({', '.join(names)})" for tier, names in sorted(data.items()))
 
 
 def without(data: t.Mapping[str, t.Sequence[str]], others: t.Mapping[str, t.Sequence[str]]) -> dict[str, list[str]]:

@@ -118,7 +118,7 @@ def choose(app: str, group: Group, points: t.Sequence[Point], reported: Reported
 
 
 def announcement(point: Point, reported: Reported, releases: t.Mapping[str, t.Mapping[str, str]]) -> list[str]:
-    lines = [f"This returns {', '.join(releases)} to the recovery point {point['name']}, and stops them meanwhile."]
+    lines = [f"This returns {', '.join(sorted(releases))} to the recovery point {point['name']}, with an outage."]
     for app, hosts in releases.items():
         host, release = next(iter(hosts.items()))
         told = reported[app][host] or {}
