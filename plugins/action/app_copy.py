@@ -72,18 +72,22 @@ class ActionModule(RolloutAction):
         recipes = {"recipe": original.recipe(image), "old": original.recipe(old_image) if old_image else None}
         limits, seen = original.read()["test_release"], []
         for host in self.inputs.managed:
-            seen += self.inputs.raw["hostvars"].raw_get(host).get("copy_visits", {}).get("pages", {}).get(due["app"], [])
+            registered = self.inputs.raw["hostvars"].raw_get(host).get("copy_visits", {})
+            seen += registered.get("pages", {}).get(due["app"], [])
         request = {**due, "limits": limits, "dry": dry, "visited": visits.joined(seen, limits["pages"])}
         answer = self.ask("test", **recipes, **request)
         # In an upgrade, the backup host gets its new program after the rollout.
         if OTHER_VERSION in answer.get("msg", ""):
-            answer = self.ask("test", **{name: each and as_version_3(each) for name, each in recipes.items()}, **request)
+            older = {name: each and as_version_3(each) for name, each in recipes.items()}
+            answer = self.ask("test", **older, **request)
         if "report" in answer and not dry:
             self._display.display(answer["report"])
         return answer
 
     def do_visits(self, apps: list[str]) -> Result:
-        """On the edge's hosts. The result is registered as `copy_visits`."""
+        """The result is registered as `copy_visits`. Only the edge's hosts have pages."""
+        if not any(entry["kind"] == "edge" and self.host in entry["hosts"] for entry in self.inputs.catalog.values()):
+            return {"pages": {}}
         pages = {}
         for name in apps:
             domain = self.variables["platform_domain"]

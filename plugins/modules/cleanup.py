@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: cleanup
 short_description: Remove the images that no release needs
-version_added: 0.3.0
+version_added: 0.4.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

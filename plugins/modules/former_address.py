@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: former_address
 short_description: Clear the members of a host whose address has changed
-version_added: 0.3.0
+version_added: 0.4.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: minio_drive
 short_description: Check that a backup has all objects of a single MinIO node
-version_added: 0.3.0
+version_added: 0.4.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

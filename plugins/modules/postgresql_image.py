@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: postgresql_image
 short_description: Check that an image of PostgreSQL has the extensions that a member needs
-version_added: 0.3.0
+version_added: 0.4.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

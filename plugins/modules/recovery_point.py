@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 ---
 module: recovery_point
 short_description: Choose a recovery point, and return data to it
-version_added: 0.3.0
+version_added: 0.4.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

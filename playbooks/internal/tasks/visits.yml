@@ -4,4 +4,4 @@
   novacorrente.platform.app_copy: {do: visits, apps: "{{ visited_apps }}"}
   become: true
   register: copy_visits
-  when: "'edge' in group_names and not ansible_check_mode"
+  when: not ansible_check_mode

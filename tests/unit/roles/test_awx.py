@@ -37,6 +37,7 @@ READ_ELSEWHERE = {
     "rollback_failed_only": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
     "rollback_point": ("plugins/action/recovery_point.py", "do: choose"),
     "rollback_to": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
+    "rollback_point": ("plugins/action/recovery_point.py", "recovery_point:"),
     "move_from": ("roles/move/tasks/check.yml", "tasks_from: check.yml"),
     "neo4j_rebuild_from": ("roles/neo4j/vars/main.yml", "tasks_from: rebuild.yml"),
     "neo4j_rebuild_outage": ("roles/neo4j/tasks/rebuild.yml", "tasks_from: rebuild.yml"),
@@ -206,7 +207,8 @@ def test_an_environment_whose_jobs_would_log_in_as_root_is_named():
 def test_templates_that_a_schedule_or_the_workflow_needs_are_always_there() -> None:
     found = objects(awx_environments=[{**each, "templates": []} for each in GIVEN["awx_environments"]], awx_playbook_directory=".")
     playbooks = {each["playbook"] for each in found["job_templates"] if each["inventory"] == "Platform prod"}
-    assert playbooks == {"site.yml", "rollback.yml", "certificates.yml", "drift.yml", "restore_drill.yml", "scan_images.yml"}
+    scheduled = {"certificates.yml", "drift.yml", "restore_drill.yml", "scan_images.yml", "update.yml"}
+    assert playbooks == {"site.yml", "rollback.yml", *scheduled}
 
 
 @pytest.mark.parametrize(("stored", "differs"), [({}, False), ({"password": HIDDEN}, False), ({"url": "https://example.org/other"}, True)])
