@@ -200,8 +200,8 @@ class ActionModule(RolloutAction):
         ending = run.ending(report)
         if ending["notifies"] and not self._task.check_mode:
             self.notify(ending["event"], ending["text"])
-        has_page = self.inputs.flag("platform_dashboards") and bool(self.inputs.groups.get("prometheus"))
-        return {**ending, "overview": ending["notifies"] and has_page}
+        has_page = aftermath.has_entry_page(self.inputs) and bool(self.inputs.groups.get("prometheus"))
+        return {**ending, "overview": ending["notifies"] and has_page, "releases": aftermath.releases(run)}
 
     def do_converged(self) -> Result:
         """Without this record the next run only takes longer."""

@@ -127,7 +127,7 @@ options:
     description: Set with O(from_inventory). The settings that are compared with the host's own Docker and packages.
     type: dict
     default: {}
-    version_added: 0.3.0
+    version_added: 0.4.0
   supported:
     description: Operating systems that are accepted.
     type: list

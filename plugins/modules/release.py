@@ -342,7 +342,7 @@ slot_to_drain:
   returned: when O(state=staged)
   type: str
   sample: b
-  version_added: 0.3.0
+  version_added: 0.4.0
 starts_first:
   description: Whether a new release is started beside the old one.
   returned: always

@@ -15,7 +15,7 @@ from ...plugins.module_utils._base import files, web
 from ...plugins.module_utils._base.files import Json
 from . import metrics, readings
 from .drivers import DRIVERS, Server
-from .engine import SERVICE, TIER, Engine, label
+from .engine import Engine
 from .metrics import Sample
 from .readings import Samples
 
@@ -28,9 +28,7 @@ def containers(engine: Engine) -> Samples:
     for each in engine.members():
         with contextlib.suppress(FileNotFoundError):
             stats = engine.get(f"/containers/{each['Id']}/stats", **{"stream": 0, "one-shot": 1}) if each["State"]["Status"] == "running" else {}
-            labels = {"tier": label(each, TIER), "service": label(each, SERVICE), "container": each["Name"].lstrip("/")}
-            yield from (sample.labelled(**labels) for sample in readings.container(each, stats))
-            yield Sample("platform_container_info", 1, {**labels, "image": each["Config"]["Image"]})
+            yield from readings.member(each, stats)
 
 
 class Source:

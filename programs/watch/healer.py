@@ -13,7 +13,7 @@ import typing as t
 
 from ...plugins.module_utils._base import files, locks, port_check, web
 from ...plugins.module_utils._base.files import Json
-from . import healing, health, metrics, peers
+from . import healing, health, metrics, peers, readings
 from .engine import PROJECT, SERVICE, TIER, Engine, label
 from .healing import Record
 from .metrics import Sample
@@ -120,8 +120,8 @@ class Healer:
         return float(self.settings["interval"])
 
     def step(self) -> None:
-        reasons = {}
-        for key, container in self.check().items():
+        reasons, containers = {}, self.check()
+        for key, container in containers.items():
             if self.records[key].state == healing.STUCK and self.settings["tiers"][key.partition("/")[0]]["heals"]:
                 decision = self.heal(key, container)
                 if decision == healing.RESTART:
@@ -132,7 +132,12 @@ class Healer:
                 reasons[key] = decision
         self.reasons = reasons
         self.save(self.records)
-        metrics.publish(self.settings["directory"], "healing", self.samples())
+        samples = list(self.samples())
+        # Without the collector, the entry page gets states and versions from here.
+        if self.settings.get("reports_containers"):
+            for container in containers.values():
+                samples += readings.member(container, {})
+        metrics.publish(self.settings["directory"], "healing", samples)
 
 
 def main(arguments: argparse.Namespace) -> None:

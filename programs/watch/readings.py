@@ -6,9 +6,13 @@ from __future__ import annotations
 import typing as t
 
 from ...plugins.module_utils._base.files import Json
+from ...plugins.module_utils._release.model import server_version
+from .engine import SERVICE, TIER, label
 from .metrics import Sample
 
 Samples = t.Iterator[Sample]
+# The label of an image that we build, where no variable tells its version.
+VERSION = "novacorrente.version"
 # Neo4j Community has no metrics of its own. The counts come from its count store, and read no data.
 NEO4J = {
     "neo4j_nodes": "MATCH (n) RETURN count(n)",
@@ -77,3 +81,12 @@ def container(inspected: Json, stats: Json) -> Samples:
         parts = memory.get("stats", {})
         yield Sample("platform_container_memory_bytes", max(0, memory.get("usage", 0) - parts.get("total_inactive_file", parts.get("inactive_file", 0))))
         yield Sample("platform_container_cpu_seconds_total", stats["cpu_stats"]["cpu_usage"]["total_usage"] / 1e9)
+
+
+def member(inspected: Json, stats: Json) -> Samples:
+    """All metrics of a tier's container, with their labels."""
+    config, name = inspected["Config"], inspected["Name"].lstrip("/")
+    version = label(inspected, VERSION) or server_version(config.get("Env") or ())
+    info = Sample("platform_container_info", 1, {"image": config["Image"], "version": version})
+    for sample in (*container(inspected, stats), info):
+        yield sample.labelled(tier=label(inspected, TIER), service=label(inspected, SERVICE), container=name)

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps the newest rollouts for the overview page and for Grafana's annotations. Standard input has `run`, `outcome`, `started`, `text` and `report`."""
+"""Keeps the newest rollouts for the overview page and for Grafana's annotations.
+
+Standard input has `run`, `outcome`, `started`, `text`, `report` and `releases`.
+"""
 
 from __future__ import annotations
 
@@ -25,11 +28,16 @@ def record(home: pathlib.Path, rollout: Json, now: float) -> None:
     if rollout["report"]:
         files.write(folder / f"{run}.html", rollout["report"])
     labels = {"run": run, "outcome": rollout["outcome"], "text": " ".join(rollout["text"].split())[:200], "report": "yes" if rollout["report"] else ""}
-    files.write_json(folder / f"{run}.json", {"labels": labels, "started": float(rollout["started"]), "ended": now})
+    times = {"started": float(rollout["started"]), "ended": now}
+    files.write_json(folder / f"{run}.json", {"labels": labels, **times, "releases": rollout.get("releases", {})})
     known = sorted((files.read_json(path) for path in folder.glob("*.json")), key=lambda each: each["ended"])
     samples = [
         Sample(f"platform_rollout_{moment}_timestamp_seconds", each[moment], each["labels"]) for each in known[-KEPT:] for moment in ("started", "ended")
     ]
+    for each in known[-KEPT:]:
+        for tier, release in each.get("releases", {}).items():
+            labels = {**release, "tier": tier, "started": f"{each['started']:.0f}"}
+            samples.append(Sample("platform_release_timestamp_seconds", each["ended"], labels))
     metrics.publish(home, "rollouts", samples, durable=True)
     for each in known[:-KEPT]:
         for suffix in ("html", "json"):

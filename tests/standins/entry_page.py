@@ -52,3 +52,21 @@ def acknowledge(page: Page, name: str) -> Locator:
     alert = page.locator("article", has_text=name)
     alert.get_by_role("button", name="Acknowledge").click()
     return alert
+
+
+def peaks(page: Page, title: str) -> list[float]:
+    """The highest value of each line in the only chart with this title."""
+    values = page.locator("figure", has_text=title).locator(".u-value", has_text="peak")
+    expect(values.first).to_be_visible()
+    return [float(text.split()[1]) for text in values.all_inner_texts()]
+
+
+def marks(page: Page, title: str) -> list[str]:
+    """The releases on that chart, newest first."""
+    found = page.locator("figure", has_text=title).locator("mark:visible").all()
+    return [str(mark.get_attribute("title")).partition(": release ")[2] for mark in found]
+
+
+def fits(page: Page) -> bool:
+    inside = "all => all.every(each => each.scrollWidth <= each.clientWidth)"
+    return bool(page.locator("html, section, figure").evaluate_all(inside))

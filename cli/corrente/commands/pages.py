@@ -62,6 +62,8 @@ def place_of(inventory: Inventory, page: str) -> Place:
         raise Failure("This platform does not run Grafana.", f"Set prometheus_grafana_image, and run {deploy}.")
     if inventory.view().flag(host, "platform_dashboards"):
         return Place(host, int(inventory.value("prometheus_portal_port", host=host, role=GROUP)), PATHS[page])
+    if page == "overview" and inventory.view().flag(host, "platform_small_monitoring"):
+        return Place(host, PORTS["metrics"], PATHS[page])
     if page not in PORTS:
         raise Failure("The entry page is turned off.", f"Set platform_dashboards: true, and run {deploy}.")
     return Place(host, PORTS[page], "/")

@@ -15,6 +15,7 @@ import click
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.reports import remove_old_runs
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SURROUNDINGS
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import image_name
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import aftermath
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.reports import archive_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import BACK, FAILED
@@ -61,9 +62,10 @@ def publish(driver: Driver, ending: Values) -> None:
     if not ending["notifies"]:
         return
     driver.notify(ending["event"], ending["text"])
-    if site.context().flag("platform_dashboards"):
+    if aftermath.has_entry_page(site.context()):
         page = pathlib.Path(driver.engine.report.get("directory", directory), "report.html")
         record = {"run": rollout["run"], "started": rollout["started"], "outcome": ending["event"]}
+        record["releases"] = aftermath.releases(site.run)
         given = json.dumps({**record, "text": ending["text"], "report": page.read_text() if page.exists() else ""})
         reports = site.of_run("prometheus").variables["__prometheus_reports"]
         command = shlex.join(["/usr/local/bin/platform-watch", "rollouts", "--directory", reports])

@@ -207,6 +207,7 @@ METRICS: Spec = {
     "path": text("Path of the metrics.", "/metrics"),
     "port": whole("Port of the metrics. By default the ports of both slots, or else the tier's first port."),
     "further_ports": {"type": "list", "elements": "int", "default": [], "description": "More ports with metrics. Their series have the label `port`."},
+    "version": text("A query whose label `version` is that of its server, for the entry page."),
     "job": text("Name of the job in Prometheus. By default the tier's."),
 }
 

@@ -23,6 +23,22 @@ def changed_images(run: Run) -> dict[str, list[str]]:
     return found
 
 
+def has_entry_page(context: Context) -> bool:
+    return context.flag("platform_dashboards") or context.flag("platform_small_monitoring")
+
+
+def releases(run: Run) -> dict[str, dict[str, str]]:
+    """For the entry page's charts: each application's image, and what has become of it."""
+    found = {}
+    for tier, images in changed_images(run).items():
+        planned = run.plan["tiers"][tier]
+        ends = {end for (name, _host), end in run.outcomes.items() if tier_of(name) == tier}
+        if images and run.catalog[tier]["kind"] == "application" and (planned["new"] or planned["roll"]):
+            outcome = "rolled_back" if BACK in ends else "succeeded" if ends == {DONE} else "failed"
+            found[tier] = {"image": images[0], "outcome": outcome}
+    return found
+
+
 def has_left_nothing(run: Run) -> bool:
     """Whether it has failed, and all members run what they ran before."""
     has_started = any(run.plan["tiers"][tier]["new"] for tier in changed_images(run))

@@ -7,7 +7,7 @@ argument_specs:
       - Installs the program that C(move.yml) runs on both servers.
     author:
       - Nova Corrente platform team
-    version_added: 0.3.0
+    version_added: 0.4.0
     options:
       move_from:
         description: The old server for SSH, as C(host) or C(host:port). The inventory's host is the new one.

@@ -98,7 +98,10 @@ gate:
     - {code: PG_TWO_PRIMARIES, refuses: true, advice: &recovery See docs/runbooks/postgresql-recovery.md.}
     - {code: PG_FOREIGN_DATA, refuses: true, advice: *recovery}
     - {code: PG_ETCD_SPLIT, refuses: true, advice: *recovery}
-metrics: {port: 9187, further_ports: [8008]}
+metrics:
+  port: 9187
+  further_ports: [8008]
+  version: label_replace(pg_static, "version", "$1", "short_version", "([0-9]+[.][0-9]+).*")
 alerts:
   - alert: PostgresqlNoPrimary
     expr: max by (tier) (patroni_primary) == 0

@@ -19,4 +19,5 @@
       started: "{{ rollout.started }}"
       outcome: "{{ rollout_ending.event }}"
       text: "{{ rollout_ending.text }}"
+      releases: "{{ rollout_ending.releases | default({}) }}"
       report: "{{ lookup('ansible.builtin.file', __prometheus_report) if __prometheus_report is file else '' }}"

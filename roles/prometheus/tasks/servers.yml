@@ -19,7 +19,7 @@
     name: dashboards
     tree: dashboards
     files_from: __prometheus_dashboard_files
-  when: platform_dashboards | bool
+  when: __prometheus_on.page
 
 - name: Provide the proxy of the entry page
   ansible.builtin.include_role: {name: novacorrente.platform.prometheus_portal, rolespec_validate: false}

@@ -45,14 +45,16 @@ __prometheus_uptime: >-
   {{ __platform_catalog | novacorrente.platform.uptime_targets(domain=platform_domain, objective=prometheus_uptime_objective | float,
                                                                objectives=prometheus_uptime_objectives) if platform_uptime | bool else {} }}
 __prometheus_uptime_seconds: 10
-__prometheus_has_more_rules: "{{ platform_alert_routing | bool or platform_service_metrics | bool or __prometheus_uptime | length > 0 }}"
+__prometheus_has_more_rules: >-
+  {{ platform_alert_routing | bool or platform_service_metrics | bool or __prometheus_on.page
+     or __prometheus_uptime | length > 0 }}
 __prometheus_reports: /var/lib/platform-reports
 __prometheus_dashboards: >-
   {{ __platform_catalog | novacorrente.platform.grafana_dashboards(
        switches=['platform_'] | product(__prometheus_on | dict2items | selectattr('value') | map(attribute='key')) | map('join') | list) }}
 __prometheus_dashboard_files: >-
   {{ dict(__prometheus_dashboards | map('regex_replace', '^(.+)$', __prometheus_reports[1:] ~ '/dashboards/\1.json')
-          | zip(__prometheus_dashboards.values() | map('to_nice_json'))) }}
+          | zip(__prometheus_dashboards.values() | map('to_nice_json'))) if platform_dashboards | bool else {} }}
 __prometheus_collectors: >-
   {%- set mine = __platform_catalog.values() | selectattr('collector') | selectattr('hosts', 'contains', inventory_hostname) | list -%}
   {{ dict(mine | map(attribute='name') | zip(mine | map(attribute='collector'))) }}
@@ -68,6 +70,8 @@ __prometheus_on:
   service_metrics: "{{ platform_service_metrics | bool }}"
   uptime: "{{ platform_uptime | bool }}"
   dashboards: "{{ platform_dashboards | bool }}"
+  # Prometheus serves the entry page itself, so it needs no further process.
+  page: "{{ platform_dashboards | bool or platform_small_monitoring | bool }}"
   self_healing: "{{ 'healing' in __platform_catalog }}"
   central_logs: "{{ 'logstore' in __platform_catalog }}"
   traces: "{{ __platform_tracestore_hosts | length > 0 }}"

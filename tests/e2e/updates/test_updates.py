@@ -11,10 +11,11 @@ import secrets
 import subprocess
 import threading
 
+import entry_page
 import pytest
 from plays import write_files
 
-from harness import app_images, lab_images, lab_registry, user_project, visitors
+from harness import app_images, lab_images, lab_registry, support, user_project, visitors
 from harness.app_site import Site
 from harness.installed import Installed
 
@@ -166,6 +167,28 @@ def test_a_job_whose_checkout_lacks_the_update_cannot_undo_it(shop):
     assert "An update deployed" in shop.said("deploy", status=2, CI="true")
     shop.corrente("update")
     assert shop.apps.read_text() == recorded and shop.version() == "shop:1.0.1"
+
+
+def test_the_entry_page_shows_the_update_and_the_errors_of_a_bad_release(shop):
+    shop.offer("1.0.1", "page")
+    recorded = shop.apps.read_text()
+    with visitors.traffic(lambda _number: shop.site.visit("/shop/products/7"), 2):
+        assert shop.corrente("deploy", "web", "--tag", "page", status=None).returncode
+    shop.apps.write_text(recorded)
+    password = shop.site.on_host("cat /etc/prometheus/platform/password")
+    with shop.started("open", "--no-browser") as tunnel, entry_page.chromium() as browser:
+        url = tunnel.stdout.readline().decode().strip()
+        with entry_page.logged_in(browser, url, "platform", password) as page:
+            support.wait_for("the release", lambda: "release page" in page.goto(url).text(), 60, 3)
+            for width in (360, 1280):
+                page.set_viewport_size({"width": width, "height": 800})
+                assert all(any(entry_page.peaks(page, title)) for title in ("Requests", "Errors", "Latency"))
+                page.screenshot(path=support.OUTPUT / f"entry-page-{width}.png", full_page=True)
+                assert entry_page.fits(page)
+            assert entry_page.marks(page, "Errors")[0] == "page rolled back"
+            assert "1.0.1 succeeded" in entry_page.marks(page, "Errors")
+            assert page.locator("[data-name=Version]").first.inner_text().strip() == "1.0.1"
+            assert "The last rollout rolled back." in page.locator("#status").inner_text()
 
 
 def test_an_image_of_the_platform_waits_until_its_outage_is_accepted(shop):

@@ -8,6 +8,8 @@ import pytest
 from corrente.commands.pages import place_of
 from corrente.errors import Failure
 
+ONE_HOST = {"platform_dashboards": False, "platform_small_monitoring": True}
+
 
 def inventory(stores=("logsearch", "tracestore"), **changes):
     values = {"platform_dashboards": True, "prometheus_portal_port": "9443", **changes}
@@ -25,6 +27,7 @@ def inventory(stores=("logsearch", "tracestore"), **changes):
         ("traces", {}, ("ops2", 9443, "/zipkin/")),
         ("alerts", {}, ("ops1", 9443, "/alertmanager/")),
         ("alerts", {"platform_dashboards": False}, ("ops1", 9093, "/")),
+        ("overview", ONE_HOST, ("ops1", 9090, "/consoles/index.html")),
         ("metrics", {"platform_dashboards": False}, ("ops1", 9090, "/")),
     ],
 )

@@ -26,7 +26,8 @@ class Engine:
     def members(self):
         state = {"Status": "running", "Pid": -1, "StartedAt": str(len(self.restarts)), "Health": {"Status": self.status, "FailingStreak": 0}}
         config = {"Labels": {"novacorrente.tier": self.tier, "com.docker.compose.service": "main"}, "StopTimeout": 40}
-        return [{"Id": "id", "State": state, "Config": config, "HostConfig": {}, "NetworkSettings": {"Ports": None}}] * bool(self.tier)
+        rest = {"Name": "/main-1", "RestartCount": 0, "HostConfig": {"Memory": 0}, "NetworkSettings": {"Ports": None}}
+        return [{"Id": "id", "State": state, "Config": {**config, "Image": "main:1"}, **rest}] * bool(self.tier)
 
     def restart(self, container, seconds):
         self.restarts.append(seconds)

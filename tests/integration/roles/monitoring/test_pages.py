@@ -71,7 +71,7 @@ def test_the_overview_shows_health_uptime_alerts_backups_and_rollouts(site, page
     page.goto(site.url("ops1", 9090) + "/consoles/index.html")
     page.screenshot(path=tmp_path / "overview.png", full_page=True)
     assert page.title() == "test: overview"
-    expect(page.locator("#status")).to_contain_text("Members down: 1.")
+    expect(page.locator("#status")).to_contain_text("redis is down.")
     assert "warning MemberDown redis ops1" in rows(page, "alerts")
     assert rows(page, "uptime") == ["shop up 99.900 % 99.9 % 1m 0s 98 %"]
     assert {"mongodb ops1", "redis ops1 is down", "worker ops1 0"} <= set(rows(page, "health"))

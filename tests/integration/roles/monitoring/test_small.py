@@ -19,7 +19,7 @@ def test_it_heals_and_routes_and_changes_no_limit_on_two_gib(tmp_path):
     site = Site(tmp_path, groups, **SMALL, platform_postgresql=True, platform_host_memory_mib=1945)
     asked = "{{ [__prometheus_on, platform_alert_routing, __platform_catalog.shop.size] }}"
     parts, routing, size = site.value("prometheus", asked, "node1")
-    assert ([name for name, on in parts.items() if on], routing, size) == (["self_healing"], True, "small")
+    assert ([name for name, on in parts.items() if on], routing, size) == (["page", "self_healing"], True, "small")
 
 
 @pytest.mark.servers

@@ -5,7 +5,14 @@ import pytest
 import simulation
 from simulated_hosts import CRASHES, ERRS, UNMIGRATED, UNREADY, Broken
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, engine, release, steps, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
+    aftermath,
+    calls,
+    engine,
+    release,
+    steps,
+    turns,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
 
 ROLLBACK = ""
@@ -78,6 +85,17 @@ def test_a_rollback_that_its_test_found_unsafe_warns_and_goes_on():
     driven = engine.Engine(platform, platform.tiers, platform.hosts, "a")
     simulation.Attempt(world, 0).drive(driven.roll_back(), driven)
     assert world.running() == {"older"} and "NOT safe. `corrente rollback --with-data`" in driven.warnings[0]
+
+
+@pytest.mark.parametrize("hosts", ["one host", "three hosts"])
+@pytest.mark.parametrize(("wanted", "outcome"), [("new", "succeeded"), (ERRS, "rolled_back")])
+def test_the_entry_page_learns_what_became_of_a_release(hosts, wanted, outcome):
+    world = simulation.World(simulation.catalog_of(hosts), [])
+    platform = simulation.Platform(world.catalog, wanted)
+    driven = engine.Engine(platform, platform.tiers, platform.hosts, "a")
+    simulation.Attempt(world, 0).drive(driven.deploy(), driven)
+    (found,) = aftermath.releases(driven.run).values()
+    assert wanted in found["image"] and found["outcome"] == outcome
 
 
 def without(kind):
