@@ -374,7 +374,8 @@ argument_specs:
         default: false
         description:
           - Monitoring for a platform of one host. It needs the group C(prometheus).
-          - Turns on O(platform_alert_routing) and O(platform_self_healing). Prometheus stores fewer metrics, and its memory
+          - Turns on the entry page, O(platform_alert_routing) and O(platform_self_healing).
+          - Prometheus stores fewer metrics, and its memory
             counts as part of O(platform_memory_reserve_mib).
       platform_alert_routing:
         type: bool
