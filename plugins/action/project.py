@@ -120,7 +120,7 @@ class ActionModule(ActionBase):
         result["notes"] = notes.notes_of(answers, is_new, bool(hosts)) + result["notes"]
         needed = [choice for entry in catalog.values() for choice in entry["images"]]
         if hosts and builds_on_server(answers, needed):
-            result["notes"].append(f"This machine has no Docker for {answers.architecture}, so a host will build the images.")
+            result["notes"].append(f"This machine has no Docker for {answers.architecture}, so a host will build.")
         elif args["lock_images"] and is_new and not self._task.check_mode:
             try:
                 self._lock(answers, inventory, entries, needed)

@@ -200,7 +200,7 @@ class ActionModule(RolloutAction):
         ending = run.ending(report)
         if ending["notifies"] and not self._task.check_mode:
             self.notify(ending["event"], ending["text"])
-        has_page = aftermath.has_entry_page(self.inputs) and bool(self.inputs.groups.get("prometheus"))
+        has_page = aftermath.has_entry_page(self.inputs.flag) and bool(self.inputs.groups.get("prometheus"))
         return {**ending, "overview": ending["notifies"] and has_page, "releases": aftermath.releases(run)}
 
     def do_converged(self) -> Result:

@@ -14,7 +14,8 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - Resolves the tags of the images that the inventory's tiers need, builds those without an official image, and writes C(group_vars/all/images.lock.yml).
-  - Runs on the controller, in Ansible's own process. It builds with Docker, there or on a host. C(playbooks/images.yml) uses it.
+  - Runs on the controller, in Ansible's own process. It builds with Docker, there or on a host.
+    C(playbooks/images.yml) uses it.
 extends_documentation_fragment:
   - novacorrente.platform.attributes
 attributes:

@@ -279,7 +279,12 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import address, applications, existing, takeover
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import (
+    address,
+    applications,
+    existing,
+    takeover,
+)
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import check_root
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import Converged, own_fact
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.preflight import Wanted, poll

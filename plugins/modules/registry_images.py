@@ -13,7 +13,8 @@ version_added: 0.1.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:
-  - Asks a container registry for the manifests of all images at once, and copies those that are missing, digests preserved.
+  - Asks a container registry for the manifests of all images at once, and copies those that are missing,
+    digests preserved.
   - Meant to run on the controller, once, with C(delegate_to=localhost).
   - Credentials reach C(skopeo) in a temporary file of mode 0600, never in its arguments.
 requirements:

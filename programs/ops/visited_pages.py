@@ -86,7 +86,8 @@ def page_of(entry: Json, routes: t.Sequence[Json], settings: Json) -> Page | Non
         return any(fnmatch.fnmatchcase(path, pattern) for pattern in settings[key])
 
     label = entry["host"].removesuffix(route["host"][1:]) if route["host"].startswith("*") else ""
-    if is_in("exclude") or not (is_in("include") or (is_harmless(path) and is_plain(label) and not STATIC.fullmatch(path))):
+    is_page = is_harmless(path) and is_plain(label) and not STATIC.fullmatch(path)
+    if is_in("exclude") or not (is_in("include") or is_page):
         return None
     prefix = route["path"].rstrip("/") if route["strip"] else ""
     return Page(entry["host"], path, harmless_query(entry.get("query", "")), prefix)

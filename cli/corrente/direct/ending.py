@@ -62,7 +62,7 @@ def publish(driver: Driver, ending: Values) -> None:
     if not ending["notifies"]:
         return
     driver.notify(ending["event"], ending["text"])
-    if aftermath.has_entry_page(site.context()):
+    if aftermath.has_entry_page(site.context().flag):
         page = pathlib.Path(driver.engine.report.get("directory", directory), "report.html")
         record = {"run": rollout["run"], "started": rollout["started"], "outcome": ending["event"]}
         record["releases"] = aftermath.releases(site.run)

@@ -180,7 +180,8 @@ class RegistryImages:
         """From any other source."""
         skopeo = shutil.which(self.module.params["skopeo"])
         if skopeo is None:
-            raise RegistryError(f"{self.module.params['skopeo']!r} is not on the controller; install the package skopeo to copy {images[0].source}.")
+            advice = f"install the package skopeo to copy {images[0].source}"
+            raise RegistryError(f"{self.module.params['skopeo']!r} is not on the controller; {advice}.")
         with tempfile.TemporaryDirectory(prefix="platform-registry-") as folder:
             registry = tunnel.reachable(self.registry, os.environ.get(tunnel.VARIABLE, ""))
             auth_file = os.path.join(folder, "auth.json")

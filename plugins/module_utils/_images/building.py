@@ -46,7 +46,12 @@ def hide(_line: str) -> None:
     """Shows nothing."""
 
 
-def run(words: t.Sequence[str], show: Show = hide, variables: t.Mapping[str, str] | None = None, given: str = os.devnull) -> None:
+def run(
+    words: t.Sequence[str],
+    show: Show = hide,
+    variables: t.Mapping[str, str] | None = None,
+    given: str = os.devnull,
+) -> None:
     """``given`` is the file that it reads. The values of the ``variables`` are secret, and masked in the output."""
     environment = {**os.environ, **variables, "DOCKER_BUILDKIT": "1"} if variables else None
     with open(given, "rb") as stream:

@@ -36,7 +36,9 @@ MACOS_AUTHORITIES = "/etc/ssl/cert.pem"
 
 @dataclasses.dataclass(frozen=True)
 class Access:
-    """``ca_file`` is trusted at the platform's own ``registry``. ``logins`` has user and password by registry, ``helpers`` a credential helper.
+    """``ca_file`` is trusted at the platform's own ``registry``.
+
+    ``logins`` has user and password by registry, ``helpers`` a credential helper.
 
     ``tunnel`` is the file with the routes through SSH, if they are used.
     """
@@ -54,7 +56,9 @@ class Access:
 
     def auth_file(self) -> str:
         """The text of Docker's config.json. A login comes first, so that the controller does not need the helper."""
-        auths = {self.reachable(registry): {"auth": base64.b64encode(":".join(login).encode()).decode()} for registry, login in self.logins.items()}
+        auths = {}
+        for registry, login in self.logins.items():
+            auths[self.reachable(registry)] = {"auth": base64.b64encode(":".join(login).encode()).decode()}
         helpers = {registry: helper for registry, helper in self.helpers.items() if registry not in self.logins}
         return json.dumps({"auths": auths, **({"credHelpers": helpers} if helpers else {})})
 

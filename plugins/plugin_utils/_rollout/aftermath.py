@@ -23,8 +23,8 @@ def changed_images(run: Run) -> dict[str, list[str]]:
     return found
 
 
-def has_entry_page(context: Context) -> bool:
-    return context.flag("platform_dashboards") or context.flag("platform_small_monitoring")
+def has_entry_page(flag: t.Callable[[str], bool]) -> bool:
+    return flag("platform_dashboards") or flag("platform_small_monitoring")
 
 
 def releases(run: Run) -> dict[str, dict[str, str]]:

@@ -26,7 +26,8 @@ def files_with(directory: str, reference: str) -> list[pathlib.Path]:
     """A file that other inventories share is left alone."""
     root = pathlib.Path(directory).resolve()
     files = {pathlib.Path(path).resolve() for path in inventory_files([directory])} - {root / LOCK_FILE}
-    return sorted(file for file in files if file.is_relative_to(root) and pattern_of(reference).search(file.read_bytes()))
+    pattern = pattern_of(reference)
+    return sorted(file for file in files if file.is_relative_to(root) and pattern.search(file.read_bytes()))
 
 
 def replace(directory: str, reference: str, new: str) -> list[pathlib.Path]:

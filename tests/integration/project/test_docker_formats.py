@@ -23,7 +23,10 @@ def built(folder, files):
 
 @pytest.mark.parametrize(("rules", "ignored"), IGNORED.items())
 def test_docker_ignores_the_same_files(tmp_path, rules, ignored):
-    image = built(tmp_path, {**dict.fromkeys(FILES, ""), "Dockerfile": "FROM scratch\nCOPY . /", ".dockerignore": rules})
+    image = built(
+        tmp_path,
+        {**dict.fromkeys(FILES, ""), "Dockerfile": "FROM scratch\nCOPY . /", ".dockerignore": rules},
+    )
     assert {name for name in FILES if not (image / name).exists()} == ignored
 
 

@@ -68,7 +68,9 @@ def write_index(layout):
     listed = []
     for name in ("amd64", "arm64"):
         image_registry.write_layout(layout, os.urandom(1 << 20).hex())
-        listed.append({**layouts.Stored(f"oci:{layout}").manifests[0], "platform": {"os": "linux", "architecture": name}})
+        listed.append(
+            {**layouts.Stored(f"oci:{layout}").manifests[0], "platform": {"os": "linux", "architecture": name}},
+        )
     kind = {"mediaType": f"{layouts.OCI}.index.v1+json"}
     index = layouts.add_blob(layout, [json.dumps({"schemaVersion": 2, **kind, "manifests": listed}).encode()])
     layouts.write_index(layout, {**kind, **index})

@@ -11,7 +11,12 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._images impo
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import updating
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._updates import change, offers, project_files, versions
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._updates import (
+    change,
+    offers,
+    project_files,
+    versions,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._updates.search import search
 from corrente.inventory import Inventory
 from corrente.project import Project
@@ -89,7 +94,8 @@ def searched(project, *only, running="1.4.2", tried=(), retry=False):
 
 def test_the_list(project):
     rows = [" ".join(line.split()) for line in offers.table(searched(project).found)]
-    assert f"web, worker 1.4.2 patch 1.4.10 ({digest('1.4.10')[7:14]})" in rows and "2.0.0 is outside the policy" in rows
+    assert f"web, worker 1.4.2 patch 1.4.10 ({digest('1.4.10')[7:14]})" in rows
+    assert "2.0.0 is outside the policy" in rows
     assert "db 11 patch none: its tag may lead to another major version" in rows
     assert "blog 1 patch none: no file of the inventory has its whole reference" in rows
     assert "off 1.4.2 none none: its policy is none" in rows

@@ -37,7 +37,6 @@ READ_ELSEWHERE = {
     "rollback_failed_only": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
     "rollback_point": ("plugins/action/recovery_point.py", "do: choose"),
     "rollback_to": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
-    "rollback_point": ("plugins/action/recovery_point.py", "recovery_point:"),
     "move_from": ("roles/move/tasks/check.yml", "tasks_from: check.yml"),
     "neo4j_rebuild_from": ("roles/neo4j/vars/main.yml", "tasks_from: rebuild.yml"),
     "neo4j_rebuild_outage": ("roles/neo4j/tasks/rebuild.yml", "tasks_from: rebuild.yml"),

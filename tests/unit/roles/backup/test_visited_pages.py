@@ -27,7 +27,10 @@ def asked(paths, settings=True, **entry):
     return [request["path"] for request in visits.joined([*found, *found], settings["pages"])]
 
 
-@pytest.mark.parametrize("path", ["/", "/api/v2/orders/1234", "/blogger", "/news/2026-12-31-a-new-year/", "/wiki/Caf%C3%A9", "/login"])
+@pytest.mark.parametrize(
+    "path",
+    ["/", "/api/v2/orders/1234", "/blogger", "/news/2026-12-31-a-new-year/", "/wiki/Caf%C3%A9", "/login"],
+)
 def test_an_ordinary_page_is_asked(path):
     assert asked([path]) == [path]
 
@@ -54,7 +57,13 @@ def test_no_random_token_passes(letters):
 
 @pytest.mark.parametrize(
     "entry",
-    [{"method": "POST"}, {"status": 404}, {"upstream_status": ""}, {"agent": "novacorrente-probe"}, {"host": "c.b.org"}],
+    [
+        {"method": "POST"},
+        {"status": 404},
+        {"upstream_status": ""},
+        {"agent": "novacorrente-probe"},
+        {"host": "c.b.org"},
+    ],
 )
 def test_only_what_the_application_has_answered_a_visitor_counts(entry):
     assert asked(["/"], **entry) == [] and asked(["/"], host="d.b.org") == ["/"]
