@@ -44,7 +44,7 @@ class Reader:
             ".curlrc": f"-sSf\nnoproxy *\nresolve {user_project.DOMAIN}:443:{address}\ncacert {project.ca_file()}\n",
         }
         write_files(self.home, files)
-        self.path = ""
+        self.path, self.differing = "", []
 
     def install(self, hub):
         self.path = pages.readers_path(self.machine.install_command("git"))
@@ -65,7 +65,8 @@ class Reader:
         with (support.OUTPUT / "tutorial.log").open("a") as log:
             log.write(f"$ {command}\n{shown}")
         assert (code != 0) == ("Failed:" in printed), f"{command}: {shown[-4000:]}"
-        assert not printed or runbook_text.is_output(self.adapted(printed), shown), f"{command}: {shown[-4000:]}"
+        if printed and not runbook_text.is_output(self.adapted(printed), shown):
+            self.differing.append(command)
         if command.startswith("date"):
             self.own[printed.strip()] = shown.strip()
 
@@ -93,3 +94,4 @@ def test_the_tutorial():
                 else:
                     reader.run(command, printed)
         assert site.visit("/") == (200, "Coffee\n")
+    assert reader.differing == [], "tests/output/tutorial.log has their output"
