@@ -26,6 +26,7 @@ nav:
       - guides/install.md
       - guides/move-from-compose.md
       - guides/commands-compared.md
+      - guides/domains.md
       - guides/behind-a-proxy.md
       - guides/production-checklist.md
       - Português: pt-BR.md
