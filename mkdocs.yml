@@ -23,7 +23,7 @@ nav:
       - Overview: index.md
       - tutorial.md
       - concepts.md
-      - guides/install.md
+      - Install, and add staging: guides/install.md
       - guides/move-from-compose.md
       - guides/commands-compared.md
       - guides/domains.md
