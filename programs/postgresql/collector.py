@@ -153,7 +153,7 @@ class Collector:
 
     def watch(self, has_ended: t.Callable[[], bool], source: Endpoint, chain: Chain) -> None:
         advanced, asked = -1, time.monotonic()
-        while not has_ended() and not self.stopped.wait(0.5):
+        while not has_ended() and not self.stopped.wait(1):
             self.demand_space()
             complete = max((number for _timeline, number, file in chain.segments() if not file.suffix), default=0)
             if complete != advanced:

@@ -38,7 +38,7 @@ PROXY_PORT = 8443
 PROXY_CHECK = ["wget", "-q", "-Y", "off", "-O", "/dev/null", "http://127.0.0.1:8405/live"]
 CHECK_SECONDS = {"interval": 30, "start_period": 60, "start_interval": 1, "timeout": 5}
 # With platform_light_idle, where the check cannot fail or the healer asks the port.
-RARE_CHECK_SECONDS = {**CHECK_SECONDS, "interval": 120}
+RARE_CHECK_SECONDS = {**CHECK_SECONDS, "interval": 240}
 # Between the first checks of a web application's containers: with its own command, and with BusyBox's.
 OWN_START_MS, WEB_START_MS = 200, 50
 CONFINED = {"init": True, "cap_drop": ["ALL"], "security_opt": ["no-new-privileges:true"]}

@@ -398,7 +398,7 @@ argument_specs:
         default: false
         description:
           - Uses less processor time and memory while idle. C(init) sets it for one host, and it may stay on with more.
-          - The engine checks most containers every two minutes, and the healer asks their ports in between.
+          - The engine checks most containers every four minutes, and the healer asks their ports in between.
           - Changing it restarts the edge, PostgreSQL and Redis, and releases the applications again.
       platform_health_check_factor:
         type: int

@@ -14,7 +14,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addres
 def test_the_healer_asks_the_containers_that_the_engine_checks_rarely(role, light):
     text = render(role, "compose.yml", platform_light_idle=light, edge_ipv6=True, postgresql_image="postgresql")
     for name, service in yaml.safe_load(text)["services"].items():
-        is_rare = service["healthcheck"]["interval"] == "120s"
+        is_rare = service["healthcheck"]["interval"] == "240s"
         assert is_rare == ("://" in service["labels"].get(LABEL, "")) == (light and name != "keepalived")
         assert service["labels"]["novacorrente.tier"] == role
 
