@@ -47,7 +47,13 @@ def client(name: str, image: str, command: t.Sequence[str], folders: t.Mapping[s
 
 
 @contextlib.contextmanager
-def detached_client(name: str, image: str, command: t.Sequence[str], folders: t.Mapping[str, str], memory: str) -> t.Iterator[t.Callable[[], bool]]:
+def detached_client(
+    name: str,
+    image: str,
+    command: t.Sequence[str],
+    folders: t.Mapping[str, str],
+    memory: str,
+) -> t.Iterator[t.Callable[[], bool]]:
     """Run a client during the block, without a `docker` process that waits for it and takes more memory than it does.
 
     Yields a function that says whether the client has ended. If it has, leaving the block raises Failure with its log.

@@ -19,7 +19,7 @@ BOTH = ["postgresql", "redis"]
 # The last number of the address, the release, and the services.
 HOSTS = {"idle-old": (230, RELEASE, BOTH), "idle-new": (231, "", BOTH), "idle-bare": (232, "", [])}
 ALERTS = {"prometheus_channels": [{"name": "team", "webhook": "http://127.0.0.1:9199/team"}]}
-SETTLE_SECONDS, SAMPLES = 300, 9
+SETTLE_SECONDS, SAMPLES = 135, 9
 CGROUPS = pathlib.Path("/sys/fs/cgroup")
 
 
@@ -102,7 +102,8 @@ def measure(names, seconds):
     for name, figures in totals.items():
         row(name, *figures)
     if {"idle-old", "idle-new"} <= totals.keys():
-        row(f"ratio to {RELEASE}", *(new / old for new, old in zip(totals["idle-new"], totals["idle-old"], strict=True)))
+        pairs = zip(totals["idle-new"], totals["idle-old"], strict=True)
+        row(f"ratio to {RELEASE}", *(new / old for new, old in pairs))
 
 
 def main():
@@ -115,6 +116,8 @@ def main():
         if not given.measure_only:
             for name in given.hosts:
                 deploy(stack, name)
+            # A kernel may reclaim unused pages of programs, so the hosts must be equally old.
+            lab_hosts.docker("restart", "-t", "60", *(f"{support.LAB}-{name}" for name in given.hosts))
             time.sleep(SETTLE_SECONDS)
         measure(given.hosts, given.seconds)
 
