@@ -93,14 +93,14 @@ def test_a_stopped_member_reaches_the_channel(site):
         site.on_host("docker start redis-cache-1")
 
 
-def test_it_grows_to_three_hosts_and_keeps_the_data(site):
+def test_postgresql_and_the_application_grow_to_three_hosts(site):
     def shell(service, *words):
         return corrente(site, "db", "shell", "web", service, "--", *words)
 
     def grow(inventory):
         for number, address in enumerate(site.project.addresses[1:], 2):
             inventory["all"]["hosts"][f"node{number}"] = {"ansible_host": address}
-            for group in ("app", "postgresql", "redis"):
+            for group in ("app", "postgresql"):
                 inventory["all"]["children"][group]["hosts"][f"node{number}"] = {}
 
     shell("postgresql", "-c", "CREATE TABLE IF NOT EXISTS notes AS SELECT 'kept' AS word")

@@ -27,6 +27,7 @@ RUN = {
     "__host_upgrade_origins": [],
     # The example inventory has no PostgreSQL.
     "postgresql_image": "postgresql",
+    "__postgresql_addresses": {"data1": "192.0.2.1"},
     "__backup_member": "data3",
     "__backup_member_address": "192.0.2.1",
     "__docker_packages": [],
