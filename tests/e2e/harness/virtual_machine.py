@@ -26,6 +26,8 @@ TRIAL_SECONDS, BOOT_SECONDS = 30, 900
 KVM = ["-accel", "kvm", "-cpu", "host"]
 # Emulated vector instructions are slower than the plain code that libraries take without them.
 EMULATION = ["-accel", "tcg,tb-size=1024", "-cpu", "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt,+cx16,+rdtscp"]
+# The last three save an emulator time.
+KERNEL_OPTIONS = "root=/dev/vda ro console=ttyS0 mitigations=off init_on_alloc=0 norandmaps"
 
 
 def build_image() -> str:
@@ -97,7 +99,7 @@ class VirtualMachine:
             run("ip", "tuntap", "add", DEVICE, "mode", "tap")
         run("ip", "link", "set", DEVICE, "master", BRIDGE, "up")
         words = ["qemu-system-x86_64", *accelerator, "-machine", "q35", "-smp", str(CPUS), "-m", str(MEMORY_MIB), "-nodefaults", "-display", "none"]
-        words += ["-kernel", f"{self.folder}/vmlinuz", "-initrd", f"{self.folder}/initrd.img", "-append", "root=/dev/vda ro console=ttyS0 mitigations=off"]
+        words += ["-kernel", f"{self.folder}/vmlinuz", "-initrd", f"{self.folder}/initrd.img", "-append", KERNEL_OPTIONS]
         # What the guest has flushed outlives QEMU, and what it has not is lost with it.
         words += ["-drive", f"file={self.disk},format=raw,if=virtio,cache=unsafe", "-device", "virtio-rng-pci"]
         words += ["-netdev", f"tap,id=lab,ifname={DEVICE},script=no,downscript=no", "-device", "virtio-net-pci,netdev=lab,romfile="]

@@ -16,11 +16,15 @@ RUN printf '%s\n' 'Types: deb' 'URIs: http://deb.debian.org/debian' 'Suites: tri
         aide apparmor auditd chrony docker-cli docker-compose docker-registry docker.io iptables libpam-pwquality nftables python3-apt \
         python3-psycopg2 python3-redis tzdata unattended-upgrades \
     && apt-get clean
-RUN apt-get install -y --no-install-recommends busybox-static lynis python3-pymongo rclone restic restic-rest-server ssh-audit && apt-get clean
+RUN apt-get install -y --no-install-recommends busybox-static lynis python3-pymongo rclone restic restic-rest-server ssh-audit \
+        prometheus prometheus-alertmanager prometheus-blackbox-exporter prometheus-node-exporter \
+        python3-jmespath rsync \
+    && apt-get clean
 
 # No name server: the machine reaches the lab and the package mirror only. Each disk gets host keys of its own.
 RUN systemctl disable docker.service docker.socket containerd.service docker-registry.service chrony.service nftables.service \
-        unattended-upgrades.service restic-rest-server.service \
+        unattended-upgrades.service restic-rest-server.service prometheus.service prometheus-alertmanager.service \
+        prometheus-blackbox-exporter.service prometheus-node-exporter.service \
     && systemctl enable systemd-networkd.service \
     && echo '/dev/vda / ext4 defaults 0 1' > /etc/fstab \
     && rm -f /etc/ssh/ssh_host_* /var/lib/dbus/machine-id
