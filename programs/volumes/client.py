@@ -25,6 +25,7 @@ from ..backup_base.settings import Failure, Json, Problem
 from .agent import wire
 
 CONNECT_TIMEOUT = 15
+HANDSHAKE_TIMEOUT = 180  # includes the start of the agent, which systemd runs for each connection
 ANSWER_TIMEOUT = 25 * 3600  # more than the longest before_backup_seconds
 QUICK_TIMEOUT = 600
 REMOTE = f"agent::{wire.MODULE}/"
@@ -59,6 +60,7 @@ class Agent:
         subject = f"{request['volume']} on {self.host}" if "volume" in request else self.host
         try:
             plain = socket.create_connection((address, int(port)), CONNECT_TIMEOUT)
+            plain.settimeout(HANDSHAKE_TIMEOUT)
             with plain, context.wrap_socket(plain, server_hostname=address) as connection:
                 wire.keep_alive(connection)
                 connection.settimeout(QUICK_TIMEOUT if request["do"] == "list" else ANSWER_TIMEOUT)

@@ -466,3 +466,17 @@ def test_a_pause_that_is_too_short_keeps_the_last_copy(stateful, backups):
         time.sleep(1.5)
         backups.make("BUSY")
     assert (backups.set / "shop/data/one/file").read_text() == "old"
+
+
+def test_a_backup_waits_for_an_agent_that_starts_slowly(tmp_path, monkeypatch):
+    class BusyHost(VolumeHost):
+        def run(self, *words, stdin=None):
+            time.sleep(1)
+            return super().run(*words, stdin=stdin)
+
+    monkeypatch.setattr(f"{Agent.__module__}.CONNECT_TIMEOUT", 0.5)
+    with BusyHost(tmp_path / "one", Authority(tmp_path)).serving() as host:
+        host.write("media/photo", "content")
+        backups = Backups(tmp_path, host.authority, host)
+        backups.make()
+    assert [path.read_text() for path in backups.set.rglob("photo")] == ["content"]
