@@ -53,6 +53,8 @@ EMULATION = {
     # With random addresses, QEMU 7 translates the libraries again for each process.
     "host_sysctl": {"kernel.randomize_va_space": 0},
 }
+# These would starve a release under emulation. The reboot starts them again.
+PERIODIC_UNITS = "'prometheus*' platform-exporter platform-watch-healer platform-backup-ledger.timer"
 RUN_SECONDS = 2 * 3600
 OLD, NEW = "2.3.2", "2.4.1"
 SERVICES = ("postgresql", "redis")
@@ -61,6 +63,7 @@ GITEA = {
     "hosts": "app",
     "port": 8080,
     "routes": ["/api", "/user"],
+    "assets": False,
     "read_only": False,
     "uses": list(SERVICES),
     "env": {"DATABASE_URL": "${postgresql.url}", "REDIS_URL": "${redis.url}"},
@@ -80,7 +83,7 @@ class Server:
         return done.stdout
 
     def corrente(self, name, *words):
-        """The output is in tests/output while the command runs, which may be half an hour."""
+        """The output is in tests/output while the command runs, which may be an hour."""
         log = support.OUTPUT / f"vm-{name}.log"
         log.parent.mkdir(exist_ok=True)
         options = {"cwd": self.command.directory, "env": self.command.variables, "stdin": subprocess.DEVNULL}
@@ -175,7 +178,8 @@ def test_init_writes_a_project(server):
 def test_the_application_is_deployed(server):
     if server.vm.emulated():
         write_files(server.project.inventory(), {"group_vars/all/emulation.yml": EMULATION})
-    keys = {"health": "/health", "volumes": {"packages": "/packages"}}
+    # The search for assets reads the whole image, which takes minutes under emulation.
+    keys = {"assets": False, "health": "/health", "volumes": {"packages": "/packages"}}
     server.project.edit("group_vars/all/apps.yml", lambda apps: apps["platform_apps"]["web"].update(keys))
     server.commit(OLD)
     server.corrente("first", "deploy")
@@ -193,6 +197,8 @@ def test_cgroup_v2_and_apparmor_confine_the_application(server):
 
 @stage
 def test_a_release_fails_no_request(server):
+    if server.vm.emulated():
+        server.shell(f"sudo systemctl stop {PERIODIC_UNITS}")
     server.commit(NEW)
     with visitors.traffic(lambda _number: server.site.visit(f"/packages/{PACKAGE}"), 0.5) as downloads:
         shown = server.corrente("release", "deploy").text
