@@ -10,24 +10,13 @@ import pytest
 import runbook_text
 from plays import write_files
 
-from harness import app_images, lab_hosts, pages, support, user_project
+from harness import app_images, lab_registry, pages, support, user_project
 from harness.app_site import Site
 
 pytestmark = pytest.mark.long
 
 HOSTS = {"tutorial1": 244}
 URL = "https://github.com/novacorrente/platform"
-REGISTRY = "{version: 0.1, storage: {filesystem: {rootdirectory: /srv}}, http: {addr: ':5000'}}"
-
-
-def start_hub(container):
-    """The address of a registry whose image `python` has the shop's package already."""
-    script = f'echo "{REGISTRY}" >/config.yml; exec docker-registry serve /config.yml'
-    lab_hosts.docker("exec", "--detach", container, "sh", "-c", script)
-    hub = lab_hosts.docker("exec", container, "hostname", "-i").strip() + ":5000"
-    places = f"oci:{app_images.layout('flower:2')}:image", f"docker://{hub}/python"
-    app_images.run("skopeo", "copy", "--dest-tls-verify=false", "--retry-times=3", *places, no_proxy="*")
-    return hub
 
 
 class Reader:
@@ -49,8 +38,10 @@ class Reader:
     def install(self, hub):
         self.path = pages.readers_path(self.machine.install_command("git"))
         source = self.machine.source()
+        # This base has the shop's Python package already.
+        hub.publish("python", f"oci:{app_images.layout('flower:2')}:image")
         dockerfile = source / "examples/tutorial/Dockerfile"
-        dockerfile.write_text(re.sub(r"(?m)^FROM .*", f"FROM {hub}/python", dockerfile.read_text()))
+        dockerfile.write_text(re.sub(r"(?m)^FROM .*", f"FROM {hub.address}/python", dockerfile.read_text()))
         self.machine.commit(source)
 
     def adapted(self, text):
@@ -79,15 +70,15 @@ def converged_lab():
 def test_the_tutorial():
     page = (support.REPO / "docs/tutorial.md").read_text()
     write_files(support.OUTPUT, {"tutorial.log": ""})
-    with user_project.project("tutorial", 1, "", HOSTS) as project, lab_hosts.outsider() as container:
+    with user_project.project("tutorial", 1, "", HOSTS) as project, lab_registry.started(245) as hub:
         site, keys = Site(project, HOSTS, project.addresses[0]), ".ssh/authorized_keys"
         site.on_host(f"install -D -m 0600 /home/operator/{keys} /root/{keys} && rm /home/operator/{keys}")
-        reader, hub = Reader(project), start_hub(container)
+        reader = Reader(project)
         for language, block in re.findall(r"(?s)```(\w+)\n(.*?)```", page):
             if language == "yaml":
                 with (project.inventory() / "group_vars/all/apps.yml").open("a") as apps:
                     apps.write(block)
-                site.write(hub={"docker_daemon_options": {"insecure-registries": [hub]}})
+                site.write(hub=hub.variables)
             for command, printed in runbook_text.session(block):
                 if command == f"pipx install git+{URL}":
                     reader.install(hub)
