@@ -23,9 +23,10 @@ nav:
       - Overview: index.md
       - tutorial.md
       - concepts.md
-      - guides/install.md
+      - Install, and add staging: guides/install.md
       - guides/move-from-compose.md
       - guides/commands-compared.md
+      - guides/domains.md
       - guides/behind-a-proxy.md
       - guides/production-checklist.md
       - Português: pt-BR.md
