@@ -10,6 +10,7 @@ import re
 import secrets
 import subprocess
 import threading
+import time
 
 import entry_page
 import pytest
@@ -171,7 +172,7 @@ def test_a_job_whose_checkout_lacks_the_update_cannot_undo_it(shop):
 
 def test_the_entry_page_shows_the_update_and_the_errors_of_a_bad_release(shop):
     shop.offer("1.0.1", "page")
-    recorded = shop.apps.read_text()
+    recorded, began = shop.apps.read_text(), time.time()
     with visitors.traffic(lambda _number: shop.site.visit("/shop/products/7"), 2):
         assert shop.corrente("deploy", "web", "--tag", "page", status=None).returncode
     shop.apps.write_text(recorded)
@@ -180,6 +181,10 @@ def test_the_entry_page_shows_the_update_and_the_errors_of_a_bad_release(shop):
         url = tunnel.stdout.readline().decode().strip()
         with entry_page.logged_in(browser, url, "platform", password) as page:
             support.wait_for("the release", lambda: "release page" in page.goto(url).text(), 60, 3)
+            # A good release causes a few retries too.
+            retries = "haproxy_backend_redispatch_warnings_total"
+            asked = {"query": f"{retries} > {retries} @ {began}"}
+            assert page.request.get("/api/v1/query", params=asked).json()["data"]["result"]
             for width in (360, 1280):
                 page.set_viewport_size({"width": width, "height": 800})
                 assert all(any(entry_page.peaks(page, title)) for title in ("Requests", "Errors", "Latency"))
