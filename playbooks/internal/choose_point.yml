@@ -28,7 +28,11 @@
       register: rollback_marks
 
     - name: Say which writes will be set aside
-      novacorrente.platform.recovery_point: {do: choose, file: "{{ plan_file | default('') }}"}
+      novacorrente.platform.recovery_point:
+        do: choose
+        name: "{{ rollback_point | default('', true) }}"
+        confirm: "{{ restore_confirm | default('') }}"
+        file: "{{ plan_file | default('') }}"
       delegate_to: "{{ groups['backup'][0] | default(omit) }}"
       run_once: true
       register: rollback_choice

@@ -44,8 +44,8 @@ class ActionModule(RolloutAction):
         given = self.inputs.catalog, self.host, self.variables["platform_root"], list(self.inputs.tiers)
         return {"held": self.execute(Call(command=holds.asking(*given))).get("stdout", "").split()[-1:] == ["held"]}
 
-    def choice(self) -> with_data.Choice:
-        sharing, name = self.inputs.run.record.sharing, str(self.variables.get("rollback_point") or "")
+    def choice(self, name: str) -> with_data.Choice:
+        sharing = self.inputs.run.record.sharing
         if not self.inputs.groups.get("backup"):
             raise with_data.Refusal("The inventory has no group backup, so there are no recovery points.")
         if self.app not in sharing:
@@ -57,11 +57,11 @@ class ActionModule(RolloutAction):
             self.ask("check", point=choice["point"])
         return choice
 
-    def do_choose(self, file: str) -> Result:
+    def do_choose(self, name: str, confirm: str, file: str) -> Result:
         """On the backup host. Returns the Choice, or the `refusal`."""
         platform = self.variables["platform_name"]
         try:
-            found: Result = dict(self.choice())
+            found: Result = dict(self.choice(name))
         except with_data.Refusal as refusal:
             found = {"refusal": f"Nothing was changed. {refusal}"}
         if file:
@@ -70,7 +70,7 @@ class ActionModule(RolloutAction):
             record.add(self.host, problems=[found.get("refusal") or found["text"]])
             return found
         self._display.display(found["text"])
-        if self._task.check_mode or self.variables.get("restore_confirm") != platform:
+        if self._task.check_mode or confirm != platform:
             advice = f"To roll back, run this with -e restore_confirm={platform} and without --check."
             record.add(self.host, problems=[f"Nothing was changed. {advice}"])
         return found

@@ -35,7 +35,6 @@ READ_ELSEWHERE = {
     "rollout_policy": ("plugins/plugin_utils/_rollout/calls.py", "tasks_from: turn.yml"),
     "rollout_forced_because": ("plugins/plugin_utils/_rollout/calls.py", "tasks_from: turn.yml"),
     "rollback_failed_only": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
-    "rollback_point": ("plugins/action/recovery_point.py", "do: choose"),
     "rollback_to": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
     "move_from": ("roles/move/tasks/check.yml", "tasks_from: check.yml"),
     "neo4j_rebuild_from": ("roles/neo4j/vars/main.yml", "tasks_from: rebuild.yml"),
