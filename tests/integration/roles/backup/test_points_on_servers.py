@@ -1,11 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Recovery points on real servers. tests/e2e/data/test_rollback_with_data.py has PostgreSQL and volumes."""
+"""Recovery points on real servers. ../postgresql/test_backups.py has those of PostgreSQL."""
 
 import json
+import os
+import types
 
 import pytest
-from backup_host import backed_up
+from authority import Authority
+from backup_host import BackupHost, backed_up
 from store_servers import MinIO, MongoDB, Redis
+from volume_hosts import CLIENT, PASSWORD, VolumeHost
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.locks import locked
 
@@ -58,3 +62,26 @@ def test_a_point_that_takes_too_long_is_given_up(tmp_path):
             point = host.succeed(*words("make", point={"data": {"redis": ["3"]}}, seconds=1))
         assert (point["data"], point["problems"]) == ({}, ["redis: rollout_recovery_point_seconds have passed"])
         host.back_up()
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="the agent needs root for chroot")
+def test_only_the_volumes_of_the_point_are_read_and_returned(tmp_path):
+    authority = Authority(tmp_path)
+    with VolumeHost(tmp_path / "member", authority).serving() as member:
+        leaf = authority.leaf(*CLIENT)
+        server = types.SimpleNamespace(tier="volumes", folder=tmp_path, ca_file=authority.file)
+        server.config = {"certificate": leaf.certificate, "key": leaf.key, "agents": {"one": member.address}}
+        server.config["apps"], server.login = {"shop": ["one"]}, {"password": PASSWORD}
+        host, own, other = BackupHost(server), member.write("own/a", "first"), member.write("other/a", "first")
+        host.succeed("run")
+        own.write_text("before")
+        other.write_text("newer")
+        asked = {"name": "r1", "apps": ["shop"], "data": {"volumes": ["shop/own", "shop/unknown"]}}
+        point = host.succeed(*words("make", point=asked, seconds=120))
+        moved = own.rename(own.with_name("b"))
+        print(f"The point of volumes took {point['time'] - point['began']:.1f} s.")
+        assert (host.set / "shop/other/one/a").read_text() == "first"
+        undo = host.succeed(*returning(point, "r2"))["undo"]
+        assert (own.read_text(), moved.exists(), other.read_text()) == ("before", False, "newer")
+        host.succeed(*returning(undo, "r3"))
+        assert (own.exists(), moved.read_text()) == (False, "before")

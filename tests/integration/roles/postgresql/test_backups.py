@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shutil
 import signal
@@ -301,3 +302,20 @@ def test_backups_begin_again_when_the_server_has_dropped_their_log(platform, bac
     second = backups.back_up()
     assert second["gap"] == second["from"] > first["to"] and "no longer keeps the log" in second["notes"][0]
     assert backups.back_up()["from"] == second["from"]
+
+
+def test_a_recovery_point_divides_the_writes_exactly_and_a_return_can_be_undone(platform, backups, url):
+    def point(do, **request):
+        return backups.run("point", f"--request={json.dumps({'do': do, **request})}")
+
+    backups.back_up()
+    platform.sql("CREATE DATABASE other")
+    ask(url, "INSERT INTO notes VALUES (2)")
+    made = point("make", point={"name": "r1", "apps": ["shop"], "data": {"postgresql": ["shop"]}}, seconds=60)
+    ask(url, "INSERT INTO notes VALUES (3)", "ALTER TABLE notes RENAME number TO renamed")
+    platform.sql("CREATE TABLE notes AS SELECT 7 AS number", "other")
+    print(f"The point took {made['time'] - made['began']:.1f} s.")
+    answer = point("return", point=made, aside={"name": "r2", "apps": ["shop"]}, resumes=False)
+    assert (notes(platform), notes(platform, "other")) == ([1, 2], [7]), answer
+    point("return", point=answer["undo"], aside={"name": "r3", "apps": ["shop"]}, resumes=False)
+    assert platform.sql("SELECT sum(renamed) FROM public.notes", "shop") == [(6,)]
