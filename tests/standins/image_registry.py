@@ -15,6 +15,7 @@ import threading
 import typing as t
 
 OCI = "application/vnd.oci.image"
+FILE = "text"
 
 
 def digest(content: bytes) -> str:
@@ -25,7 +26,7 @@ def blobs_of(text: str) -> list[bytes]:
     """The manifest, configuration and layer of an image whose one file has this text."""
     stream = io.BytesIO()
     with tarfile.open(fileobj=stream, mode="w") as archive:
-        entry = tarfile.TarInfo("text")
+        entry = tarfile.TarInfo(FILE)
         entry.size = len(text.encode())
         archive.addfile(entry, io.BytesIO(text.encode()))
     layer = gzip.compress(stream.getvalue(), mtime=0)

@@ -1,25 +1,49 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """playbooks/update.yml up to its rollout, with this machine as the host and a stand-in for Docker Hub."""
 
+import functools
 import json
 
+import advisories
 import image_registry
+from monitoring_hosts import needs
 from plays import HERE, REPOSITORY, run_playbook, write_files
 from projects import Machine
+
+
+def project(folder, text, **more):
+    """Its application has the image with this text. Returns the image, and a function that runs the playbook."""
+    image = f"shop:1@{image_registry.digest(image_registry.blobs_of(text)[0])}"
+    apps = {"shop": {"image": image, "hosts": "app", "update": "digest"}}
+    variables = {"platform_apps": apps, "platform_root": str(folder), "platform_domain": "shop.test", **more}
+    files = {"hosts.json": {"app": {"hosts": {"node1": HERE}}}, "group_vars/all.yml": variables, "journal/.keep": ""}
+    write_files(folder, files)
+    return image, functools.partial(run_playbook, folder, "playbooks/update.yml", "-e", f"update_file={folder}/tried")
+
+
+@needs("syft", "osv-scanner")
+def test_a_vulnerable_image_is_skipped_until_its_fix_exists(tmp_path, monkeypatch):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.setattr(image_registry, "FILE", "site-packages/example_library.dist-info/METADATA")
+    library = "Metadata-Version: 2.1\nName: example-library\nVersion: {}\n".format
+    scan = {"image_scan_database": str(advisories.write_database(tmp_path / "db")), "image_scan_update_database": False}
+    image, run = project(tmp_path, library("0.9"), **scan, validate_online=False)
+    tags = {"library/shop:1": library("1.0")}
+    with image_registry.docker_hub(tmp_path, tags):
+        code, shown = run()
+        assert code != 0 and "its scan has failed" in shown and "TEST-4" in shown, shown
+        code, shown = run()
+        assert code == 0 and "is skipped" in shown and "Trying" not in shown, shown
+        tags["library/shop:1"] = library("2.0")
+        # The rollout begins, and finds no secrets.
+        assert "platform_ca_passphrase" in (shown := run()[1]), shown
+    assert image in (tmp_path / "group_vars/all.yml").read_text()
 
 
 def test_an_image_is_listed_and_only_a_newer_one_starts_a_rollout(tmp_path, monkeypatch):
     monkeypatch.setenv("HOME", str(tmp_path))
     tags, tried = {"library/shop:1": "first"}, tmp_path / "tried"
-    image = f"shop:1@{image_registry.digest(image_registry.blobs_of('first')[0])}"
-    apps = {"shop": {"image": image, "hosts": "app", "update": "digest"}}
-    variables = {"platform_apps": apps, "platform_root": str(tmp_path), "platform_domain": "shop.test"}
-    files = {"hosts.json": {"app": {"hosts": {"node1": HERE}}}, "group_vars/all.yml": variables, "journal/.keep": ""}
-    write_files(tmp_path, files)
-
-    def run(*words):
-        return run_playbook(tmp_path, "playbooks/update.yml", "-e", f"update_file={tried}", *words)
-
+    image, run = project(tmp_path, "first")
     with image_registry.docker_hub(tmp_path, tags):
         code, shown = run()
         assert code == 0 and "up to date" in shown, shown
