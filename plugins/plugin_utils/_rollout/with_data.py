@@ -74,16 +74,22 @@ def named(points: t.Sequence[Point], name: str) -> Point:
     raise Refusal(f"rollback_point (--point) is {name!r}. Accepted is a recovery point. The newest: {listed(points)}.")
 
 
-def attempts(points: t.Sequence[Point]) -> list[Point]:
+def attempts(points: t.Sequence[Point], reported: Reported) -> list[Point]:
     """Those of the last rollouts that have all begun from the same releases, the newest first."""
-    return list(itertools.takewhile(lambda each: each["sets"] == points[0]["sets"] and "undo" not in each, points))
+    sets = sets_at(points[0], reported)
+    return list(itertools.takewhile(lambda each: sets_at(each, reported) == sets and "undo" not in each, points))
 
 
-def latest(points: t.Sequence[Point]) -> Point:
+def brings_the_same(one: Point, other: Point) -> bool:
+    """An attempt may have been limited to some of the applications."""
+    return one["coming"].items() <= other["coming"].items() or other["coming"].items() <= one["coming"].items()
+
+
+def latest(points: t.Sequence[Point], reported: Reported) -> Point:
     """The point before the last rollout's first attempt, or the one that a later rollback has chosen."""
     if "returned_to" in points[0]:
         return named(points, points[0]["returned_to"])
-    return [each for each in attempts(points) if each["coming"] == points[0]["coming"]][-1]
+    return [each for each in attempts(points, reported) if brings_the_same(each, points[0])][-1]
 
 
 def choose(app: str, group: Group, points: t.Sequence[Point], reported: Reported, name: str, held: bool) -> Choice:
@@ -93,7 +99,8 @@ def choose(app: str, group: Group, points: t.Sequence[Point], reported: Reported
     points = [each for each in points if app in each["apps"]]
     if not points:
         raise Refusal(f"{app} has no recovery point. A rollout makes one, and it expires after {KEPT_DAYS} days.")
-    point, others = named(points, name) if name else latest(points), f"Choose one with --point: {listed(points)}."
+    point = named(points, name) if name else latest(points, reported)
+    others = f"Choose one with --point: {listed(points)}."
     sets, done = sets_at(point, reported), not name and not held and "returned_to" in points[0]
     # Unless it is named, a point never leads further back than a plain rollback does.
     is_outdated = any(sets[each] not in known_good(reported[each])[: 1 if done else 2] for each in sets)
@@ -109,7 +116,7 @@ def choose(app: str, group: Group, points: t.Sequence[Point], reported: Reported
     lines = announcement(point, reported, releases)
     if left:
         lines.append(f"Not rolled back, because the point lacks them: {in_words(left)}.")
-    if earlier := [each for each in attempts(points) if each["time"] < point["time"]]:
+    if earlier := [each for each in attempts(points, reported) if each["time"] < point["time"]]:
         lines.append(f"Failed rollouts may have changed data earlier. To undo them, use --point: {listed(earlier)}.")
     if done:
         lines = [f"{app} is back at {point['name']} already. To undo that, add --point {points[0]['undo']}."]

@@ -142,7 +142,7 @@ def test_a_repository_keeps_its_files_and_learns_what_they_lack(machine: Machine
 def test_validation_of_an_unlocked_project_names_the_playbook_that_helps(machine: Machine) -> None:
     assert machine.init(**ONE, lock_images=False)[0] == 0
     code, shown = machine.run(*VALIDATE)
-    assert code != 0 and "Run playbooks/images.yml" in shown and "to platform_images" not in shown, shown
+    assert code != 0 and "or playbooks/images.yml" in shown and "to platform_images" not in shown, shown
     machine.succeed(*IMAGES)
     machine.succeed(*VALIDATE)
 

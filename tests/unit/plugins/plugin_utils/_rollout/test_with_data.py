@@ -90,3 +90,15 @@ def test_who_shares_data():
 )
 def test_the_warning_without_a_point(result, cause):
     assert points.note("web", result).startswith("Warning: web") and cause in points.note("web", result)
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "chosen"),
+    [("web", "web worker", "r2"), ("web worker", "web", "r2"), ("worker", "web", "r3")],
+)
+def test_an_attempt_of_one_tier_counts_like_one_of_all(first, second, chosen):
+    hosts = {app: {"node1": {"proven": [{"set": "r1"}]}} for app in ("web", "worker")}
+    made = []
+    for name, apps in (("r3", second.split()), ("r2", first.split())):
+        made.append({"name": name, "sets": dict.fromkeys(apps, "r1"), "coming": dict.fromkeys(apps, "new")})
+    assert with_data.latest(made, hosts)["name"] == chosen and with_data.attempts(made, hosts) == made
