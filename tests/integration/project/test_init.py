@@ -30,6 +30,12 @@ echo "$*" >> "$HOME/docker.log"
 """
 
 
+def reported(shown):
+    """The codes of a validation's findings, and of its accepted risks."""
+    accepted = "".join(re.findall(r"Accepted risks: (.*)", shown))
+    return found(shown) | set(re.findall(r"\w+", accepted))
+
+
 @pytest.fixture
 def tags() -> dict[str, str]:
     return {source.removeprefix("docker.io/"): source for source in DEFAULT_SOURCES.values() if source != "build:"}
@@ -62,7 +68,7 @@ def test_an_installed_collection_writes_a_project_for_one_host(machine: Machine,
     assert code == 0 and "ansible-playbook site.yml -i inventories/prod" in shown, shown
     assert sorted(locked(machine)) == ["haproxy", "keepalived", "nginx"]
     assert f"{machine.collections}/ansible_collections/novacorrente/platform/images/keepalived" in (machine.home / "docker.log").read_text()
-    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
+    assert reported(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
     machine.succeed("ansible-playbook", "site.yml", "-i", "inventories/prod", "--syntax-check")
     # The CA and its certificates are on the controller now, and are no hosts.
     local = (
@@ -91,7 +97,7 @@ def test_each_profile_validates(machine: Machine, count: int, more: dict[str, st
     assert code == 0, shown
     # With two hosts, and in production, the backup host has no database.
     same_host = {"BACKUP_SAME_HOST"} if count in (1, 3, 4) else set()
-    assert found(machine.succeed(*VALIDATE)) == {*warnings, *same_host, "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
+    assert reported(machine.succeed(*VALIDATE)) == {*warnings, *same_host, "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
 
 
 def test_several_hosts_get_a_project_without_the_optional_images(machine: Machine, tags: dict[str, str]) -> None:
@@ -110,7 +116,7 @@ def test_a_volume_whose_only_backup_is_on_its_host_is_a_warning(machine: Machine
     assert machine.init(**ONE, backup_url=url, backup_access_key="an-access-key", backup_secret_key="a-secret-key")[0] == 0
     apps = machine.project / "inventories/prod/group_vars/all/apps.yml"
     apps.write_text(apps.read_text().replace("# volumes:", "volumes:"))
-    assert ("BACKUP_SAME_HOST" in found(machine.succeed(*VALIDATE))) == (not url)
+    assert ("BACKUP_SAME_HOST" in reported(machine.succeed(*VALIDATE))) == (not url)
 
 
 def test_nothing_is_overwritten(machine: Machine) -> None:
@@ -136,7 +142,7 @@ def test_a_repository_keeps_its_files_and_learns_what_they_lack(machine: Machine
     advised = re.findall(r"  (\w+ = [^\"']+)", shown)
     assert "remote_user = deploy" in advised, shown
     write_files(machine.project, {"ansible.cfg": own["ansible.cfg"] + "\n".join(advised)})
-    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
+    assert reported(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
 
 
 def test_validation_of_an_unlocked_project_names_the_playbook_that_helps(machine: Machine) -> None:
@@ -189,7 +195,7 @@ def test_secrets_from_sops_and_from_a_lookup(machine: Machine) -> None:
     machine.environment["SOPS_AGE_KEY"] = key
     code, shown = machine.init(**ONE, secret_store="sops", age_recipient=re.findall("age1\\w+", key)[0])
     assert code == 0 and not list(machine.home.rglob("vault.yml")), shown
-    assert found(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
+    assert reported(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
     code, shown = machine.run(*VALIDATE, ANSIBLE_VARS_ENABLED="host_group_vars")
     assert code != 0 and "is still encrypted with SOPS" in shown, shown
     write_files(machine.project, {"inventories/prod/host_vars/node1.yml": {"edge_vrrp_password": "{{ lookup('env', 'VRRP') }}"}})
