@@ -17,9 +17,9 @@
     images: ["{{ redis_image }}"]
     reload:
       - service: cache
-        command: [/bin/sh, /etc/platform/reload-tls.sh, cache]
+        command: [/bin/sh, /etc/platform/reload.sh, cache]
       - service: queue
-        command: [/bin/sh, /etc/platform/reload-tls.sh, queue]
+        command: [/bin/sh, /etc/platform/reload.sh, queue]
       - service: sentinel
-        command: [/bin/sh, /etc/platform/reload-tls.sh, sentinel]
+        command: [/bin/sh, /etc/platform/reload.sh, sentinel]
   register: redis_release

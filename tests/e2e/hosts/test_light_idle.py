@@ -93,21 +93,24 @@ def test_a_stopped_member_reaches_the_channel(site):
         site.on_host("docker start redis-cache-1")
 
 
-def test_postgresql_and_the_application_grow_to_three_hosts(site):
+def test_the_databases_and_the_application_grow_to_three_hosts(site):
     def shell(service, *words):
         return corrente(site, "db", "shell", "web", service, "--", *words)
 
     def grow(inventory):
         for number, address in enumerate(site.project.addresses[1:], 2):
             inventory["all"]["hosts"][f"node{number}"] = {"ansible_host": address}
-            for group in ("app", "postgresql"):
+            for group in ("app", "postgresql", "redis"):
                 inventory["all"]["children"][group]["hosts"][f"node{number}"] = {}
 
     shell("postgresql", "-c", "CREATE TABLE IF NOT EXISTS notes AS SELECT 'kept' AS word")
     shell("redis", "SET", "word", "kept")
+    before = started(site)
     site.project.edit("hosts.yml", grow)
     site.project.play()
     site.project.play("playbooks/status.yml")
     assert site.on_host("docker exec postgresql-server-1 patronictl list").count("streaming") == 2
+    assert "min_slaves_good_slaves:2" in shell("redis", "INFO", "replication")
+    assert started(site)["redis-queue-1"] == before["redis-queue-1"]
     assert "kept" in shell("postgresql", "-c", "TABLE notes") and "kept" in shell("redis", "GET", "word")
     assert site.visit("/get")[0] == 200

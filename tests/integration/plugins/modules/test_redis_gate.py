@@ -207,8 +207,9 @@ def test_a_server_whose_certificate_has_ended_is_healthy_and_takes_another_one(t
         there = {
             "etc/platform/cluster.env": f"SELF=127.0.0.1\nPORT_cache={port}\n", "run/secrets/admin_password": SECRET,
             "live/tls/ca.crt": authority.file.read_text(), "live/tls/tls.crt": leaf.certificate.read_text(), "live/tls/private/tls.key": leaf.key.read_text(),
+            "live/members.env": "",
         }  # fmt: skip
-        for name in ("lib.sh", "reload-tls.sh"):
+        for name in ("lib.sh", "reload.sh"):
             text = (templates.REPOSITORY / "roles/redis/templates/release/config" / name).read_text(encoding="utf-8")
             # The client of Debian 12 does not know this option, that of the image does.
             there[f"etc/platform/{name}"] = text.replace(" -t 2 ", " ")
@@ -221,7 +222,7 @@ def test_a_server_whose_certificate_has_ended_is_healthy_and_takes_another_one(t
             (tmp_path / name).write_text(placed(text), encoding="utf-8")
         ports = {"cache": port, "queue": port, "sentinel": port}
         check = yaml.safe_load(templates.render("redis", "compose.yml", platform_address="127.0.0.1", __redis_ports=ports))["services"]["cache"]["healthcheck"]
-        reload = ["/bin/sh", str(tmp_path / "etc/platform/reload-tls.sh"), "cache"]
+        reload = ["/bin/sh", str(tmp_path / "etc/platform/reload.sh"), "cache"]
         for command in ([placed(word) for word in check["test"][1:]], reload):
             done = subprocess.run(command, capture_output=True, text=True, check=False, env={"PATH": os.environ["PATH"]})
             assert done.returncode == 0, done.stdout + done.stderr

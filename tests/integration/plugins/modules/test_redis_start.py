@@ -50,8 +50,18 @@ class Hosts:
             (base / name).parent.mkdir(parents=True, exist_ok=True)
             (base / name).write_text(text, encoding="utf-8")
         (base / "data").mkdir()
+        self.write_members(host)
         for instance in ("sentinel", "queue"):
             self.start(host, instance)
+
+    def write_members(self, host):
+        text = render("redis", "members.env", "live", **{"redis_members": HOSTS, **self.changes})
+        (self.root / host / "live/members.env").write_text(text)
+
+    def reload(self, host, instance):
+        self.write_members(host)
+        command = ["/bin/sh", self.root / host / "etc/platform/reload.sh", instance]
+        return subprocess.run(command, capture_output=True, text=True, timeout=60)
 
     def start(self, host: str, instance: str) -> None:
         script = self.root / host / "etc/platform/start.sh"
@@ -121,3 +131,26 @@ def test_all_begin_again_where_only_the_sentinels_have_kept_their_data(tmp_path:
         wait_for(lambda: first.set("another", "1"), "the first has begun, and the others follow it")
         wait_for(lambda: all(queue.get("another") for queue in others), "they have what it has")
         assert first.get("job") is None
+
+
+def test_one_member_grows_to_three_and_stays_the_master(tmp_path, authority):
+    *new, old = HOSTS
+    with contextlib.closing(Hosts(tmp_path, authority, redis_members=[old], redis_start_patience=1)) as hosts:
+        hosts.begin(old)
+        master, sentinel = hosts.client(old), hosts.client(old, "sentinel")
+        wait_for(lambda: master.set("job", "1"), "the only member takes writes")
+
+        hosts.changes.update(redis_members=HOSTS)
+        too_early = hosts.reload(old, "queue")
+        assert too_early.returncode == 1 and "fewer replicas" in too_early.stderr
+        assert master.set("meanwhile", "1")
+
+        for host in new:
+            hosts.begin(host)
+        wait_for(lambda: all(hosts.client(host).get("job") for host in new), "the new members have the data")
+        assert [hosts.reload(old, instance).returncode for instance in ("queue", "sentinel")] == [0, 0]
+        assert master.config_get("min-replicas-to-write") == {"min-replicas-to-write": "1"} and master.set("then", "1")
+        hosts.running[old, "sentinel"].wait(30)
+        hosts.start(old, "sentinel")
+        wanted = {"ip": old, "quorum": 2, "num-slaves": 2, "num-other-sentinels": 2}.items()
+        wait_for(lambda: sentinel.sentinel_master("queue").items() >= wanted, "the old Sentinel is one of three")

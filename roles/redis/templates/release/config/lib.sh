@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Shared by start.sh and reload-tls.sh.
+# Shared by start.sh and reload.sh.
 
 # shellcheck source=/dev/null
 . /etc/platform/cluster.env
+# shellcheck source=/dev/null
+. /live/members.env
 
 port_of() {
   eval "echo \"\$PORT_$1\""

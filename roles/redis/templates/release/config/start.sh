@@ -136,6 +136,8 @@ start_server() {
     echo "include /etc/platform/$instance.conf"
     echo "include /run/secrets/replication.conf"
     acl_of_this_version
+    # A master that has lost all its replicas refuses writes, as another may have been elected meanwhile.
+    if [ "$instance" = queue ]; then echo "min-replicas-to-write $MIN_REPLICAS"; fi
     if [ "$master" != "$SELF" ]; then echo "replicaof $master $(port_of "$instance")"; fi
   } >"$file.new"
   mv "$file.new" "$file"
