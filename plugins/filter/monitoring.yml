@@ -37,4 +37,5 @@ RETURN:
     description: >-
       C(checks) are targets of the blackbox exporter. C(jobs) have C(name), C(path), C(trust) and C(targets). C(scraped_only) names the tiers that have
       metrics and no monitored port. C(rule_groups) has a group of alerting rules for each tier that has some.
+      C(on_demand) has the addresses and ports of servers that may sleep between requests.
     type: dict

@@ -60,6 +60,8 @@ def detached_client(
     """
     arguments = client_arguments(name, image, command, folders, "host", memory)
     arguments[arguments.index("--rm")] = "--detach"
+    if annotation := os.environ.get("PLATFORM_ANNOTATION"):
+        arguments.insert(1, f"--annotation={annotation}")
     with contextlib.ExitStack() as stack:
         stack.callback(remove_client, name)
         container = docker(*arguments).strip()

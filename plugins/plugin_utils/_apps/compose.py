@@ -37,6 +37,8 @@ ROOT_CAPABILITIES = ["CHOWN", "DAC_OVERRIDE", "FOWNER", "KILL", "NET_BIND_SERVIC
 PROXY_PORT = 8443
 PROXY_CHECK = ["wget", "-q", "-Y", "off", "-O", "/dev/null", "http://127.0.0.1:8405/live"]
 CHECK_SECONDS = {"interval": 30, "start_period": 60, "start_interval": 1, "timeout": 5}
+# The same as __platform_shared_shim. The application's own containers keep their own shims.
+SHARED_SHIM = "io.containerd.runc.v2.group=novacorrente"
 # With platform_light_idle, where the check cannot fail or the healer asks the port.
 RARE_CHECK_SECONDS = {**CHECK_SECONDS, "interval": 240}
 # Between the first checks of a web application's containers: with its own command, and with BusyBox's.
@@ -303,6 +305,8 @@ def member_services(member: Member) -> dict[str, Service]:
         # For `corrente logs`, which hides the checks.
         labels["novacorrente.health"] = literal(app["health"])
     found = {name: {**service, "restart": "unless-stopped", "labels": labels} for name, service in found.items()}
+    if "proxy" in found and member.light_idle:
+        found["proxy"]["annotations"] = [SHARED_SHIM]
     if app["kind"] == "web" and member.light_idle:
         published = found["proxy"]["ports"][0].removesuffix(f":{PROXY_PORT}")
         found["proxy"]["labels"] = {**labels, port_check.LABEL: f"tls://{published}"}

@@ -86,6 +86,7 @@ PORT: Spec = {
     "leaving": flag("A host that left the tier's group keeps this rule until the tier's directory on it is removed."),
     "tls": flag("The port shows the tier's certificate. A rotation of the CA checks it."),
     "monitored": flag("Prometheus checks that the port answers, and when its certificate expires. The port of a slot must answer backend.health."),
+    "on_demand": flag("With platform_light_idle its server sleeps between requests, so small monitoring asks rarely."),
 }
 
 CERTIFICATE: Spec = {

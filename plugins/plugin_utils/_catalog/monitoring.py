@@ -66,6 +66,16 @@ def scraped_of(entry: Entry, address: Address, variables: t.Mapping[str, t.Any])
     ]
 
 
+def on_demand(catalog: t.Mapping[str, Entry], address: Address, variables: t.Mapping[str, t.Any]) -> list[str]:
+    """The addresses and ports of servers that a request may have to start."""
+    found = []
+    for entry in catalog.values():
+        for port in entry["ports"]:
+            if port["on_demand"]:
+                found += [f"{address(host)}:{port_number(port, variables)}" for host in entry["hosts"]]
+    return found
+
+
 def monitoring(catalog: t.Mapping[str, Entry], hosts: t.Sequence[str], address: Address, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     measured = [entry for entry in catalog.values() if entry["metrics"]]
     taken = {*OWN_JOBS, *(entry["metrics"]["job"] for entry in measured)}
@@ -73,6 +83,7 @@ def monitoring(catalog: t.Mapping[str, Entry], hosts: t.Sequence[str], address: 
     checked = {check["labels"]["tier"] for check in checks}
     return {
         "checks": checks,
+        "on_demand": on_demand(catalog, address, variables),
         "jobs": [
             {
                 "name": entry["metrics"]["job"] or "tier_" * (entry["name"] in taken) + entry["name"],

@@ -172,6 +172,9 @@ platform_restart: ""
 platform_scrape_seconds: "{{ 15 if platform_small_monitoring | bool else 5 }}"
 platform_health_check_factor: 1
 platform_light_idle: false
+# Containers with this annotation share one shim of containerd, as those of a pod do.
+__platform_shared_shim: io.containerd.runc.v2.group=novacorrente
+__platform_on_demand: /bin/bash /usr/local/lib/platform/on-demand
 platform_canary_seconds: 60
 platform_canary_requests: "{{ 0 if __platform_sets_waits else 100 }}"
 # hostvars lacks the defaults of roles.

@@ -34,7 +34,7 @@ ports:
   - {port: 2379, purpose: etcd, from: [self]}
   - {port: 2380, purpose: etcd peers, from: [self]}
   - {port: 2381, purpose: etcd health}
-  - {port: 9187, purpose: exporter, from: [prometheus]}
+  - {port: 9187, purpose: exporter, from: [prometheus], on_demand: true}
   # Open only while a restore sends a data directory.
   - {port: 5433, purpose: restore, from: [backup]}
 certificate: {usages: [serverAuth, clientAuth]}

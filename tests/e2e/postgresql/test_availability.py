@@ -173,4 +173,4 @@ def test_prepared_statements_work_after_a_migration(fails):
     assert_healthy()
     assert psql(primary(), f"SELECT count(second) FROM {table}") == "0", run.text[-3000:]
     assert status == 200, said
-    assert (run.code != 0, f"pooler on {replica} did not renew" in run.text) == (fails, fails), run.text[-3000:]
+    assert (run.code != 0, f"on {replica} was not told" in run.text) == (fails, fails), run.text[-3000:]

@@ -171,7 +171,8 @@ def test_only_the_member_in_work_is_silent_and_only_for_a_while(play: Play, tmp_
     with started([str(ALERTMANAGER), *files, *listen], address, tmp_path / "log"):
         given = {"platform_alertmanager_urls": ["http://127.0.0.1:9", address], "rollout": {"run": "20261217T060000-a1b2"}}
         shown = play([silenced(ends=True), see[1], silenced(ends=False), see[0]], **given)
-    assert shown.count("Alertmanager did not make a silence") == 2  # the first is not there, and keeps nothing from the second
+    # The first Alertmanager is not there, and keeps nothing from the second. Ansible shows equal warnings once.
+    assert shown.count("Alertmanager did not make a silence") == 1
     assert "Alertmanager did not end" not in shown
     both, (expired,) = (json.loads((tmp_path / name).read_text(encoding="utf-8")) for name in ("made", "expired"))
     (made,) = [each for each in both if each["id"] != expired["id"]]

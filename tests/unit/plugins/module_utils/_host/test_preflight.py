@@ -172,6 +172,13 @@ STRANGER = host_facts.Container(INNER, "blog", None, (9000,))
         (MINIO, ANY, host_facts.Holder(7, "docker-proxy", "docker.service"), [STRANGER], "container blog"),
         (MINIO, ANY, host_facts.Holder(7, "dockerd", "docker.service"), None, None),
         (REGISTRY, host_facts.Listener("::", 5000, 1), host_facts.Holder(5, "docker-registry", "docker-registry.service"), None, None),
+        (
+            REGISTRY,
+            host_facts.Listener("::", 5000, 1),
+            host_facts.Holder(5, "systemd-socket-", "docker-registry.service"),
+            None,
+            None,
+        ),
         (MINIO, ANY, host_facts.Holder(5, "docker-registry", "docker-registry.service"), None, "docker-registry"),
         (ALERTMANAGER, host_facts.Listener("::", 9093, 1), host_facts.Holder(5, "prometheus-aler", "prometheus-alertmanager.service"), None, None),
         (EXPORTER, host_facts.Listener("::", 9110, 1), host_facts.Holder(5, "prometheus-node", "platform-exporter.service"), None, None),
