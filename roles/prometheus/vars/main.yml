@@ -122,8 +122,8 @@ __prometheus_off_files: >-
 __prometheus_off_command: >-
   for unit in {{ __prometheus_off_units | join(' ') }}; do ! systemctl is-active --quiet $unit || systemctl stop $unit || exit; done;
   rm -f {{ __prometheus_off | map(attribute='metrics') | flatten | map('regex_replace', '^(.+)$', '/var/lib/platform-\1/metrics/*.prom') | join(' ') }}
-# Go collects garbage early, and keeps the caches of one processor only, and no heap profile.
-__prometheus_small_runtime: GOGC=25 GOMAXPROCS=1 GODEBUG=memprofilerate=0
+# Go collects garbage early, and keeps the caches of one processor only.
+__prometheus_small_runtime: GOGC=25 GOMAXPROCS=1
 # What Prometheus and Alertmanager say of themselves, and no rule reads.
 __prometheus_small_dropped: [go_.*, net_conntrack_.*, prometheus_.*, .*_bucket]
 # What neither service may do.

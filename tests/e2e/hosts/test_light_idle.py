@@ -22,6 +22,7 @@ while os.WIFSTOPPED(os.waitpid(pid, 0)[1]):
 """
 CONSOLE = "docker exec postgresql-session-1 psql -At -h /tmp -p 6435 -U pgbouncer pgbouncer -c"
 RECEIVER = "novacorrente.backup.postgresql-pg_receivewal"
+SLEEPERS = {"docker-registry", "restic-rest-ser", "prometheus-post"}
 ALERTS = {"prometheus_channels": [{"name": "team", "webhook": "http://127.0.0.1:9199/team"}]}
 
 
@@ -58,6 +59,20 @@ def test_the_logs_show_visitors_and_no_checks(site):
     assert "novacorrente-" in corrente(site, "logs", "web", "--checks")
 
 
+def test_servers_sleep_until_they_are_asked(site):
+    def all_sleep():
+        return not SLEEPERS & set(site.on_host("ps -eo comm=").split())
+
+    curl = f"curl --silent --insecure --max-time 20 https://{site.address}"
+    for _round in range(2):
+        support.wait_for("the servers sleep", all_sleep, 90, 1)
+        assert "UNAUTHORIZED" in site.on_host(f"{curl}:5000/v2/")
+        assert "pg_up 1" in site.on_host(f"{curl}:9187/metrics")
+        site.on_host("platform-backup run redis")
+    assert site.on_host("systemctl show --value -p NRestarts docker-registry restic-rest-server").split() == ["0", "0"]
+    site.on_host(f"systemctl stop docker-registry && ! {curl}:5000/v2/ && systemctl start docker-registry")
+
+
 def test_what_hangs_or_dies_is_restarted_and_a_forgotten_pause_ends(site):
     before, hung = started(site), {"redis-cache-1", "postgresql-transaction-1"}
     for name in hung:
@@ -91,6 +106,23 @@ def test_a_stopped_member_reaches_the_channel(site):
         support.wait_for("the alert", is_reported, 330, 10)
     finally:
         site.on_host("docker start redis-cache-1")
+
+
+def test_containers_of_one_shim_outlive_containerd_and_come_back_after_the_shim_is_killed(site):
+    before = started(site)
+    site.on_host("systemctl restart containerd")
+    assert "PONG" in corrente(site, "db", "shell", "web", "redis", "--", "PING")
+    shared = [name for name in before if name.startswith(("edge", "redis", "postgresql"))]
+    assert started(site).items() >= {(name, before[name]) for name in shared}
+    (shim,) = set(site.on_host(f"ps -o ppid= $(docker inspect -f '{{{{.State.Pid}}}}' {' '.join(shared)})").split())
+
+    def all_are_back():
+        now, healthy = started(site), site.on_host("docker ps -f health=healthy --format '{{.Names}}'").split()
+        return all(name in healthy and now.get(name, before[name]) != before[name] for name in shared)
+
+    site.on_host(f"kill -9 {shim}")
+    print(f"Healthy after {support.wait_for('the restarts', all_are_back, 180, 2):.0f} s")
+    support.wait_for("the site", lambda: site.visit("/get")[0] == 200, 30, 1)
 
 
 def test_the_databases_and_the_application_grow_to_three_hosts(site):

@@ -17,7 +17,7 @@ pytestmark = pytest.mark.long
 
 HOSTS = {"last1": 71, "last2": 72, "last3": 73, "last4": 74}
 ALL = list(HOSTS)
-# Three members of Redis have to remain, as they restart when one leaves.
+# Three members of Redis have to remain.
 GROUPS = {"mongodb": ALL[:3], "redis": ALL, "app": ["last1", "last3"], "edge": ["last1", "last4"], **dict.fromkeys(["registry", "backup", "ops"], ["last1"])}
 PLATFORM = small_platform.Platform("last", GROUPS, HOSTS, 106)
 NAME = f"{support.LAB}-last"
