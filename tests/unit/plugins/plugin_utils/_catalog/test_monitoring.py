@@ -45,3 +45,8 @@ def test_a_tier_without_a_certificate_is_reached_without_tls():
 def test_further_ports_are_told_apart_by_a_label():
     (job,) = watched("cache", {"metrics": {"port": 9150, "further_ports": [9151]}})["jobs"]
     assert [(*target["targets"], target["labels"].get("port")) for target in job["targets"]] == [("192.0.2.1:9150", None), ("192.0.2.1:9151", "9151")]
+
+
+def test_only_marked_ports_count_as_on_demand():
+    ports = [{"port": 11211}, {"port": 9150, "on_demand": True}]
+    assert watched("cache", {"ports": ports})["on_demand"] == ["192.0.2.1:9150"]
