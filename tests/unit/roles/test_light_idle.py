@@ -6,6 +6,7 @@ import yaml
 from templates import render
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.port_check import LABEL
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.compose import SHARED_SHIM
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import LOCAL_VIP
 
 
@@ -15,7 +16,11 @@ def test_the_healer_asks_the_containers_that_the_engine_checks_rarely(role, ligh
     text = render(role, "compose.yml", platform_light_idle=light, edge_ipv6=True, postgresql_image="postgresql")
     for name, service in yaml.safe_load(text)["services"].items():
         is_rare = service["healthcheck"]["interval"] == "240s"
-        assert is_rare == ("://" in service["labels"].get(LABEL, "")) == (light and name != "keepalived")
+        assert is_rare == (light and name != "keepalived")
+        # on_demand.py itself ends an exporter that hangs.
+        is_supervised = "/etc/platform/on_demand.py" in service["entrypoint"]
+        assert is_rare == ("://" in service["labels"].get(LABEL, "") or is_supervised)
+        assert service.get("annotations") == ([SHARED_SHIM] if light else None)
         assert service["labels"]["novacorrente.tier"] == role
 
 
