@@ -10,7 +10,8 @@ import signal
 import socket
 import sys
 
-IDLE_SECONDS = 5
+# It also limits how long one query may take.
+IDLE_SECONDS = 10
 # The first file descriptor of sd_listen_fds(3).
 PASSED = 3
 
@@ -22,18 +23,19 @@ def start(listener: socket.socket, command: list[str]) -> int:
     os.execvpe(command[0], command, {**os.environ, "LISTEN_FDS": "1", "LISTEN_PID": str(os.getpid())})
 
 
-def counters(pid: int) -> bytes:
-    """They grow with each read and write of the process."""
-    with open(f"/proc/{pid}/io", "rb") as stream:
-        return stream.read()
+def counters(pid: int) -> list[bytes]:
+    """The process's reads and writes, and its time in user mode, which is all that grows during a slow start."""
+    with open(f"/proc/{pid}/io", "rb") as traffic, open(f"/proc/{pid}/stat", "rb") as state:
+        return [traffic.read(), state.read().rpartition(b")")[2].split()[11]]
 
 
 def stop_when_idle(pid: int) -> None:
-    ended, before = os.pidfd_open(pid), b""
-    while (now := counters(pid)) != before:
-        before = now
-        if select.select([ended], [], [], IDLE_SECONDS)[0]:
+    ended, before, idle = os.pidfd_open(pid), counters(pid), 0
+    while idle < IDLE_SECONDS:
+        if select.select([ended], [], [], 1)[0]:
             sys.exit("The exporter has ended by itself.")
+        now = counters(pid)
+        before, idle = now, idle + 1 if now == before else 0
     os.kill(pid, signal.SIGKILL)
     os.waitpid(pid, 0)
     os.close(ended)
