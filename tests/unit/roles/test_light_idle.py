@@ -28,3 +28,9 @@ def test_the_healer_asks_the_containers_that_the_engine_checks_rarely(role, ligh
 def test_keepalived_polls_the_edge_where_the_address_can_move(address, polls):
     text = render("edge", "config/keepalived/keepalived.conf", platform_light_idle=True, platform_vip=address)
     assert ("edge_answers" in text) == polls
+
+
+@pytest.mark.parametrize("light", [False, True])
+def test_only_a_light_release_has_the_launcher_of_the_exporter(light):
+    text = render("postgresql", "config/on_demand.py", platform_light_idle=light)
+    assert ("def stop_when_idle" in text) == light

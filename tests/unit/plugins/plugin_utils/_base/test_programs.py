@@ -50,7 +50,7 @@ def test_a_command_reaches_its_module(name, words, said, tmp_path):
 def test_every_file_belongs_to_a_program_or_is_sent_with_each_use():
     paths = [file.path for name in programs.PROGRAMS for file in programs.files_of(name)]
     unused = [file for file in programs.sources_of(["**/*.py"]) if not any(path.endswith(str(file)) for path in paths)]
-    assert {file.parent.name for file in unused if file.parts[0] == "programs"} == {"builds", "probe"}
+    assert {file.parent.name for file in unused if file.parts[0] == "programs"} == {"builds", "on_demand", "probe"}
 
 
 def test_no_source_file_is_taken_for_a_certificate(tmp_path):
