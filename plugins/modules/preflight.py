@@ -46,6 +46,11 @@ options:
         type: list
         elements: str
         version_added: 0.3.0
+      units:
+        description: Full names of the tier's systemd units, whose processes may hold the port.
+        type: list
+        elements: str
+        version_added: 0.4.0
       tier:
         description: The tier that needs it.
         type: str
@@ -317,6 +322,7 @@ def main() -> None:
                     "port": {"type": "int", "required": True},
                     "tier": {"type": "str", "required": True},
                     "processes": {"type": "list", "elements": "str"},
+                    "units": {"type": "list", "elements": "str"},
                     "purpose": {"type": "str", "default": "service"},
                     "variable": {"type": "str", "default": ""},
                 },

@@ -186,8 +186,6 @@ OURS = {
     "restic-rest-ser": "backup",
     "prometheus-node": "exporter",
 }
-# A launcher holds the ports of these units while their servers sleep.
-ON_DEMAND = {"docker-registry.service": "registry", "restic-rest-server.service": "backup"}
 ENGINE = ("docker-proxy", "dockerd", "rootlesskit")
 # Tiers of which a member may be stopped by hand, for a caller that does not pass the descriptors' list.
 STOPPABLE = ("api", "edge", "neo4j", "redis", "scheduler", "worker")
@@ -250,8 +248,8 @@ def _stranger(port: t.Mapping[str, t.Any], holder: Holder | None, containers: t.
     if holder is None:
         return "a process that cannot be seen"
     if holder.container is None and holder.name not in ENGINE:
-        tier = OURS.get(holder.name) or ON_DEMAND.get(holder.unit or "")
-        return None if tier == port["tier"] or holder.name in (port.get("processes") or ()) else str(holder)
+        is_listed = holder.name in (port.get("processes") or ()) or holder.unit in (port.get("units") or ())
+        return None if is_listed or OURS.get(holder.name) == port["tier"] else str(holder)
     if containers is None:
         # The engine does not answer: a container's port is taken for the platform's, and what is wrong shows when it starts.
         return None

@@ -25,6 +25,7 @@ def ports_of(host: str, values: Values, tiers: Tiers, own: bool = False) -> list
             "purpose": port.purpose,
             "variable": port.variable if port.variable and port.variable in values else "",
             "processes": list(tier.processes),
+            "units": list(tier.units),
         }
         for name, tier in tiers.items()
         if host in tier.hosts

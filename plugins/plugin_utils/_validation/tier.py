@@ -49,6 +49,7 @@ class Tier:
     kind: str = "data"
     memory_mib: int = 0
     processes: tuple[str, ...] = ()
+    units: tuple[str, ...] = ()
 
 
 Tiers = t.Mapping[str, Tier]

@@ -47,6 +47,7 @@ def tier_of(entry: Entry) -> Tier:
         group=entry["group"],
         kind=entry["kind"],
         processes=tuple(entry["validation"]["processes"]),
+        units=tuple(entry["units"]),
     )
 
 
