@@ -89,7 +89,7 @@ def playbook(log: str, *args: str, timeout: int = 900, **options: t.Any) -> Run:
     process = start_playbook(log, *args, **options)
     try:
         code = process.wait(timeout)
-    except subprocess.TimeoutExpired:
+    except (subprocess.TimeoutExpired, KeyboardInterrupt):
         kill(process)
         raise
     return Run(code, (OUTPUT / f"{log}.log").read_text(errors="replace"), time.monotonic() - begin)
