@@ -11,7 +11,12 @@ servers-plugins: make servers ONLY=tests/integration/plugins
 servers-cli: make servers ONLY="tests/integration $(echo --ignore=tests/integration/{plugins,roles})"
 servers-edge: make servers ONLY=tests/integration/roles/edge
 servers-monitoring: make servers ONLY=tests/integration/roles/monitoring
-servers-backup: make servers ONLY=tests/integration/roles/backup
+servers-backup: >-
+  make servers ONLY="tests/integration/roles/backup
+  $(echo --ignore=tests/integration/roles/backup/test_{restores_on_servers,retention_restic,volumes_servers}.py)"
+servers-restores: make servers ONLY="tests/integration/roles/backup/test_restores_on_servers.py -k 'not Neo4j'"
+servers-restores-neo4j: make servers ONLY="tests/integration/roles/backup/test_restores_on_servers.py -k Neo4j"
+servers-volumes: make servers ONLY="$(echo tests/integration/roles/backup/test_{retention_restic,volumes_servers}.py)"
 servers-postgresql: make servers ONLY=tests/integration/roles/postgresql
 servers-roles: >-
   make servers ONLY="tests/integration/roles
@@ -39,7 +44,8 @@ rollouts: pytest tests/e2e/rollout/test_rollouts.py -k "not every_tier"
 rollouts-every-tier: pytest tests/e2e/rollout/test_rollouts.py -k every_tier
 faults: pytest tests/e2e/failures/test_rollouts_under_faults.py
 killed: pytest tests/e2e/killed
-interrupted: pytest tests/e2e/interrupted
+interrupted: pytest tests/e2e/interrupted -k "not a_run_after_each"
+interrupted-each: pytest tests/e2e/interrupted -k a_run_after_each
 releases: pytest tests/e2e/releases
 
 # On hosts of their own.
@@ -68,7 +74,9 @@ migrations: pytest tests/e2e/data/test_migrations.py
 changed-settings: pytest tests/e2e/data/test_changed_settings.py
 restores: pytest tests/e2e/data/test_restores.py
 rollback-with-data: pytest tests/e2e/data/test_rollback_with_data.py
-cli: pytest tests/e2e/cli
+cli: pytest tests/e2e/cli/test_{commands,edge,import,reading}.py
+cli-db: pytest tests/e2e/cli/test_db.py
+cli-releases: pytest tests/e2e/cli/test_releases.py
 copies: pytest tests/e2e/copies
 updates: pytest tests/e2e/updates
 load-balancer: pytest tests/e2e/edge/test_load_balancer.py
