@@ -46,7 +46,9 @@ class Remote:
 
     def call(self, words: list[str], given: bytes = b"") -> subprocess.CompletedProcess[bytes]:
         try:
-            return subprocess.run(words, input=given, capture_output=True, cwd=self.project.root, timeout=TIMEOUT)
+            return subprocess.run(
+                words, input=given, capture_output=True, cwd=self.project.root, timeout=TIMEOUT, check=False
+            )
         except subprocess.TimeoutExpired:
             raise self.failure("", SSH_FAILED, f"no answer within {TIMEOUT} s") from None
 

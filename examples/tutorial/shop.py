@@ -12,7 +12,8 @@ import psycopg2
 
 
 def rows_of(file: str) -> list[tuple[object, ...]]:
-    with contextlib.closing(psycopg2.connect(os.environ["DATABASE_URL"])) as connection, connection:
+    connection = psycopg2.connect(os.environ["DATABASE_URL"])
+    with contextlib.closing(connection), connection:
         cursor = connection.cursor()
         cursor.execute(pathlib.Path(file).read_text())
         return cursor.fetchall() if cursor.description else []

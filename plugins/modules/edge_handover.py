@@ -129,6 +129,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host.undo i
 
 # Seconds in which another host must have taken the address.
 WAIT_TIMEOUT = 10
+WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 def rules(device: str, virtual_address: str, holder: str, seconds: int) -> str:
@@ -183,7 +184,7 @@ def answers(address: str, port: int) -> bool:
 def clients(url: str) -> int:
     """How many connections nginx has beside the one that asks; 0 where it does not answer."""
     try:
-        with urllib.request.urlopen(url, timeout=2) as answer:
+        with WITHOUT_PROXY.open(url, timeout=2) as answer:
             return int(answer.read().split()[2]) - 1
     except (OSError, ValueError, IndexError):
         return 0
@@ -215,7 +216,7 @@ def leave(module: AnsibleModule, journal: Journal, address: str) -> None:
 
 def is_healthy(url: str) -> bool:
     try:
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=5):
+        with WITHOUT_PROXY.open(url, timeout=5):
             return True
     except (OSError, http.client.HTTPException):
         return False

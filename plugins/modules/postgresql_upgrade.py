@@ -23,7 +23,8 @@ extends_documentation_fragment:
 attributes:
   check_mode:
     support: partial
-    description: Every step only checks versions, extensions and free space.
+    description: Can run in check mode.
+    details: Every step only checks versions, extensions and free space.
   diff_mode:
     support: none
     description: RV(changes) says what was done.

@@ -47,7 +47,7 @@ options:
         elements: str
         version_added: 0.3.0
       units:
-        description: Full names of the tier's systemd units, whose processes may hold the port.
+        description: Full names of the tier's systemd units, or patterns of them. Their processes may hold the port.
         type: list
         elements: str
         version_added: 0.4.0

@@ -153,7 +153,7 @@ def backup_problems(directory: str, tiers: list[str] | None) -> list[str]:
     """A backup that reached only this host has a recent time, so the time alone would hide a copy that fails."""
     found = []
     for path in sorted(glob.glob(f"{directory}/sets/*.json")):
-        tier, _, kind = os.path.basename(path).partition(".")
+        tier, _separator, kind = os.path.basename(path).partition(".")
         key = {"json": "problem", "kept.json": "prune_problem"}.get(kind)
         problem = key and json.loads(read_file(path) or b"{}").get(key)
         if problem and (tiers is None or tier in tiers):
@@ -165,7 +165,7 @@ def backups(directory: str) -> dict[str, str]:
     """What the last backup of each system wrote beside its set (jobs.py of the role backup)."""
     found = {}
     for path in glob.glob(f"{directory}/sets/*.json"):
-        tier, _, other = os.path.basename(path)[: -len(".json")].partition(".")
+        tier, _separator, other = os.path.basename(path)[: -len(".json")].partition(".")
         state = {} if other else json.loads(read_file(path) or b"{}")
         for name, moment in {tier: state.get("recovery_point"), **state.get("applications", {})}.items():
             if moment:

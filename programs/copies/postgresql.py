@@ -103,6 +103,7 @@ def blocking(rows: t.Iterable[tuple[t.Any, ...]], tables: t.Mapping[int, str], c
 def watcher(endpoint: Endpoint, database: str) -> t.Iterator[Poll]:
     """Only the tables from before the migration count. Nobody waits for a new one."""
     with endpoint.connect(database) as server:
+        # pylint: disable-next=unnecessary-comprehension
         tables = {number: name for number, name in server.rows(TABLES)}
         changing: set[str] = set()
         yield lambda: blocking(server.rows(LOCKS), tables, changing)

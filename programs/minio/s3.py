@@ -80,7 +80,7 @@ class Client:
 
     def __init__(self, config: Json, ca_file: str) -> None:
         self.config, self.local = config, threading.local()
-        scheme, _, self.host = config["endpoint"].partition("://")
+        scheme, _separator, self.host = config["endpoint"].partition("://")
         self.trust = ssl.create_default_context(cafile=ca_file) if scheme == "https" else None
 
     def connection(self) -> http.client.HTTPConnection:

@@ -15,6 +15,7 @@ import re
 import shutil
 import typing as t
 
+# pylint: disable-next=unused-import
 import pymongo
 from bson.codec_options import CodecOptions, DatetimeConversion
 from bson.raw_bson import RawBSONDocument

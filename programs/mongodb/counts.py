@@ -56,7 +56,7 @@ def changes(entries: t.Iterable[t.Mapping[str, t.Any]], moment: float | None) ->
 
 def described(base: pathlib.Path, path: str) -> tuple[str, Json]:
     """database.collection of a dump's file, and the collection's options. The file's name is escaped, and cut where it is long."""
-    database, _, file = path.partition("/")
+    database, _separator, file = path.partition("/")
     prefix = BUCKETS if file.startswith(BUCKETS) else ""
     file = file.removeprefix(prefix)
     metadata = read(base / database / f"{file}.metadata.json") or {}
@@ -65,7 +65,7 @@ def described(base: pathlib.Path, path: str) -> tuple[str, Json]:
 
 def visible(namespace: str) -> str:
     """The name that users know: that of the time series for its buckets."""
-    database, _, collection = namespace.partition(".")
+    database, _separator, collection = namespace.partition(".")
     return f"{database}.{collection.removeprefix(BUCKETS)}"
 
 
@@ -86,7 +86,7 @@ def miscounted(bounds: t.Mapping[str, tuple[int, int]], count: t.Callable[[str, 
     """What is wrong with each collection, in words. `count` asks the restored server, by database and collection."""
     wrong = {}
     for name, (fewest, most) in bounds.items():
-        database, _, collection = name.partition(".")
+        database, _separator, collection = name.partition(".")
         if not fewest <= (found := count(database, collection)) <= most:
             wrong[name] = f"{name}: {found} of {most if fewest == most else f'{fewest} to {most}'} documents were restored"
     return wrong

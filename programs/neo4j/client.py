@@ -23,7 +23,7 @@ def asked(config: Json, ca_file: str, request: Json) -> t.Iterator[tuple[Stream,
     context.load_cert_chain(f"{CLIENT}/public.crt", f"{CLIENT}/private.key")
     problems = []
     for address in config["agents"]:
-        host, _, port = address.rpartition(":")
+        host, _separator, port = address.rpartition(":")
         try:
             connection = context.wrap_socket(socket.create_connection((host.strip("[]"), int(port)), timeout=15), server_hostname=host.strip("[]"))
         except OSError as exc:

@@ -33,7 +33,7 @@ REACHED = "cypher-shell --address=bolt+ssc://{address}:7687 --username=neo4j"
 
 
 def listens(address: str) -> bool:
-    host, _, port = address.rpartition(":")
+    host, _separator, port = address.rpartition(":")
     with contextlib.suppress(OSError), socket.create_connection((host.strip("[]"), int(port)), timeout=5):
         return True
     return False

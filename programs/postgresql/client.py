@@ -37,7 +37,7 @@ class Server:
         import psycopg2.extras  # type: ignore[import-untyped]
 
         self.error, self.address = psycopg2.Error, address
-        self.host, _, self.port = address.rpartition(":")
+        self.host, _separator, self.port = address.rpartition(":")
         options = {"sslmode": "verify-full", "sslrootcert": ca_file} if ca_file else {"sslmode": "disable"}
         options.update({"connection_factory": psycopg2.extras.PhysicalReplicationConnection} if physical else {})
         try:
@@ -137,7 +137,7 @@ class Endpoint:
 
     def conninfo(self, database: str = "postgres") -> str:
         """For a client that has the mounts of `credentials`."""
-        host, _, port = self.address.rpartition(":")
+        host, _separator, port = self.address.rpartition(":")
         name = database.replace("\\", "\\\\").replace("'", "\\'")
         security = "sslmode=verify-full sslrootcert=/ca.crt" if self.ca_file else "sslmode=disable"
         timeouts = f"connect_timeout={TIMEOUT} keepalives_idle=10 keepalives_interval=10"

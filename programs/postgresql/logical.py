@@ -77,6 +77,7 @@ def exchange(target: Endpoint, names: t.Sequence[str]) -> list[str]:
     A rename keeps new connections out, but fails on those that are open: they are ended while it waits.
     """
     with target.connect() as server, target.connect() as second, concurrent.futures.ThreadPoolExecutor(1) as pool:
+        # pylint: disable-next=unnecessary-comprehension
         present = {name: number for name, number in server.rows("SELECT datname, oid FROM pg_database")}
         kept = {name: kept_name(name, present) for name in names if name in present}
         statements = []

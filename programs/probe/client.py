@@ -259,7 +259,7 @@ class Web:
 
         client = minio.Minio(config["endpoint"], access_key=config["access_key"], secret_key=config["secret_key"], region=config["region"])
         life = datetime.timedelta(days=1)
-        pairs = [(client.presigned_put_object, client.presigned_get_object) for _ in range(OBJECTS)]
+        pairs = [(client.presigned_put_object, client.presigned_get_object) for _number in range(OBJECTS)]
         return [
             (
                 yarl.URL(put(config["bucket"], f"probe-{n}", expires=life), encoded=True),
@@ -419,7 +419,7 @@ def redis(config: Config, ca_file: str) -> Request:
     if ca_file:
         login.update(ssl=True, ssl_ca_certs=ca_file, ssl_cert_reqs="required", ssl_check_hostname=True)
     once, never = (redis.asyncio.retry.Retry(NoBackoff(), tries) for tries in (1, 0))
-    sentinels = [(host, int(port)) for host, _, port in (member.rpartition(":") for member in config["sentinels"])]
+    sentinels = [(host, int(port)) for host, _separator, port in (member.rpartition(":") for member in config["sentinels"])]
     watch = {**login, "retry": never}
     sentinel: t.Any = redis.asyncio.sentinel.Sentinel(sentinels, sentinel_kwargs=watch, retry=once, **login)  # type: ignore[no-untyped-call]
     client = sentinel.master_for(config["master"])

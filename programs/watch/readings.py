@@ -42,6 +42,7 @@ def mongodb_server(status: Json) -> Samples:
 def mongodb_replication(status: Json, config: Json) -> Samples:
     """From replSetGetStatus and replSetGetConfig. The delay that a member is meant to have is no lag."""
     primary = next((member for member in status["members"] if member["state"] == 1), None)
+    # pylint: disable-next=stop-iteration-return
     own = next(member for member in status["members"] if member.get("self"))
     yield Sample("mongodb_member_state", own["state"])
     yield Sample("mongodb_primary_known", primary is not None)

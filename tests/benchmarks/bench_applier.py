@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env python
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure how fast an empty graph member is built from the outbox, and how soon a single new record is in it.
 
@@ -45,7 +45,7 @@ def history(dice: random.Random) -> t.Iterator[Record]:
     for number in itertools.count(1):
         data: Record
         kind = dice.choices(("new", "change", "link", "unlink", "remove"), (35, 25, 30, 5, 5))[0] if count > 10 else "new"
-        one, two = (f"insight-{dice.randrange(max(count, 1))}" for _ in range(2))
+        one, two = (f"insight-{dice.randrange(max(count, 1))}" for _number in range(2))
         if kind in ("link", "unlink"):
             op, data = outbox.PUT_LINK if kind == "link" else outbox.REMOVE_LINK, {"source": one, "target": two, "kind": "like"}
         elif kind == "remove":
@@ -69,7 +69,7 @@ async def measure(mongodb: MongoSettings, neo4j: GraphSettings, pid: int) -> Non
     records, source = mongo.collection("outbox"), history(random.Random(1))
     member = applier.Applier(outbox.Outbox(mongo), driver)
     try:
-        for _ in range(0, RECORDS, 1000):
+        for _number in range(0, RECORDS, 1000):
             await records.insert_many(list(itertools.islice(source, 1000)))
         while True:
             try:  # Bolt listens a moment before the database is there

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env python
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure a backup of a bucket and its restore, beside the same job by hand (rclone, then restic); and the memory that a backup takes.
 
@@ -103,7 +103,7 @@ def main() -> None:
     login = {"access_key": "platform-root", "secret_key": support.secrets()["minio_root_password"]}
     support.ssh(keeper, f"rm -rf {HOME}")
     command = support.ssh_command(keeper, f"python3 -c {shlex.quote(SCRIPT)}")
-    done = subprocess.run(command, cwd=support.REPO, input=json.dumps(login), capture_output=True, text=True, timeout=3600)
+    done = subprocess.run(command, cwd=support.REPO, input=json.dumps(login), capture_output=True, text=True, timeout=3600, check=False)
     if done.returncode:
         sys.exit(done.stderr[-3000:])
     found = json.loads(done.stdout.splitlines()[-1])

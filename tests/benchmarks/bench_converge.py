@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env python
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure everyday runs beside their floors: site.yml with nothing to do and plan.yml beside a ping, an API release beside its starts and waits.
 
@@ -32,7 +32,9 @@ class Run(t.NamedTuple):
 
 def run(checkout: pathlib.Path, program: str, *arguments: str, fails: bool = False) -> Run:
     begin = time.monotonic()
-    done = subprocess.run([str(BIN / program), *arguments, "-i", "inventories/lab"], cwd=checkout, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    done = subprocess.run(
+        [str(BIN / program), *arguments, "-i", "inventories/lab"], cwd=checkout, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
     if bool(done.returncode) != fails:
         sys.exit(f"{program} {' '.join(arguments)} has ended with {done.returncode}:\n{done.stdout[-3000:]}{done.stderr[-1000:]}")
     return Run(time.monotonic() - begin, done.stdout)

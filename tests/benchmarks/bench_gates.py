@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env python
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure how soon a gate returns after its condition became true, beside what others do with their defaults, in one run.
 

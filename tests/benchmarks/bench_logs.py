@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env python
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Times searches in VictoriaLogs, which runs on loopback with the settings of the role logsearch.
 

@@ -15,7 +15,7 @@ OFF = ("-e", "platform_observability=false")
 def idle_seconds(run: t.Callable[[], support.Run]) -> float:
     """The first run after a change records what later ones skip."""
     run()
-    return statistics.median(run().seconds for _ in range(TRIALS))
+    return statistics.median(run().seconds for _trial in range(TRIALS))
 
 
 def main() -> None:

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env python
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure the pipeline's reader: its speed beside DuckDB alone, how its time grows with the rows, and a file at the size limit.
 
@@ -55,6 +55,7 @@ def write_workbook(path: pathlib.Path, query: str) -> None:
     import openpyxl  # type: ignore[import-untyped]
 
     with duckdb.connect() as connection:
+        # pylint: disable-next=unnecessary-comprehension
         described = [(name, kind) for name, kind, *_rest in connection.execute(f"DESCRIBE {query}").fetchall()]
         book, start = openpyxl.Workbook(), io.BytesIO()
         book.active.append([name for name, _kind in described])

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env python
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure a first backup of PostgreSQL and its restore, beside the same job by hand, on one member on loopback.
 

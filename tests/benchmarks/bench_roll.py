@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env python
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure what users notice of rollouts of the API under load.
 
@@ -36,7 +36,7 @@ def rollout(**wanted: t.Any) -> bool:
     """Whether a rollout of one tier succeeded. One that exceeds its budget fails, and is a figure all the same."""
     command = [str(REPO / ".venv/bin/ansible-playbook"), "playbooks/tier.yml", "-i", str(INVENTORY), "-e", json.dumps(wanted)]
     environment = {**os.environ, "PLATFORM_PROGRESS_PATH": str(PROGRESS)}
-    done = subprocess.run(command, cwd=REPO, env=environment, capture_output=True, text=True, stdin=subprocess.DEVNULL)
+    done = subprocess.run(command, cwd=REPO, env=environment, capture_output=True, text=True, stdin=subprocess.DEVNULL, check=False)
     if done.returncode:
         print(done.stdout[-3000:], done.stderr[-1000:], file=sys.stderr)
     return done.returncode == 0

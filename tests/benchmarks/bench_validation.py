@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env python
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure how offline validation grows with the number of hosts: `tests/benchmarks/bench_validation.py [HOSTS...]`.
 

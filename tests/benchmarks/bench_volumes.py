@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env python
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Times the transfer of a volume on loopback, beside a local rsync. restic's part is left out. Run it as root.
 

@@ -92,6 +92,6 @@ def test_every_end_to_end_file_is_in_a_part():
 
 def test_the_released_make_targets_exist():
     printed = ["make", "--print-data-base", "--question", "--no-builtin-rules", "help"]
-    rules = subprocess.run(printed, cwd=REPOSITORY, capture_output=True, text=True).stdout.splitlines()
+    rules = subprocess.run(printed, cwd=REPOSITORY, capture_output=True, text=True, check=False).stdout.splitlines()
     targets = {line.partition(":")[0] for line in rules}
     assert {*RELEASED_TARGETS.split(), *(f"test-{area}" for area in RELEASED_AREAS.split())} <= targets

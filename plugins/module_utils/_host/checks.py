@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import fnmatch
 import ipaddress
 import re
 import time
@@ -248,7 +249,8 @@ def _stranger(port: t.Mapping[str, t.Any], holder: Holder | None, containers: t.
     if holder is None:
         return "a process that cannot be seen"
     if holder.container is None and holder.name not in ENGINE:
-        is_listed = holder.name in (port.get("processes") or ()) or holder.unit in (port.get("units") or ())
+        in_unit = any(fnmatch.fnmatchcase(holder.unit or "", unit) for unit in port.get("units") or ())
+        is_listed = in_unit or holder.name in (port.get("processes") or ())
         return None if is_listed or OURS.get(holder.name) == port["tier"] else str(holder)
     if containers is None:
         # The engine does not answer: a container's port is taken for the platform's, and what is wrong shows when it starts.

@@ -270,6 +270,7 @@ class _Plan:
         self.now[member.host] = member
         if awaits:
             self.up.add(awaits)
+        # pylint: disable-next=redundant-keyword-arg
         self.add(Step(action, member.host, before, str(member), awaits=awaits))
 
     def add(self, step: Step) -> None:

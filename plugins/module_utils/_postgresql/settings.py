@@ -105,7 +105,7 @@ def matches(verifier: str, password: str) -> bool:
     if not found:
         return False
     # libpq normalizes a password, unless it has characters that SASLprep forbids.
-    for text in {password, unicodedata.normalize("NFKC", password)}:
+    for text in dict.fromkeys([password, unicodedata.normalize("NFKC", password)]):
         salted = hashlib.pbkdf2_hmac("sha256", text.encode(), base64.b64decode(found[2]), int(found[1]))
         if hashlib.sha256(hmac.digest(salted, b"Client Key", "sha256")).digest() == base64.b64decode(found[3]):
             return True

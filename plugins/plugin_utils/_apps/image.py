@@ -21,10 +21,10 @@ import typing as t
 
 from ...module_utils._base.files import Json, read_json, replaced
 from ...module_utils._images.client import Repository
-from ...module_utils._images.errors import ImageError as ImageError
+from ...module_utils._images.errors import ImageError as ImageError  # pylint: disable=useless-import-alias
 from ...module_utils._images.layouts import Stored, digest_of, for_architecture
 from .._base.images import Image, parse_image
-from .._base.registries import Access as Access
+from .._base.registries import Access as Access  # pylint: disable=useless-import-alias
 from .._base.registries import at_registry
 
 TIMEOUT = 120

@@ -120,6 +120,7 @@ class Applications:
         uses = self.inventory.outer(self.inventory.applications()[name]).get("uses")
         return relatives.marks_of(self.outline(name), self.wanted(name, None)["data"], uses)
 
+    # pylint: disable-next=dangerous-default-value
     def read(self, name: str, only: t.Container[str] = spec.KEYS) -> spec.App:
         app, problems = spec.parse(name, self.inventory.application(name, only), only)
         problems = problems or [*services.problems(app, self.providers), *references.problems(app, self.providers)]

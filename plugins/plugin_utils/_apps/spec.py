@@ -147,6 +147,7 @@ class AppProblem(Problem):
         self.app, self.key, self.code, self.fix = app, key, code, fix
 
 
+# pylint: disable-next=dangerous-default-value
 def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, list[AppProblem]]:
     """An application with all defaults, and what is wrong with it. Keys outside ``only`` are not read, and keep their defaults.
 

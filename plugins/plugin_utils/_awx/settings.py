@@ -11,9 +11,6 @@ from __future__ import annotations
 import re
 import typing as t
 
-from cryptography.exceptions import UnsupportedAlgorithm
-from cryptography.hazmat.primitives import serialization
-
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.local_files import is_time_zone
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import typed_scalar
 
@@ -89,6 +86,10 @@ def form_problems(values: Values, options: Values, path: str = "", where: str = 
 
 def key_problems(name: str, key: str, passphrase: str | None, advice: str) -> t.Iterator[str]:
     """AWX refuses a passphrase for a key without one, and the reverse."""
+    # ansible-test loads the filters without cryptography.
+    from cryptography.exceptions import UnsupportedAlgorithm
+    from cryptography.hazmat.primitives import serialization
+
     load = serialization.load_ssh_private_key if "BEGIN OPENSSH PRIVATE KEY" in key else serialization.load_pem_private_key
     try:
         load(key.encode(), passphrase.encode() if passphrase else None)

@@ -374,7 +374,10 @@ DESCRIPTOR: Spec = {
     ),
     "packages": names("OS packages that its hosts need."),
     "sysctl": table("Kernel settings of its hosts."),
-    "units": names("Its systemd units, or patterns of them. Those that are enabled and running are in the host's fact ansible_local.platform.services."),
+    "units": names(
+        "Its systemd units, or patterns of them. Their processes may hold its ports. "
+        "Those that are enabled and running are in the host's fact ansible_local.platform.services."
+    ),
     "agent": optional("A process of this tier that runs on every host of the inventory.", AGENT),
     "validation": section("What validation checks beside members, images, memory and ports.", VALIDATION),
     "ports": rows("Ports that it takes, and who may connect. A port may be listed several times.", PORT),
@@ -410,6 +413,7 @@ DESCRIPTOR: Spec = {
 }
 
 
+# pylint: disable-next=dangerous-default-value
 def problems(descriptor: t.Any, spec: Spec = DESCRIPTOR) -> list[str]:
     """What is wrong with a descriptor as its file has it."""
     if not isinstance(descriptor, dict):
@@ -417,6 +421,7 @@ def problems(descriptor: t.Any, spec: Spec = DESCRIPTOR) -> list[str]:
     return [str(message) for message in ArgumentSpecValidator(spec).validate(descriptor).error_messages]
 
 
+# pylint: disable-next=dangerous-default-value
 def complete(descriptor: t.Mapping[str, t.Any], spec: Spec = DESCRIPTOR) -> dict[str, t.Any]:
     """A valid descriptor with the defaults of all keys that it leaves out."""
     found = {}

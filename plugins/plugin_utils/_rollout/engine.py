@@ -270,6 +270,7 @@ class Engine:
 
     def take(self, turn: Turn, host: str) -> Flow[None]:
         tasks = Taker(turn, host).take()
+        # pylint: disable-next=stop-iteration-return
         task = next(tasks)
         while True:
             result = yield from self.perform(task)
@@ -289,6 +290,7 @@ class Engine:
                 call = made.send((yield on(task.host, call)))
         except StopIteration as ended:
             result: Values = ended.value
+        # pylint: disable-next=used-before-assignment
         now = yield Progress(task, result)
         self.run.record.apply(task.host, results.events(task, result, self.run.record, now["time"]))
         return result

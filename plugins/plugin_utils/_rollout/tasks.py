@@ -27,6 +27,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.ste
 def remaining(turn: Turn, host: str, results: t.Sequence[Values]) -> t.Iterator[Task]:
     """The tasks after those that have had ``results``, if each of them succeeds."""
     engine, position = Taker(turn, host).take(), 0
+    # pylint: disable-next=stop-iteration-return
     task: Task | None = next(engine)
     while task:
         if position >= len(results):

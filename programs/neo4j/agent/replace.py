@@ -94,6 +94,7 @@ def swap(data: pathlib.Path, work: pathlib.Path) -> None:
         if not whole:
             raise  # an earlier attempt has moved the old graph: only going on helps
         for source, target in reversed(done):
+            # pylint: disable-next=arguments-out-of-order
             move(target, source)
         (work / FAILED).write_text(str(exc))
 

@@ -28,7 +28,7 @@ def call(size: int, *words: str, descriptors: t.Sequence[int] = ()) -> str:
     """Run this file for a database of that size. Returns what is wrong."""
     command = [sys.executable, "-I", "-S", __file__, *words]
     try:
-        done = subprocess.run(command, input=b"", capture_output=True, pass_fds=descriptors, timeout=60 + size / SLOWEST)
+        done = subprocess.run(command, input=b"", capture_output=True, pass_fds=descriptors, timeout=60 + size / SLOWEST, check=False)
     except subprocess.TimeoutExpired:
         return "SQLite took too long"
     said = " ".join(done.stderr.decode(errors="replace").split())[-300:]

@@ -179,13 +179,13 @@ def test_equal_builds_are_built_once(tmp_path, monkeypatch, steps):
 def test_a_layer_is_compressed_once(tmp_path, changed):
     """All builds have the same layer. The earlier one gets another compression, which a build would not choose."""
     (earlier,) = (INVENTORY / images.STORE).glob("app-shop-*")
-    (known,) = layers.known_layers([earlier]).items()
+    (known,) = list(layers.known_layers([earlier]).items())
     packed = gzip.compress(bytes(1024), compresslevel=0)
     descriptor = {**known[1].descriptor, **layouts.add_blob(earlier, [packed])}
     reused = {known[0]: layers.Layer(descriptor, layouts.blob_of(earlier, descriptor["digest"]))}
     with mock.patch.object(layers, "known_layers", return_value=reused):
         built = INVENTORY / images.STORE / images.layout_name("app-shop", lock().partition("@")[2])
-    (layer,) = layers.known_layers([built]).values()
+    (layer,) = list(layers.known_layers([built]).values())
     assert layer.file.read_bytes() == packed and not layer.file.is_symlink()
 
 

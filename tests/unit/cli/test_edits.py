@@ -107,7 +107,7 @@ def test_the_file_that_defines_the_entries_is_saved_and_restored(tmp_path):
         path.write_bytes(content)
         path.chmod(0o640)
     variables = {**os.environ, "PYTHONPATH": str(ROOT / "cli")}
-    done = subprocess.run([sys.executable, "-c", SCRIPT], cwd=tmp_path, env=variables, capture_output=True, text=True)
+    done = subprocess.run([sys.executable, "-c", SCRIPT], cwd=tmp_path, env=variables, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr
     assert done.stdout.splitlines() == ["own.yml {{ a }} {{ a }}", "hosts.yml b {{ a }}", "apps.yml None {{ a }}", "z.yml None {{ a }}"]
     assert {path: path.read_bytes() for path in tmp_path.rglob("*.yml")} == paths

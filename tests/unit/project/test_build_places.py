@@ -109,7 +109,7 @@ def test_the_ca_and_the_target_of_a_link_are_never_sent(tmp_path):
 
 @pytest.mark.parametrize("count", [0, 1, 50])
 def test_blocks_become_one_gzip_stream(count):
-    blocks = [os.urandom(100) * 30 for _ in range(count)]
+    blocks = [os.urandom(100) * 30 for _block in range(count)]
     assert gzip.decompress(b"".join(layers.compressed(iter(blocks)))) == b"".join(blocks)
 
 

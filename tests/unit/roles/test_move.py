@@ -111,4 +111,4 @@ def test_the_last_copy_is_exact(tmp_path):
     swaps = "rm -r gone file folder; mkdir file; echo 3 >file/inner; echo 4 >folder; ln -s /etc link"
     subprocess.run(swaps, shell=True, cwd=source, check=True)
     copying.copy(str(source), str(target), since)
-    assert subprocess.run(["diff", "--recursive", "--no-dereference", source, target]).returncode == 0
+    assert subprocess.run(["diff", "--recursive", "--no-dereference", source, target], check=False).returncode == 0

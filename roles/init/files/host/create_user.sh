@@ -17,6 +17,7 @@ if ! id "$user" >/dev/null 2>&1; then
 fi
 
 # As the user, so that a link in its home cannot lead root's write elsewhere.
+# shellcheck disable=SC2016
 runuser -u "$user" -- sh -eu -c '
   cd "$(getent passwd "$0" | cut -d : -f 6)"
   umask 077

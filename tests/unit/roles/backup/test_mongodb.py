@@ -306,7 +306,7 @@ def test_a_new_base_that_is_lost_to_a_kill_is_dumped_again(cluster: Cluster, tak
         name = part("backup.jobs").renew(cluster.settings)["base"]
         (folder / name).rename(cluster.home / name)
     else:
-        cluster.meanwhile = lambda: (_ for _ in ()).throw(KeyboardInterrupt)
+        cluster.meanwhile = lambda: (_item for _item in ()).throw(KeyboardInterrupt)
         with pytest.raises(KeyboardInterrupt):
             part("backup.jobs").renew(cluster.settings)
         cluster.meanwhile = bool

@@ -69,7 +69,7 @@ def test_buckets_are_read_where_all_drives_can_be_read(monkeypatch: pytest.Monke
         headers: t.ClassVar = {"Date": "Thu, 17 Dec 2026 14:30:00 GMT"}
 
     def ask(url: str, **_options: object) -> Answer:
-        host, _, path = url.removeprefix("https://").partition("/")
+        host, _separator, path = url.removeprefix("https://").partition("/")
         if path == "minio/health/cluster/read" and host not in able:
             raise urllib.error.HTTPError(url, 503, "Service Unavailable", email.message.Message(), None)
         return Answer()

@@ -49,7 +49,7 @@ def test_other_paths_are_not(path):
 @pytest.mark.parametrize("letters", [string.ascii_letters + string.digits + "-_", "0123456789abcdef", "abcdefghijklm"])
 def test_no_random_token_passes(letters):
     chance = random.Random(1)
-    for _ in range(2000):
+    for _number in range(2000):
         token, number = "".join(chance.choices(letters, k=20)), uuid.UUID(int=chance.getrandbits(128))
         assert asked([f"/files/{token}", f"/{number}/view"]) == asked(["/"], host=f"{token}.b.org") == []
         assert asked(["/"], query=f"page=2&sort=&next={token}") == ["/?page=2"]

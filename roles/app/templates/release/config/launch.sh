@@ -33,6 +33,7 @@ fi
 [ -z "${__platform_waits:-}" ] || exec /.platform/busybox sleep 2147483647
 set -- "$__platform_program" "$@"
 # A shell drops variables with names such as discovery.type, and sets some itself. None of these is a secret.
+# shellcheck disable=SC3045
 while IFS='' read -r -d '' __platform_pair; do
   case ${__platform_pair%%=*} in
     *[!A-Za-z0-9_]* | [0-9]* | \

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
+# shellcheck shell=dash
 # Shared by start.sh and reload.sh.
 
 # shellcheck source=/dev/null

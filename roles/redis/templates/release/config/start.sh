@@ -4,6 +4,7 @@
 #
 # Redis and Sentinel rewrite their configuration files: roles and epochs are written to them at a failover. The release is
 # immutable, so that file lies with the data and is made anew at each start from the release and from what must survive.
+# shellcheck disable=SC2153,SC2154 # lib.sh reads these variables from the release.
 set -eu
 umask 077
 

@@ -173,7 +173,7 @@ STRANGER = host_facts.Container(INNER, "blog", None, (9000,))
         (MINIO, ANY, host_facts.Holder(7, "dockerd", "docker.service"), None, None),
         (REGISTRY, host_facts.Listener("::", 5000, 1), host_facts.Holder(5, "docker-registry", "docker-registry.service"), None, None),
         (
-            {**REGISTRY, "units": ["docker-registry.service"]},
+            {**REGISTRY, "units": ["other.service", "docker-reg*.service"]},
             host_facts.Listener("::", 5000, 1),
             host_facts.Holder(5, "systemd-socket-", "docker-registry.service"),
             None,

@@ -94,7 +94,7 @@ def test_the_entry_page_learns_what_became_of_a_release(hosts, wanted, outcome):
     platform = simulation.Platform(world.catalog, wanted)
     driven = engine.Engine(platform, platform.tiers, platform.hosts, "a")
     simulation.Attempt(world, 0).drive(driven.deploy(), driven)
-    (found,) = aftermath.releases(driven.run).values()
+    (found,) = list(aftermath.releases(driven.run).values())
     assert wanted in found["image"] and found["outcome"] == outcome
 
 

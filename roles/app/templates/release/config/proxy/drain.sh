@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
+# shellcheck shell=dash
 # Managed by novacorrente.platform, role app. `drain.sh SECONDS` tells the proxies of callers to use other members, and waits for what is under way.
 # `drain.sh undo` ends that. It also ends by itself, in case the run was killed.
 set -eu

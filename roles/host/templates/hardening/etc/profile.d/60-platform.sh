@@ -1,5 +1,5 @@
 # Managed by Ansible, collection novacorrente.platform: changes made here are overwritten.
-# shellcheck shell=sh
+# shellcheck shell=dash
 umask 027
 ulimit -c 0
 # An idle shell ends after 15 minutes.
