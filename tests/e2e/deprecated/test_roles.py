@@ -6,7 +6,7 @@ import secrets
 import pymongo
 import pytest
 
-from harness import load, replica_set, rollouts, small_platform, stores, support, surveys
+from harness import from_init, load, replica_set, rollouts, small_platform, stores, support, surveys
 
 pytestmark = pytest.mark.long
 
@@ -42,8 +42,9 @@ def test_each_role_is_released_and_rolled_back_and_no_request_fails():
 
 def test_an_api_that_is_healthy_but_slow_is_rolled_back_by_its_canary():
     before = rollouts.releases()
+    rates = from_init.lab_settings("all/lab.yml")["probe_rates"] | {"api_read": 8, "api_write": 8}
     # Enough to be healthy and to answer all, each of them late.
-    run = rollouts.converge("roles-slow", tier="api", api_cpus=0.08, probe_rates={"api_read": 8, "api_write": 8})
+    run = rollouts.converge("roles-slow", tier="api", api_cpus=0.08, probe_rates=rates)
     assert run.code != 0 and "PROM_BAD" in run.text and "p95_seconds" in run.text, run.text[-4000:]
     assert rollouts.releases() == before
     rollouts.assert_nothing_left_open()
