@@ -4,12 +4,15 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 
 /** Notes in a schema of their own. Spring Boot takes the same URL as SPRING_DATASOURCE_URL. */
 public class Notes {
     static final String URL = System.getenv("JDBC_URL");
+    static final String SELECT = "SELECT json_build_object('version', ?::text, 'notes', array(SELECT text FROM notes))";
+    static Connection connection;
 
     public static void main(String[] arguments) throws IOException, SQLException {
         if (arguments.length > 0) {
@@ -23,14 +26,22 @@ public class Notes {
         server.start();
     }
 
+    /** The server has one thread, so one connection is its pool. Opening one costs more than a request. */
+    static Connection database() throws SQLException {
+        if (connection == null || !connection.isValid(10)) {
+            connection = DriverManager.getConnection(URL);
+        }
+        return connection;
+    }
+
     static void answer(HttpExchange exchange) throws IOException {
-        try (exchange; var database = DriverManager.getConnection(URL)) {
+        try (exchange; var select = database().prepareStatement(SELECT)) {
             if (exchange.getRequestMethod().equals("POST")) {
-                var insert = database.prepareStatement("INSERT INTO notes VALUES (?)");
-                insert.setString(1, new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-                insert.execute();
+                try (var insert = connection.prepareStatement("INSERT INTO notes VALUES (?)")) {
+                    insert.setString(1, new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+                    insert.execute();
+                }
             }
-            var select = database.prepareStatement("SELECT json_build_object('version', ?::text, 'notes', array(SELECT text FROM notes))");
             select.setString(1, System.getenv("VERSION"));
             var rows = select.executeQuery();
             rows.next();
