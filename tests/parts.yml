@@ -82,6 +82,7 @@ cli-releases: pytest tests/e2e/cli/test_releases.py
 copies: pytest tests/e2e/copies
 updates: pytest tests/e2e/updates
 load-balancer: pytest tests/e2e/edge/test_load_balancer.py
+second-edge: pytest tests/e2e/edge/test_second_host.py
 behind-proxy: pytest tests/e2e/edge/test_behind_proxy.py
 standard-profile: pytest tests/e2e/edge/test_standard_profile.py
 install: pytest tests/e2e/install/test_first_deployment.py

@@ -9,3 +9,5 @@ bugfixes:
   - edge - a trusted proxy that connects by plain HTTP no longer causes a redirect loop.
   - tls - certificates are ordered through a trusted proxy that redirects to HTTPS.
   - tls - an AAAA record that leads to another server is reported, and no order is spent on it.
+  - edge - a new ``platform_vip`` on its only host was refused, so the edge could not grow to a second host.
+  - edge - a hand-over no longer asks nginx for its open connections through the host's ``http_proxy``.

@@ -9,8 +9,12 @@
     edge_tls_name: "{{ __platform_edge_tls_name | default('') }}"
     # Before the last reload another member answers there, maybe with the very certificate that is being replaced.
     # Many load balancers do not let a host reach itself through them.
-    through: "{{ omit if rollout_only_reloads | default(false) or __edge_balanced else 'https://' ~ platform_domain ~ '/.platform/edge' }}"
+    through: "{{ omit if rollout_only_reloads | default(false) or __edge_balanced or __edge_plans_alone
+      else 'https://' ~ platform_domain ~ '/.platform/edge' }}"
     through_address: "{{ platform_vip }}:443"
+  vars:
+    # The only member has no address to hand over, and gets a new platform_vip only by its restart.
+    __edge_plans_alone: "{{ groups['edge'] | length == 1 and rollout_do.phase | default('') == 'preflight' }}"
   register: edge_gate
   # Before a reload no member has to be spared.
   when: not (rollout_only_reloads | default(false) and rollout_step | default('') == 'gate before')
