@@ -12,7 +12,8 @@ from ..ops_base.session import Refusal
 
 def recovery_points() -> t.Any:
     try:
-        done = subprocess.run(["/usr/local/sbin/platform-backup", "points"], capture_output=True, text=True, check=False)
+        command = ["/usr/local/sbin/platform-backup", "points"]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
     except FileNotFoundError:
         raise Refusal("The backups are not set up on this host. Run `corrente deploy`.") from None
     if done.returncode:
