@@ -47,10 +47,20 @@ def ask(port):
     pytest.fail("the launcher does not listen")
 
 
+def freeze(pid):
+    """Until it has stopped, a server that waits in accept() can still take one client."""
+    os.kill(pid, signal.SIGSTOP)
+    for _attempt in range(100):
+        if "State:\tT" in pathlib.Path(f"/proc/{pid}/status").read_text():
+            return
+        time.sleep(0.1)
+    pytest.fail("the server does not stop")
+
+
 def test_a_hung_server_is_replaced_and_its_waiting_client_is_answered(launcher, port):
     first = ask(port)
     assert ask(port) == first
-    os.kill(first, signal.SIGSTOP)
+    freeze(first)
     assert ask(port) != first
     assert not pathlib.Path(f"/proc/{first}").exists()
 
