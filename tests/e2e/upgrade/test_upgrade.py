@@ -9,11 +9,9 @@ from __future__ import annotations
 import io
 import json
 import os
-import pathlib
 import re
 import secrets
 import shutil
-import subprocess
 import typing as t
 
 import pytest
@@ -54,9 +52,7 @@ class Release:
         return support.succeed(log, *args, playbook=playbook, inventory=self.inventory, checkout=self.checkout, timeout=rollouts.ALL_TIERS)
 
     def install(self) -> None:
-        # In a folder of their own: the lab's inventory refers to the layouts of its images.
-        state = pathlib.Path(os.environ.get("LAB_STATE", "/var/lib/novacorrente-lab")) / "images" / f"released-{self.commit}"
-        subprocess.run([support.BIN / "python", "tools/images.py"], cwd=self.checkout, env=support.environment(LAB_STATE=str(state)), check=True, timeout=3600)
+        released.build_images(self.checkout)
         lab_hosts.recreate()
         self.play("upgrade-released")
         self.play("upgrade-released-pipeline", playbook="playbooks/run_pipeline.yml")
