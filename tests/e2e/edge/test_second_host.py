@@ -28,12 +28,7 @@ def test_the_edge_grows_and_then_survives_its_first_host():
         # Visitors come to both addresses until the name has moved.
         assert [site.ask("/get", address=address).status for address in (project.addresses[0], VIP)] == [200, 200]
 
-        def grow(inventory):
-            inventory["all"]["hosts"]["node2"] = {"ansible_host": project.addresses[1]}
-            for group in ("app", "edge"):
-                inventory["all"]["children"][group]["hosts"]["node2"] = {}
-
-        project.edit("hosts.yml", grow)
+        project.grow("app", "edge")
         with visitors.traffic(lambda _number: site.visit("/get"), rate=2) as traffic:
             project.run(*deploy)
         traffic.assert_none_failed("while the edge grows")

@@ -66,6 +66,17 @@ class Project:
         change(content)
         path.write_text(yaml.safe_dump(content, width=1000))
 
+    def grow(self, *groups: str) -> None:
+        """Add the other hosts to ``groups``, in a project that has only the first."""
+
+        def add(inventory: t.Any) -> None:
+            for number, address in enumerate(self.addresses[1:], 2):
+                inventory["all"]["hosts"][f"node{number}"] = {"ansible_host": address}
+                for group in groups:
+                    inventory["all"]["children"][group]["hosts"][f"node{number}"] = {}
+
+        self.edit("hosts.yml", add)
+
     def run(self, *words: str, **environment: str) -> support.Run:
         """A command that has to succeed. Its output is kept in tests/output."""
         code, shown = self.machine.run(*words, timeout=SECONDS, **environment)

@@ -129,16 +129,10 @@ def test_the_databases_and_the_application_grow_to_three_hosts(site):
     def shell(service, *words):
         return corrente(site, "db", "shell", "web", service, "--", *words)
 
-    def grow(inventory):
-        for number, address in enumerate(site.project.addresses[1:], 2):
-            inventory["all"]["hosts"][f"node{number}"] = {"ansible_host": address}
-            for group in ("app", "postgresql", "redis"):
-                inventory["all"]["children"][group]["hosts"][f"node{number}"] = {}
-
     shell("postgresql", "-c", "CREATE TABLE IF NOT EXISTS notes AS SELECT 'kept' AS word")
     shell("redis", "SET", "word", "kept")
     before = started(site)
-    site.project.edit("hosts.yml", grow)
+    site.project.grow("app", "postgresql", "redis")
     site.project.play()
     site.project.play("playbooks/status.yml")
     assert site.on_host("docker exec postgresql-server-1 patronictl list").count("streaming") == 2
