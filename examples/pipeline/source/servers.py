@@ -31,6 +31,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 HERE = pathlib.Path(__file__).parent
+REPOSITORY = HERE.parents[2]
 ADMIN = "admin-password"
 PASSWORDS = {"api": "api-password", "pipeline": "pipeline-password"}
 SOURCES = pathlib.Path(vega_datasets.__file__).parent / "_data"
@@ -314,7 +315,7 @@ def neo4j_jars() -> pathlib.Path:
     given = os.environ.get("NEO4J_HOME_LIB")
     if given:
         return pathlib.Path(given)
-    home = HERE.parent / f".cache/neo4j-{NEO4J}"
+    home = REPOSITORY / f".cache/neo4j-{NEO4J}"
     if not (home / "lib").is_dir():
         maven = shutil.which("mvn") or pytest.fail("no Neo4j: set NEO4J_HOME_LIB to a directory with its jars, or install maven")
         home.mkdir(parents=True, exist_ok=True)
@@ -404,7 +405,7 @@ ReplicaSet = t.Any  # tests/standins/mongodb_servers.py: Cluster
 @contextlib.contextmanager
 def run_replica_set(directory: pathlib.Path) -> t.Iterator[ReplicaSet]:
     """Three members of MongoDB, with TLS and users, as the collection's tests start them."""
-    sys.path.append(str(HERE.parent / "tests/standins"))
+    sys.path.append(str(REPOSITORY / "tests/standins"))
     cluster = importlib.import_module("mongodb_servers").Cluster(directory)
     try:
         cluster.start()
