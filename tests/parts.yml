@@ -6,7 +6,8 @@
 test: make test
 images: tools/images.py
 integration: make integration
-example: make apps && make servers ONLY=apps
+example: make apps
+servers-example: make servers ONLY=apps
 servers-plugins: make servers ONLY=tests/integration/plugins
 servers-cli: make servers ONLY="tests/integration $(echo --ignore=tests/integration/{plugins,roles})"
 servers-edge: make servers ONLY=tests/integration/roles/edge
@@ -109,7 +110,10 @@ upgrade-project: pytest tests/e2e/upgrade/test_released_project.py
 
 # On nine hosts.
 molecule: make molecule EXAMPLE=apps
-molecule-roles: make converge pipeline EXAMPLE=apps && tools/check-molecule
+molecule-roles: make converge pipeline EXAMPLE=apps && tools/check-molecule host docker tls registry prometheus backup
+molecule-stores: make converge pipeline EXAMPLE=apps && tools/check-molecule minio redis
+molecule-databases: make converge pipeline EXAMPLE=apps && tools/check-molecule mongodb neo4j
+molecule-apps: make converge pipeline EXAMPLE=apps && tools/check-molecule edge api worker scheduler
 topology: pytest tests/e2e/{topology,tiers,operations/test_bad_input.py}
 upgrade-b96ef1f: pytest tests/e2e/upgrade/test_upgrade.py -k b96ef1f
 upgrade-4380a3c6: pytest tests/e2e/upgrade/test_upgrade.py -k 4380a3c6
