@@ -112,7 +112,8 @@ upgrade-project: pytest tests/e2e/upgrade/test_released_project.py
 molecule: make molecule EXAMPLE=apps
 molecule-roles: make converge pipeline EXAMPLE=apps && tools/check-molecule host docker tls registry prometheus backup
 molecule-stores: make converge pipeline EXAMPLE=apps && tools/check-molecule minio redis
-molecule-databases: make converge pipeline EXAMPLE=apps && tools/check-molecule mongodb neo4j
+molecule-mongodb: make converge pipeline EXAMPLE=apps && tools/check-molecule mongodb
+molecule-neo4j: make converge pipeline EXAMPLE=apps && tools/check-molecule neo4j
 molecule-apps: make converge pipeline EXAMPLE=apps && tools/check-molecule edge api worker scheduler
 topology: pytest tests/e2e/{topology,tiers,operations/test_bad_input.py}
 upgrade-b96ef1f: pytest tests/e2e/upgrade/test_upgrade.py -k b96ef1f
