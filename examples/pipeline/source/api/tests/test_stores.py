@@ -177,6 +177,8 @@ def test_seeded_graph_with_appliers_that_are_killed(
     asyncio.run(empty(authority, *graph_servers))
     environment = {**base_environment, **demo.environment(), **stores, **graph_environment(authority, *(server.uri for server in graph_servers))}
     inner = {**python_environment, **environment}
+    # Otherwise the seed's first write waits while the appliers build the indexes, and logs a warning.
+    assert run(inner, "app.schema").returncode == 0
     with contextlib.ExitStack() as stack:
         appliers = [stack.enter_context(applier_of(inner, server, tmp_path)) for server in graph_servers]
         counts = []
