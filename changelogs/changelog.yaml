@@ -601,3 +601,300 @@ releases:
           name: teardown
           namespace: null
     release_date: '2026-12-29'
+  0.4.0:
+    changes:
+      bugfixes:
+        - applications - ``corrente deploy APP`` repeated the failed release of another
+          application.
+        - applications - a release that got another database, bucket or Redis number,
+          or dropped a service, took the rights from the old release while that still
+          served.
+        - applications - a removed one lost its Redis account while it still served.
+          The account now stays with its data.
+        - applications - a worker could get its new code before the migration of the
+          application with which it shares a build, an image or a database.
+        - applications - after a run was killed with two releases running on a host,
+          a rollout of a third release replaced one of them without draining it, and
+          writes got 503. That slot is now drained first.
+        - applications - one with ``files`` or ``secret_files`` was staged again in
+          every run, even if nothing had changed.
+        - backup - a backup of volumes no longer fails with ``GONE`` if a busy host
+          needs over 15 seconds to start its agent.
+        - backup - a drill or restore of very large MongoDB documents could fail on
+          a busy host with a small cache.
+        - backup - a refused key counted as a missing repository, so an older backup
+          could be restored silently. Each repository that cannot be listed is now
+          named, and fails a drill.
+        - backup - after a clock was ahead, a restore of PostgreSQL could end early
+          without an error, a snapshot with a future date stayed the newest, and objects
+          with a future date were in no backup.
+        - backup - pruning no longer stops with ``TOO_MANY`` after a pause, or with
+          ``FUTURE``. It removes at most 60 % of the snapshots in one night. ``status``
+          shows why it has failed.
+        - corrente - ``db dump`` and ``db import`` take PostGIS, forced row security,
+          and the dumps of Heroku, RDS and Supabase.
+        - corrente - ``deploy`` builds an image of the lock file that was never pushed.
+        - corrente - ``env import`` reads ``$$``, names alone, names that begin with
+          a digit, and comments in Latin-1.
+        - corrente - ``import compose`` keeps databases, ports, links and one-off
+          services, and tells servers from clients and from vendors' images.
+        - corrente - ``status`` fails for a full disk, a failing backup, stopped pruning
+          and an interrupted switch.
+        - docker - the engine starts with a ``log-driver`` that does not rotate files,
+          such as ``journald``.
+        - edge - a hand-over no longer asks nginx for its open connections through
+          the host's ``http_proxy``.
+        - edge - a new ``platform_vip`` on its only host was refused, so the edge
+          could not grow to a second host.
+        - edge - a trusted proxy that connects by plain HTTP no longer causes a redirect
+          loop.
+        - edge - when all members of an application were slow for about five seconds,
+          HAProxy marked them down and answered 503. They now stay in the balancer
+          for 30 s, and a request waits up to 12 s for a connection. A request that
+          is sent to a host in the moment of its loss goes to another member after
+          4 s, instead of 2 s.
+        - example - a second header row with a single period no longer loads as data.
+        - example - the API gave a slow member of Neo4j 7 s for a read, and 2 s for
+          a new connection, even when no other member was left. It now has 14 s.
+        - image gate - the images of the log search and the trace store counted as
+          new in every run, so a new advisory about them stopped all rollouts. ``scan_images.yml``
+          left them out.
+        - images - MinIO is compiled for another architecture without emulation.
+        - images - ``images_update`` and ``--rebuild`` pull the base images and use
+          no cache, so they bring security fixes.
+        - images - a known tag costs one HEAD request, and a known digest none.
+        - images - the logins of ``docker login`` and Docker Desktop are used.
+        - init - it names the user that a provider's image wants in place of root,
+          and waits for the lock of the package lists.
+        - monitoring - The entry page's headline is the worst state on it, and versions
+          are tags or those of the servers.
+        - monitoring - ``CertificateEnds`` no longer fires in each cycle of a public
+          certificate for 45 days.
+        - postgresql - a restore onto another processor architecture builds the indexes
+          again.
+        - probe - it asks every route that is served before or after a rollout, and
+          follows one that moves. A report no longer says "Succeeded" if a route was
+          not measured.
+        - redis - ``FLUSHDB`` no longer drops the indexes of the search module, and
+          ``REDIS_SEARCH`` warns where it cannot work.
+        - redis - a hand-over of the master within ten seconds of the previous one
+          could fail, and lose acknowledged writes. It now waits until each Sentinel
+          has seen the former master as a replica.
+        - redis - a restart of the queue dropped the transactions and scripts in its
+          append-only file, and could put later writes into another application's
+          database. This lost data on one host, and wherever all members had stopped.
+        - redis - if the Sentinels took more than 12 seconds for a planned change
+          of the master, the old master took writes again, which the change then discarded.
+        - redis - one member can grow to three. A change of members no longer restarts
+          the cache or the queue.
+        - rollback - after a killed run, it replaced a serving slot without a drain.
+        - rollback - after a run that had recorded its release on only some hosts,
+          it left those hosts on that release.
+        - rollback - if it was interrupted during a switch, running it again led to
+          the release that it was to remove.
+        - rollout - a failed release that had started beside the old one was stopped
+          without a drain, unless it was the canary on one host. A failed undrain
+          no longer rolls back a release that is live.
+        - rollouts - ``site.yml`` repairs a host whose address has changed, and the
+          lock file no longer has an address.
+        - rollouts - a controller without ``/proc`` takes over the lock of its own
+          dead run, and its probe ends with that run.
+        - rollouts - a full disk no longer blocks a rollback.
+        - rollouts - a stale checkout no longer replaces a newer deployment, unless
+          ``--overwrite`` or ``deploy_overwrite`` asks for it.
+        - rollouts - on macOS, only the ``*_proxy`` variables name a proxy. Asking
+          the system could crash Ansible's workers.
+        - test_release, preview - a copy has ``rollout_start_deadline`` to start,
+          and not 120 seconds.
+        - tls - after a clock was ahead, a host kept certificates that were not valid
+          yet.
+        - tls - an AAAA record that leads to another server is reported, and no order
+          is spent on it.
+        - tls - certificates are ordered through a trusted proxy that redirects to
+          HTTPS.
+        - validation - it refuses an application whose release would remove another
+          Compose project of the same name.
+      minor_changes:
+        - applications - ``build.secrets`` keeps a token out of the image.
+        - applications - ``corrente rename`` and the key ``data_name`` rename an application
+          with its data. Settings that would let one go on without its data are refused,
+          unless ``leave_data`` names it. ``status`` lists data without an application,
+          and they stay in the backups.
+        - applications - ``ports`` and ``aliases`` give private TCP under the names
+          that a Compose file had.
+        - applications - ``stateful`` runs any image with data, with consistent backups
+          and a place in copies. There are recipes for MariaDB and RabbitMQ.
+        - applications - equal builds are built once, and only new layers are compressed
+          and pushed. A change of ``replicas`` alone runs no ``before_deploy`` and
+          no canary.
+        - applications - the keys ``health_port``, ``once`` and ``allow_root``, and
+          the ``port`` of a route.
+        - applications - with the access ``all`` an application creates its own buckets,
+          which are backed up.
+        - backup - a repository on a nearly full disk is thinned out, and then takes
+          no more snapshots, while the other repositories still do.
+        - backup - the timers no longer compile their program at each run, and collecting
+          WAL takes one process less.
+        - canary - it ends after 10 seconds if no visitor has come by then, and the
+          last hour had fewer visits than ``platform_canary_requests``. One visit
+          in that hour made it last 30 seconds.
+        - corrente - ``db import`` lists what it leaves out, and has ``--dry-run``.
+        - corrente - ``deploy --wait`` and ``rollback --wait`` wait for the lock,
+          which names its holder as Git does.
+        - corrente - ``deploy`` and ``rollback`` release applications over one SSH
+          session for each host, without starting Ansible, if nothing else has changed.
+          Such a run does not compare database users and buckets with the servers;
+          ``deploy --full`` does.
+        - corrente - ``init`` offers to import a Compose file, and ``import compose``
+          has ``--keep`` and ``--to-platform``.
+        - corrente - ``logs`` hides the platform's own checks that passed. ``--checks``
+          and ``--grep`` show them.
+        - corrente - ``move`` and ``move.yml`` take a one-host platform to another
+          server while it serves.
+        - corrente - ``recover`` builds a lost site from a clone, the vault's password
+          and the bucket.
+        - corrente - ``releases`` lists the history, and ``rollback --to`` (``rollback_to``)
+          takes any of five kept releases.
+        - corrente - a release ends with the version, the URL and the failed requests.
+          A failure ends with the application's last log lines and what runs now.
+          Builds and transfers show their progress.
+        - corrente - it keeps the collection's compiled templates in ``~/.cache/corrente/precompiled``.
+        - docker - a host keeps its docker-ce (``docker_engine`` now defaults to ``auto``),
+          and every host gets Buildx.
+        - doctor - it reports an untrusted proxy, Cloudflare's mode Flexible, redirect
+          loops and wrong AAAA records.
+        - edge - IPv6 is on where ``init``, ``move`` or ``recover`` finds it on the
+          host (``platform_host_ipv6``).
+        - edge - ``edge_logged_parameters`` adds the values of some query parameters
+          to the log.
+        - edge - ``edge_trusted_proxies`` accepts ``cloudflare``, and can be combined
+          with ``edge_ipv6``.
+        - edge - behind a proxy or a load balancer, limits count an IPv6 /64 as one
+          client.
+        - escrow.yml - a new playbook that only updates the escrow.
+        - example - it runs with the variables of a plain Compose file, and its scheduler
+          needs no Redis as ``standalone``.
+        - example - its source is in ``examples/pipeline/source``, and ``apps`` is
+          a link to it. ``inventories/prod`` and ``inventories/staging`` run it as
+          ``platform_apps``, with one member of Neo4j. If your hosts run the deprecated
+          roles from one of them, delete its ``group_vars/all/apps.yml`` and keep
+          your ``hosts.yml``.
+        - host - ``host_firewall_new_per_second`` also applies to IPv6.
+        - hosts - Debian 12 is supported. It gets Docker, restic and the database
+          clients from Debian 13.
+        - hosts - Ubuntu 24.04 and 26.04 are accepted with the warning ``OS_UNTESTED``.
+        - hosts - the programs' Python files are installed below ``/usr/local/lib/platform/programs``.
+          The commands keep their paths. ``platform-backup points`` lists the recovery
+          points as JSON.
+        - images - a host builds them if the controller has no Docker or another architecture
+          (``registry_build_on``).
+        - images - the collection's archive also has the Dockerfiles of HAProxy, MongoDB,
+          Neo4j and Redis.
+        - images - the controller needs skopeo only for scans, and for sources of
+          ``registry_images`` other than ``oci:``.
+        - init - it asks for a chat for alerts (``init_alert_chat``), and the command
+          checks your copy of the vault's password.
+        - lab - ``make demo`` runs the example on three hosts, in ``inventories/demo``,
+          and ends with a release under load. ``make demo HOSTS=9`` starts the nine
+          hosts of ``inventories/lab``, as does ``make demo EXAMPLE=apps`` or ``EXAMPLE=roles``.
+          The hosts' image has changed, so the next run replaces existing lab hosts
+          and their data.
+        - lab - ``make test`` deploys, releases, rolls back and restores an application
+          under writes. ``make test-all`` runs in parts, continues after an interruption,
+          and writes ``tests/output/test-all.md``.
+        - manual - it is less than half as long, shows the commands of ``corrente``,
+          and its site has a navigation.
+        - manual - new pages are a tutorial, the concepts, and the runbooks for a
+          site that is down and for deleted data.
+        - minio - it runs on one host, and ``minio_grow.yml`` makes a cluster of it.
+        - monitoring - The entry page works with ``platform_small_monitoring``. It
+          has charts with releases, and disks.
+        - monitoring - the critical alerts ``DiskExhausted`` and ``MetricsNotStored``.
+        - platform - ``platform_light_idle`` lowers what an idle host uses. ``init``
+          sets it for one host. Setting it in an existing project restarts the edge,
+          PostgreSQL and Redis once.
+        - postgresql - extensions such as PostGIS are added to the image by name,
+          or by ``postgresql_extensions``. ``POSTGRESQL_EXTENSION`` names a missing
+          one.
+        - preflight - ``ports.units`` names the systemd units whose processes may
+          hold a port.
+        - restore - applications that use the data are stopped, and visitors get the
+          maintenance page, until all stores are back. This also applies to ``rebuild.yml``
+          and ``disaster_recovery.yml``. ``restore_online=true`` lets them run.
+        - restore - it ends with sentences that say what came back, what is lost and
+          how to undo it. ``restore_json=true`` or ``corrente restore --json`` prints
+          the former JSON.
+        - rollbacks - ``corrente rollback --with-data`` and ``rollback_with_data.yml``
+          return to that point, and keep later writes.
+        - rollbacks - a plain rollback warns if any release test of the running image
+          found it unsafe.
+        - rollouts - an application with data gets a recovery point before ``before_deploy``
+          or another image. ``rollout_recovery_point_seconds`` limits the wait.
+        - rollouts - they remove unused images and old reports, as does ``clean.yml``.
+          ``registry_clean`` spares the registry.
+        - test_release - it also asks the pages that visitors use most, and fails
+          with ``PAGE_FAILED`` if one breaks.
+        - tier descriptors - ``offers.after_migration`` is a command for each member
+          after an application's migration. The hook ``client_migrated`` keeps working.
+          If it fails, the run now fails at its end, and the release goes on.
+        - update - ``corrente update`` and ``playbooks/update.yml`` scan, test, roll
+          out and record newer images.
+        - validation - ``APP_HOST_NAME`` warns of a host name that will not resolve.
+        - validation - ``APP_REPLACES_TIER`` stops an application that would take
+          the place of a deployed role. It can be accepted in ``platform_accept_risks``.
+        - validation - ``CONTAINERS_FOREIGN`` and ``PACKAGE_TOO_OLD`` say what a host
+          that is already in use needs.
+        - validation - accepted risks share one line of the report. They stay in ``findings``.
+      release_summary: Changes that would separate an application from its data are
+        refused, and applications are released without starting Ansible. ``corrente``
+        can now move or recover a server, update images, and roll back with data.
+        Redis restarts once. Read ``docs/guides/upgrade.md`` before you upgrade.
+      security_fixes:
+        - 'copies - ``copies.outgoing`` no longer applies to release tests, drills
+          and previews with ``mask: false``, whose data are not masked. List the servers
+          that these may reach in ``copies.outgoing_unmasked``.'
+    fragments:
+      - 0.4.0.yml
+      - 63-tests.yml
+      - 64-data.yml
+      - 65-engine.yml
+      - 66-layout.yml
+      - 67-second-year.yml
+      - 68-compose.yml
+      - 69-builds.yml
+      - 69-edge.yml
+      - 69-hosts.yml
+      - 69-idle.yml
+      - 69-laptops.yml
+      - 69-redis-growth.yml
+      - 69-vm.yml
+      - 70-rollback-with-data.yml
+      - 70-updates.yml
+      - 71-entry-page.yml
+      - 71-manual.yml
+    modules:
+      - description: Remove the images that no release needs.
+        name: cleanup
+        namespace: ''
+      - description: Clear the members of a host whose address has changed.
+        name: former_address
+        namespace: ''
+      - description: Find newer images, and keep the results of updates.
+        name: image_update
+        namespace: ''
+      - description: Check that a backup has all objects of a single MinIO node.
+        name: minio_drive
+        namespace: ''
+      - description: Check that an image of PostgreSQL has the extensions that a member
+          needs.
+        name: postgresql_image
+        namespace: ''
+      - description: Choose a recovery point, and return data to it.
+        name: recovery_point
+        namespace: ''
+    objects:
+      role:
+        - description: Move a one\-host platform to another server.
+          name: move
+          namespace: null
+    release_date: '2027-01-01'
