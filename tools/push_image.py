@@ -16,8 +16,6 @@ import subprocess
 import sys
 import tempfile
 
-import yaml
-
 REPO = pathlib.Path(__file__).resolve().parents[1]
 # A link to the inventory of the demo or of the nine hosts, whichever was started last.
 CURRENT = REPO / ".lab" / "inventory"
@@ -32,11 +30,12 @@ def run(*words: str) -> str:
 
 
 def push(image: str) -> str:
-    shared, authority = INVENTORY / "group_vars" / "all", INVENTORY / "pki" / "ca.crt"
+    authority = INVENTORY / "pki" / "ca.crt"
     if not authority.exists():
         sys.exit("The lab does not run. Start it with `make demo`.")
-    registry = yaml.safe_load(next(shared.glob("images*.yml")).read_text())["platform_images"]["haproxy"].partition("/")[0]
-    password = yaml.safe_load(run("ansible-vault", "view", str(shared / "vault.yml")))["platform_registry_password"]
+    inventory = json.loads(run("ansible-inventory", "--inventory", str(INVENTORY), "--list"))
+    host = inventory["_meta"]["hostvars"][inventory["registry"]["hosts"][0]]
+    registry, password = f"{host['ansible_host']}:5000", host["platform_registry_password"]
     reference = f"{registry}/own/{image.rpartition('/')[2]}"
     with tempfile.TemporaryDirectory() as folder:
         shutil.copy(authority, folder)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The guide to the lab: the demo, and an image of your own in it."""
+"""The guide to the lab: an image of your own in the demo. The part `demo` runs `make demo` itself."""
 
 from __future__ import annotations
 
@@ -32,7 +32,6 @@ def test_an_image_is_deployed_upgraded_and_rolled_back():
         assert status == 200, body
         return re.findall(r"2\.\d+\.\d+", body)[0]
 
-    succeed(demo)
     try:
         for wanted in ("2.17.1", "2.18.3"):
             (image,) = re.findall(r"(?m)^image: \S+", succeed(f"make push IMAGE={app_images.build(f'go-httpbin:{wanted}')}"))
