@@ -21,7 +21,7 @@ import minio
 import minio.versioningconfig
 import pytest
 
-from harness import demo, load, replica_set, stores, support
+from harness import demo, load, observed, replica_set, stores, support
 from harness.stores import Store, backed_up, keeper, own_store, platform_name, program, queue, recovery_point
 
 SETTINGS = "/etc/platform-backup/settings.json"
@@ -303,7 +303,8 @@ def test_a_damaged_set_is_noticed_and_begun_anew() -> None:
 def elsewhere() -> t.Iterator[Store]:
     """Another deployment of MinIO than the platform's. It lies on the backup host, and its key lives as long as the test."""
     store = Store(f"{support.address(keeper())}:9002", "elsewhere", secrets.token_hex(20))
-    image, certificates, chain = support.hostvars(keeper())["platform_images"]["minio"], f"{ELSEWHERE}/certificates", "inet platform input"
+    image = observed.container(keeper(), "minio")["Image"]
+    certificates, chain = f"{ELSEWHERE}/certificates", "inet platform input"
     files = {"restic-rest-server/platform/tls.crt": "public.crt", "restic-rest-server/platform/tls.key": "private.key", "platform-backup/ca.crt": "CAs/ca.crt"}
     options = f"--name=elsewhere --network=host --user=0 --volume=/data --volume={certificates}:/certificates:ro"
     login = f"--env=MINIO_ROOT_USER={store.access_key} --env=MINIO_ROOT_PASSWORD={store.secret_key}"
