@@ -37,7 +37,8 @@ monitoring: pytest tests/e2e/monitoring
 security: >-
   pytest tests/e2e/{security/test_firewall.py,security/test_image_gate.py,security/test_secret_leaks.py,security/test_waf.py}
 certificates: pytest tests/e2e/security/test_ca_rotation.py
-manual: pytest tests/e2e/{manual/test_quick_start.py,manual/test_training.py}
+manual: pytest tests/e2e/manual/test_training.py
+lab-guide: pytest tests/e2e/manual/test_quick_start.py
 backups: pytest tests/e2e/backup/test_backups.py
 
 # On the bare platform.
