@@ -247,8 +247,9 @@ def releases() -> dict[tuple[str, str], set[str]]:
 
 
 def started_at() -> dict[str, str]:
-    """Start time of every container of the platform, by host and name."""
-    return {f"{host}/{c['Name'].lstrip('/')}": c["State"]["StartedAt"] for host, c in all_containers()}
+    """Start time of every container of the platform, by host and name. Temporary ones, as of backups, are left out."""
+    lasting = [(host, c) for host, c in all_containers() if not c["HostConfig"]["AutoRemove"]]
+    return {f"{host}/{c['Name'].lstrip('/')}": c["State"]["StartedAt"] for host, c in lasting}
 
 
 def holds_vip(host: str) -> bool:
