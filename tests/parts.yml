@@ -33,9 +33,12 @@ maintenance: pytest tests/e2e/hosts/test_maintenance.py
 hosts: pytest tests/e2e/{hosts/test_membership.py,apps/test_with_a_database.py}
 example-rollouts: pytest tests/e2e/rollout/test_example.py
 example-faults: pytest tests/e2e/failures/test_lost_databases.py
-monitoring: pytest tests/e2e/monitoring
-security: >-
-  pytest tests/e2e/{security/test_firewall.py,security/test_image_gate.py,security/test_secret_leaks.py,security/test_waf.py}
+monitoring: pytest tests/e2e/monitoring --ignore=tests/e2e/monitoring/test_paging.py
+paging: pytest tests/e2e/monitoring/test_paging.py
+security: pytest tests/e2e/security/test_{firewall,secret_leaks}.py -k "not process_list"
+verbose-run: pytest tests/e2e/security/test_secret_leaks.py -k process_list
+image-gate: pytest tests/e2e/security/test_image_gate.py
+waf: pytest tests/e2e/security/test_waf.py
 certificates: pytest tests/e2e/security/test_ca_rotation.py
 manual: pytest tests/e2e/manual/test_training.py
 lab-guide: pytest tests/e2e/manual/test_quick_start.py
