@@ -27,7 +27,8 @@ objects = minio.Minio(os.environ["MINIO_ENDPOINT"], os.environ["MINIO_ACCESS_KEY
 ADD = {
     "mongodb": lambda name: documents.insert_one({"_id": name}),
     "redis": lambda name: keys.sadd("notes", name),
-    "neo4j": lambda name: graph.execute_query("MERGE (b:Book {name: 'notes'}) MERGE (b)-[:HAS]->(:Note {name: $name})", name=name),
+    # With one book for all notes, each write would lock it and read all earlier notes.
+    "neo4j": lambda name: graph.execute_query("CREATE (:Book)-[:HAS]->(:Note {name: $name})", name=name),
     "s3": lambda name: objects.put_object(BUCKET, name, io.BytesIO(name.encode()), len(name.encode())),
 }
 LIST = {
@@ -39,7 +40,7 @@ LIST = {
 CLEAR = {
     "mongodb": lambda: documents.delete_many({}),
     "redis": lambda: keys.delete("notes"),
-    "neo4j": lambda: graph.execute_query("MATCH (n:Note) DETACH DELETE n"),
+    "neo4j": lambda: graph.execute_query("MATCH (n:Book|Note) DETACH DELETE n"),
     "s3": lambda: list(objects.remove_objects(BUCKET, map(DeleteObject, LIST["s3"]()))),
 }
 
@@ -77,4 +78,6 @@ class Handler(http.server.BaseHTTPRequestHandler):
     do_GET = do_POST = do_DELETE = answer
 
 
+# The default queue of 5 connections drops health checks in every burst.
+http.server.ThreadingHTTPServer.request_queue_size = 128
 http.server.ThreadingHTTPServer(("0.0.0.0", 8000), Handler).serve_forever()
