@@ -71,7 +71,8 @@ alerts: pytest tests/e2e/hosts/test_alerts_of_one_host.py
 light-idle: pytest tests/e2e/hosts/test_light_idle.py
 programs: pytest tests/e2e/apps/test_unchanged_programs.py
 behaviour: pytest tests/e2e/apps/test_behaviour.py
-data-services: pytest tests/e2e/apps/test_data_services.py
+data-services: pytest tests/e2e/apps/test_data_services.py -k "not rolling_restart"
+data-services-restarts: pytest tests/e2e/apps/test_data_services.py -k rolling_restart
 recipes: pytest tests/e2e/apps/test_recipes.py
 owners-file: pytest tests/e2e/compose/test_owners_file.py
 wordpress: pytest tests/e2e/compose/test_wordpress.py
@@ -93,19 +94,26 @@ standard-profile: pytest tests/e2e/edge/test_standard_profile.py
 install: pytest tests/e2e/install/test_first_deployment.py
 laptop: pytest tests/e2e/install/test_laptop.py
 restricted-hosts: pytest tests/e2e/install/{test_rented_server.py,test_restricted_hosts.py}
-awx: pytest tests/e2e/install/test_awx_jobs.py
+awx: pytest tests/e2e/install/test_awx_jobs.py -k "a_template_runs"
+awx-releases: pytest tests/e2e/install/test_awx_jobs.py -k "a_release_is or the_workflow or rotated"
+awx-restores: pytest tests/e2e/install/test_awx_jobs.py -k "is_restored"
+awx-others: >-
+  pytest tests/e2e/install/test_awx_jobs.py
+  -k "not (a_template_runs or a_release_is or the_workflow or rotated or is_restored)"
 workflows: pytest tests/e2e/install/test_workflow_steps.py
 managed-services: pytest tests/e2e/install/test_managed_services.py
 secrets: pytest tests/e2e/install/test_secret_rotation.py
 hardening: pytest tests/e2e/security/test_hardening_and_people.py
-renewal: pytest tests/e2e/security/test_renewal.py
+renewal: pytest tests/e2e/security/test_renewal.py -k "not two_edge"
+renewal-two-edges: pytest tests/e2e/security/test_renewal.py -k two_edge
 tutorial: pytest tests/e2e/manual/test_tutorial.py
 runbooks: pytest tests/e2e/manual/test_runbooks.py
 last-resorts: pytest tests/e2e/manual/test_last_resorts.py
 postgresql: pytest tests/e2e/postgresql/test_postgresql.py
 postgis: pytest tests/e2e/postgresql/test_postgis.py
 postgresql-availability: pytest tests/e2e/postgresql/test_availability.py
-postgresql-upgrade: pytest tests/e2e/postgresql/test_major_upgrade.py
+postgresql-upgrade: pytest tests/e2e/postgresql/test_major_upgrade.py -k "not three"
+postgresql-upgrade-three-hosts: pytest tests/e2e/postgresql/test_major_upgrade.py -k three
 kubernetes: pytest tests/e2e/kubernetes/test_{deploy,objects,verbs}.py
 kubernetes-access: pytest tests/e2e/kubernetes/test_{access,gateway,situations,scaling}.py
 kubernetes-services: pytest tests/e2e/kubernetes/test_{services,example}.py
