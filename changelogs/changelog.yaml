@@ -616,6 +616,9 @@ releases:
         - applications - after a run was killed with two releases running on a host,
           a rollout of a third release replaced one of them without draining it, and
           writes got 503. That slot is now drained first.
+        - applications - on a host whose processors were all busy, the proxy beside
+          an application took healthy services for dead and closed its connections
+          to them. It now has a higher CPU weight than other containers.
         - applications - one with ``files`` or ``secret_files`` was staged again in
           every run, even if nothing had changed.
         - backup - a backup of volumes no longer fails with ``GONE`` if a busy host
@@ -872,6 +875,7 @@ releases:
       - 70-updates.yml
       - 71-entry-page.yml
       - 71-manual.yml
+      - proxy-weight.yml
     modules:
       - description: Remove the images that no release needs.
         name: cleanup
@@ -897,4 +901,4 @@ releases:
         - description: Move a one\-host platform to another server.
           name: move
           namespace: null
-    release_date: '2027-01-01'
+    release_date: '2027-01-02'
