@@ -277,7 +277,7 @@ def proxy_service(member: Member, inbound: bool) -> Service:
         "networks": {network: {"aliases": names} for network, names in aliases.items()},
         "mem_limit": f"{member.app.get('proxy_memory_mib', PROXY_MEMORY_MIB)}m",
         "pids_limit": 32,
-        # Eight times a container's usual weight. A proxy that waits for a processor takes its own late handshakes
+        # More than a container's usual weight. A proxy that waits for a processor takes its own late handshakes
         # for dead services, and closes working connections. It has one thread, so it takes one core at most.
         "cpu_shares": 8192,
         # The application has stopped by then.
