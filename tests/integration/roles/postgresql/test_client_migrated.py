@@ -37,7 +37,11 @@ def test_a_failed_migration_reaches_the_poolers_that_answer_if_the_application_u
     }
     groups = {"postgresql": {"hosts": {"pg1": {}, "pg2": NOWHERE, "pg3": {}}}, "app": {"hosts": {"app1": {}}}}
     hosts = {name: list(each["hosts"]) for name, each in groups.items()}
-    catalog, _problems = with_applications(own_sources(), apps, "roles/app", hosts, [], "")
+
+    def flag(_host, name):
+        return variables.get(name)
+
+    catalog, _problems = with_applications(own_sources(), apps, "roles/app", hosts, [], "", flag)
     tasks = []
     for name in apps:
         migration = release.hook(steps.Migrate, catalog[name], migrate="expand")
