@@ -18,7 +18,15 @@ servers-backup: >-
 servers-restores: make servers ONLY="tests/integration/roles/backup/test_restores_on_servers.py -k 'not Neo4j'"
 servers-restores-neo4j: make servers ONLY="tests/integration/roles/backup/test_restores_on_servers.py -k Neo4j"
 servers-volumes: make servers ONLY="$(echo tests/integration/roles/backup/test_{retention_restic,volumes_servers}.py)"
-servers-postgresql: make servers ONLY=tests/integration/roles/postgresql
+servers-postgresql: >-
+  make servers ONLY="tests/integration/roles/postgresql
+  $(echo --ignore=tests/integration/roles/postgresql/test_{backups,backups_of_a_cluster,large_database}.py)
+  $(echo --ignore=tests/integration/roles/postgresql/test_{other_images,upgrade_faults}.py)"
+servers-postgresql-large: make servers ONLY=tests/integration/roles/postgresql/test_large_database.py
+servers-postgresql-backups: make servers ONLY=tests/integration/roles/postgresql/test_backups.py
+servers-postgresql-cluster-backups: make servers ONLY=tests/integration/roles/postgresql/test_backups_of_a_cluster.py
+servers-postgresql-versions: >-
+  make servers ONLY="$(echo tests/integration/roles/postgresql/test_{other_images,upgrade_faults}.py)"
 servers-roles: >-
   make servers ONLY="tests/integration/roles
   $(echo --ignore=tests/integration/roles/{backup,edge,monitoring,postgresql})"
