@@ -604,6 +604,8 @@ releases:
   0.4.0:
     changes:
       bugfixes:
+        - applications - on a busy host the proxy could pass a held connection to Redis
+          while two servers still claimed to be the master. It now closes that connection.
         - applications - ``corrente deploy APP`` repeated the failed release of another
           application.
         - applications - a release that got another database, bucket or Redis number,
@@ -876,6 +878,7 @@ releases:
       - 71-entry-page.yml
       - 71-manual.yml
       - proxy-weight.yml
+      - two-masters.yml
     modules:
       - description: Remove the images that no release needs.
         name: cleanup

@@ -93,7 +93,9 @@ rollback-with-data: pytest tests/e2e/data/test_rollback_with_data.py
 cli: pytest tests/e2e/cli/test_{commands,edge,import,reading}.py
 cli-db: pytest tests/e2e/cli/test_db.py
 cli-releases: pytest tests/e2e/cli/test_releases.py
-copies: pytest tests/e2e/copies
+copies: pytest tests/e2e/copies/test_migrations.py
+previews: pytest tests/e2e/copies/test_{previews,required}.py
+wrong-content: pytest tests/e2e/copies/test_wrong_content.py
 updates: pytest tests/e2e/updates
 load-balancer: pytest tests/e2e/edge/test_load_balancer.py
 second-edge: pytest tests/e2e/edge/test_second_host.py
