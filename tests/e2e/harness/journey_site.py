@@ -29,9 +29,9 @@ SETTINGS = """import os
 broker_url = os.environ["REDIS_URL"]
 result_backend = "db+postgresql://" + os.environ["DATABASE_URL"].partition("://")[2]
 """
-# Two mistakes that leave /healthcheck working.
+# Two mistakes that leave /healthcheck working. Each logs an error only for a request, and none for Flower's timers.
 BREAK_THE_PAGE = "RUN find /usr -path '*/flower/templates/base.html' -exec sed -i '$a {{ unknown }}' {} +"
-BREAK_THE_WRITES = """RUN echo 'task_serializer = "unknown"' >> celeryconfig.py"""
+BREAK_THE_WRITES = """RUN echo 'task_compression = "unknown"' >> celeryconfig.py"""
 # What a user adds to the entry that init has written.
 ENTRIES = """      FLOWER_UNAUTHENTICATED_API: "true"
     health: /healthcheck
