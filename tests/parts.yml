@@ -44,7 +44,8 @@ example-faults: pytest tests/e2e/failures/test_lost_databases.py
 monitoring: pytest tests/e2e/monitoring --ignore=tests/e2e/monitoring/test_paging.py
 paging: pytest tests/e2e/monitoring/test_paging.py
 security: pytest tests/e2e/security/test_{firewall,secret_leaks}.py -k "not process_list"
-verbose-run: pytest tests/e2e/security/test_secret_leaks.py -k process_list
+verbose-run: pytest tests/e2e/security/test_secret_leaks.py -k "process_list and not every_tier"
+verbose-run-all-tiers: pytest tests/e2e/security/test_secret_leaks.py -k "process_list and every_tier"
 image-gate: pytest tests/e2e/security/test_image_gate.py
 waf: pytest tests/e2e/security/test_waf.py
 certificates: pytest tests/e2e/security/test_ca_rotation.py

@@ -83,7 +83,8 @@ def converged_under_watch(request: pytest.FixtureRequest, tmp_path_factory: pyte
     before = support.releases()
     assert {tier for _host, tier in before} <= {*CHANGES, *rollouts.EXAMPLE}, "CHANGES has to name a variable of each tier"
     changes = {name: value for tier in tiers for name, value in CHANGES.get(tier, {}).items()}
-    changes.update(rollouts.new_release(NUMBER, *set(tiers).intersection(rollouts.EXAMPLE)))
+    # Both cases change the scheduler, so each needs a number of its own.
+    changes.update(rollouts.new_release(len(tiers), *set(tiers).intersection(rollouts.EXAMPLE)))
     changes["platform_fast_path"] = "false"
     commands = {"this machine": ["sh", "-c", WATCH], **{host: support.ssh_command(host, WATCH) for host in support.hosts()}}
     watchers = {}
