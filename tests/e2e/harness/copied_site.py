@@ -110,8 +110,8 @@ class Site:
     def __init__(self, project):
         self.project, self.address, self.file = project, project.addresses[-1], project.machine.home / "result.json"
 
-    def on_host(self, *words):
-        return docker("exec", f"{support.LAB}-copies3", *words).strip()
+    def on_host(self, *words, **options):
+        return docker("exec", f"{support.LAB}-copies3", *words, **options).strip()
 
     def in_production(self, app, words):
         labels = (f"--filter=label=novacorrente.app={app}", "--filter=label=com.docker.compose.service=app")

@@ -25,8 +25,8 @@ SHARED = {*DEMO, *BARE, *NINE}
 IMAGES = {"debian12": "host-debian12", "debian13": "host"}
 
 
-def docker(*arguments: str) -> str:
-    return subprocess.run(["docker", *arguments], capture_output=True, text=True, check=True, timeout=300).stdout
+def docker(*arguments: str, timeout: float = 300) -> str:
+    return subprocess.run(["docker", *arguments], capture_output=True, text=True, check=True, timeout=timeout).stdout
 
 
 def present() -> dict[str, str]:
