@@ -604,8 +604,6 @@ releases:
   0.4.0:
     changes:
       bugfixes:
-        - applications - on a busy host the proxy could pass a held connection to Redis
-          while two servers still claimed to be the master. It now closes that connection.
         - applications - ``corrente deploy APP`` repeated the failed release of another
           application.
         - applications - a release that got another database, bucket or Redis number,
@@ -618,6 +616,9 @@ releases:
         - applications - after a run was killed with two releases running on a host,
           a rollout of a third release replaced one of them without draining it, and
           writes got 503. That slot is now drained first.
+        - applications - on a busy host the proxy could pass a held connection to
+          Redis while two servers still claimed to be the master. It now closes that
+          connection.
         - applications - on a host whose processors were all busy, the proxy beside
           an application took healthy services for dead and closed its connections
           to them. It now has a higher CPU weight than other containers.
@@ -653,6 +654,9 @@ releases:
           could not grow to a second host.
         - edge - a trusted proxy that connects by plain HTTP no longer causes a redirect
           loop.
+        - edge - during a reload that changed the applications or the web application
+          firewall, a request could fail with 500 or be checked with another application's
+          rules.
         - edge - when all members of an application were slow for about five seconds,
           HAProxy marked them down and answered 503. They now stay in the balancer
           for 30 s, and a request waits up to 12 s for a connection. A request that
@@ -879,6 +883,7 @@ releases:
       - 71-manual.yml
       - proxy-weight.yml
       - two-masters.yml
+      - waf-reloads.yml
     modules:
       - description: Remove the images that no release needs.
         name: cleanup

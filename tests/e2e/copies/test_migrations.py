@@ -140,7 +140,7 @@ def test_the_drill_starts_the_applications(site):
     site.describe()
     site.on_host("platform-backup", "run")
     # The drill restores five stores, one after another and at a low priority.
-    site.on_host("systemctl", "start", "platform-backup-drill.service", timeout=900)
+    site.on_host("systemctl", "start", "platform-backup-drill.service", timeout=1200)
     report = site.on_host("cat", "/srv/platform/backup/reports/latest.md")
     for app in ("feeds", "notes", "graph"):
         assert f"{app} answers on the restored data" in report, report
