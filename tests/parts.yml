@@ -48,7 +48,9 @@ verbose-run: pytest tests/e2e/security/test_secret_leaks.py -k "process_list and
 verbose-run-all-tiers: pytest tests/e2e/security/test_secret_leaks.py -k "process_list and every_tier"
 image-gate: pytest tests/e2e/security/test_image_gate.py
 waf: pytest tests/e2e/security/test_waf.py
-certificates: pytest tests/e2e/security/test_ca_rotation.py
+certificates: pytest tests/e2e/security/test_ca_rotation.py -k "not three_phases"
+# Each of its three phases is a rollout. On two cores it needs `PARTS="--minutes=60 ca-rotation"`.
+ca-rotation: pytest tests/e2e/security/test_ca_rotation.py -k three_phases
 manual: pytest tests/e2e/manual/test_training.py
 lab-guide: pytest tests/e2e/manual/test_quick_start.py
 backups: pytest tests/e2e/backup/test_backups.py
