@@ -44,6 +44,14 @@ def tidy() -> t.Iterator[None]:
     support.ssh(keeper(), f"umount {ELSEWHERE}/small 2>/dev/null; rm -rf {ELSEWHERE}")
 
 
+@pytest.fixture(scope="module", autouse=True)
+def current_ledger(converged_lab):
+    """Hosts from a snapshot have no recent entry until the timer's next minute."""
+    code, said = program("ledger")
+    assert code == 0, said
+    time.sleep(4)  # A backup takes what was there two seconds before it.
+
+
 def test_a_restore_is_rehearsed_and_the_released_api_answers_on_it() -> None:
     """All systems from their newest backups; counts, ledger and tables are what they were. Damage would have been noticed."""
     code, said = program("run")
