@@ -100,9 +100,13 @@ def test_memory_of_the_server_stays_in_its_limit(host: Host, value: Value, conta
     assert sum(wanted) * 1048576 < containers["neo4j"]["HostConfig"]["Memory"]
 
 
-@pytest.mark.parametrize("source", ["file:///etc/hostname", "https://platform.example.org/"])
-def test_queries_reach_no_file_and_no_address(driver: neo4j.Driver, source: str) -> None:
-    with pytest.raises(Neo4jError):
+@pytest.mark.parametrize(
+    ("source", "setting"),
+    [("file:///etc/hostname", "allow_csv_import_from_file_urls"), ("https://{member}:7473/", "cypher_ip_blocklist")],
+)
+def test_queries_reach_no_file_and_no_address(driver: neo4j.Driver, value: Value, source: str, setting: str) -> None:
+    source = source.format(member=value("platform_address"))
+    with pytest.raises(Neo4jError, match=setting):
         driver.execute_query("LOAD CSV FROM $source AS line RETURN line", source=source, database_="neo4j")
 
 
