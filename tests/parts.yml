@@ -140,6 +140,8 @@ molecule-stores: make converge pipeline EXAMPLE=apps && tools/check-molecule min
 molecule-mongodb: make converge pipeline EXAMPLE=apps && tools/check-molecule mongodb
 molecule-neo4j: make converge pipeline EXAMPLE=apps && tools/check-molecule neo4j
 molecule-apps: make converge pipeline EXAMPLE=apps && tools/check-molecule edge api worker scheduler
-topology: pytest tests/e2e/{topology,tiers,operations/test_bad_input.py}
+topology: pytest tests/e2e/topology
+extra-tier: pytest tests/e2e/tiers
+bad-input: pytest tests/e2e/operations/test_bad_input.py
 upgrade-b96ef1f: pytest tests/e2e/upgrade/test_upgrade.py -k b96ef1f
 upgrade-4380a3c6: pytest tests/e2e/upgrade/test_upgrade.py -k 4380a3c6

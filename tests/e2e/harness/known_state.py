@@ -50,7 +50,9 @@ def converge_nine() -> None:
 
 
 def serves(page: str = EXAMPLE_PAGE) -> bool:
-    return all(map(support.all_healthy, support.hosts())) and support.fetch(page)[0] == 200
+    """A host with only the registry, monitoring and backups has no containers."""
+    healthy = all(support.all_healthy(host) or not support.containers(host) for host in support.hosts())
+    return healthy and support.fetch(page)[0] == 200
 
 
 @dataclasses.dataclass(frozen=True)
