@@ -150,7 +150,7 @@ def page(site, browser, role, tmp_path):
 def test_applications_and_databases_fit_the_screen(page, width):
     page.set_viewport_size({"width": width, "height": 800})
     words = row(page, "applications", "api").inner_text().split()
-    assert float(words.pop(4).removesuffix("/s")) > 0
+    assert float(words.pop(3).removesuffix("/s")) > 0
     assert " ".join(words) == "api failing 1.4.2 25.0 % 42 ms 20 % logs traces"
     assert row(page, "applications", "worker").inner_text().split()[:3] == ["worker", "healthy", "3f3f3f3"]
     expect(row(page, "databases", "redis")).to_contain_text("redis down 8.2 0 of 1 128 MiB")
