@@ -103,7 +103,9 @@ def test_everything_is_created_and_a_second_run_changes_nothing(tmp_path: pathli
         return sorted(awx.objects[number].get("identifier") or awx.objects[number]["name"].removeprefix(f"{NAME} ") for number in numbers)
 
     templates = yaml.safe_load((REPOSITORY / "roles/awx/vars/main.yml").read_text())["__awx_templates"]
-    assert len(awx.all("job_templates")) == len(templates) + 5 and len(awx.all("schedules")) == 8
+    # Staging gets only the templates that the workflow and the five schedules need.
+    assert len(awx.all("job_templates")) == len(templates) + 6 and len(awx.all("schedules")) == 10
+    assert awx.named("schedules", f"{NAME} prod: update")["enabled"] is False
     restore = awx.named("job_templates", f"{NAME} prod: restore")
     assert [each["variable"] for each in restore["survey_"]["spec"]] == templates["restore"]["survey"] and restore["survey_enabled"]
     assert names([restore["inventory"], *restore["credentials"]]) == ["prod", "prod SSH", "prod vault"]
