@@ -41,9 +41,6 @@ if __name__ == "__main__":
     sql("{migration}")
 """
 STORED = """
-import copy
-import dataclasses
-import shutil
 import json, os, psycopg2, redis
 cursor = psycopg2.connect(os.environ["DATABASE_URL"]).cursor()
 cursor.execute("SELECT name FROM notes")

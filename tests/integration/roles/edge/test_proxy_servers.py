@@ -52,7 +52,10 @@ def by_https(edge, path, headers, client):
     return edge.ask(path, headers=headers, client=client)
 
 
-@pytest.mark.parametrize(("ask", "client", "seen"), [(by_https, PROXY, VISITOR), (by_http, PROXY, VISITOR), (by_https, STRANGER, STRANGER)])
+@pytest.mark.parametrize(
+    ("ask", "client", "seen"),
+    [(by_https, PROXY, VISITOR), (by_http, PROXY, VISITOR), (by_https, STRANGER, STRANGER)],
+)
 def test_only_the_proxy_names_the_client_for_the_application_and_the_log(edge, ask, client, seen):
     headers = ask(edge, "/shop", naming(VISITOR), client).json()["headers"]
     assert (headers["x-forwarded-for"], headers["x-forwarded-proto"]) == (seen, "https")
