@@ -171,7 +171,10 @@ class Notes(journey_site.Journey):
         return shown
 
     def containers(self):
-        return sorted(self.site.on_host("docker ps --quiet").split())
+        """Those of the releases. The clients of scheduled backups come and go."""
+        found = self.site.on_host("docker ps --quiet --filter label=com.docker.compose.project").split()
+        assert found
+        return sorted(found)
 
     def platform_name(self):
         return yaml.safe_load((self.project.inventory() / "group_vars/all/main.yml").read_text())["platform_name"]
