@@ -119,6 +119,11 @@ def test_a_member_has_a_proxy_where_it_needs_one(keys, names, ports):
     assert (list(found), found.get("proxy", {}).get("ports"), "ports" in found["app"]) == (names, ports, False)
 
 
+def test_the_proxy_gets_the_processor_before_its_application():
+    found, engine_default = containers({"uses": ["redis"]}), 1024
+    assert found["proxy"]["cpu_shares"] > found["app"].get("cpu_shares", engine_default)
+
+
 def test_a_command_that_runs_once_is_no_part_of_the_member():
     found = containers({"port": 80, "uses": ["redis"], "before_deploy": "migrate"}, file="before_deploy.yml")
     assert (list(found), found["app"]["command"]) == (["app", "proxy"], ["/entry", "migrate"])
