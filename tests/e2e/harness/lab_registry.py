@@ -9,7 +9,7 @@ from harness import app_images, support
 from harness.lab_hosts import docker
 
 CONFIG = "{version: 0.1, storage: {filesystem: {rootdirectory: /srv}}, http: {addr: ':5000'}}"
-SERVE = 'echo "$0" >/config.yml; exec timeout 3600 docker-registry serve /config.yml'
+SERVE = 'echo "$0" >/config.yml; exec timeout 3h docker-registry serve /config.yml'
 
 
 class Registry:
