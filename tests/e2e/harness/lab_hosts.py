@@ -35,6 +35,12 @@ def present() -> dict[str, str]:
     return dict(line.split(" ", 1) for line in docker("ps", "--all", f"--filter=label=novacorrente_lab={support.LAB}", f"--format={labels}").splitlines())
 
 
+def release_containers(host: str) -> set[str]:
+    """The ids of the containers that Compose runs on a host. The clients of scheduled backups come and go."""
+    listing = "docker", "ps", "--quiet", "--filter=label=com.docker.compose.project"
+    return set(docker("exec", f"{support.LAB}-{host}", *listing).split())
+
+
 def remove(names: t.Iterable[str]) -> None:
     there = present().keys() & set(names)
     if there:

@@ -11,7 +11,7 @@ import shutil
 import yaml
 from plays import write_files
 
-from harness import journey_site, user_project
+from harness import journey_site, lab_hosts, user_project
 from harness.app_site import Site
 
 HOSTS = {"notes1": 211}
@@ -171,10 +171,9 @@ class Notes(journey_site.Journey):
         return shown
 
     def containers(self):
-        """Those of the releases. The clients of scheduled backups come and go."""
-        found = self.site.on_host("docker ps --quiet --filter label=com.docker.compose.project").split()
+        found = lab_hosts.release_containers(self.site.hosts[-1])
         assert found
-        return sorted(found)
+        return found
 
     def platform_name(self):
         return yaml.safe_load((self.project.inventory() / "group_vars/all/main.yml").read_text())["platform_name"]

@@ -122,15 +122,10 @@ def jobs():
         yield Jobs(project)
 
 
-def containers(host="awx1"):
-    listing = ["docker", "ps", "--quiet", "--filter=label=com.docker.compose.project"]
-    return set(lab_hosts.docker("exec", f"{support.LAB}-{host}", *listing).split())
-
-
 def test_a_job_after_a_run_from_the_shell_replaces_no_container(jobs):
-    before = containers()
+    before = lab_hosts.release_containers("awx1")
     jobs.expect("site", {})
-    assert before and containers() == before and "first" in jobs.environment()
+    assert before and lab_hosts.release_containers("awx1") == before and "first" in jobs.environment()
 
 
 @pytest.mark.parametrize(("template", "answers"), CASES)
@@ -172,10 +167,10 @@ def test_a_host_is_added_and_removed(jobs):
 
     synced(lambda hosts: hosts["hosts"].update(node2={"ansible_host": jobs.project.addresses[1]}))
     synced(lambda hosts: hosts["children"]["app"]["hosts"].update(node2={})).expect("site", {})
-    assert containers("awx2")
+    assert lab_hosts.release_containers("awx2")
     synced(lambda hosts: hosts["children"]["app"]["hosts"].pop("node2")).expect("remove_host", {"remove_host": "node2"})
     synced(lambda hosts: hosts["hosts"].pop("node2")).expect("site", {})
-    assert not containers("awx2") and "first" in jobs.environment()
+    assert not lab_hosts.release_containers("awx2") and "first" in jobs.environment()
 
 
 @pytest.mark.parametrize(("answers", "greeting"), [(required, "1.10"), (filled, "2.20")])
@@ -224,9 +219,9 @@ def test_a_release_is_tested_and_previews_are_listed(jobs):
 
 def test_a_rebuild_to_a_time_without_a_backup_stops_nothing(jobs):
     jobs.expect("backup", {})
-    before = containers()
+    before = lab_hosts.release_containers("awx1")
     jobs.expect("rebuild", filled("rebuild") | {"restore_to": "2020-01-01T00:00:00Z"}, refusal="OUT_OF_REACH")
-    assert containers() == before
+    assert lab_hosts.release_containers("awx1") == before
 
 
 @pytest.mark.parametrize("template", RESTORING)
