@@ -2,6 +2,10 @@
 # shellcheck shell=dash
 # Shared by start.sh and reload.sh.
 
+# Taken before the files are used, so that a change in between counts as not loaded.
+# shellcheck disable=SC2034
+live_checksum=$(cat /live/members.env /live/tls/tls.crt /live/tls/ca.crt | sha256sum)
+
 # shellcheck source=/dev/null
 . /etc/platform/cluster.env
 # shellcheck source=/dev/null

@@ -28,6 +28,9 @@ await_replicas() {
 }
 
 if [ "$instance" = sentinel ]; then
+  # A new release has started with these files. A restart would come after its gate, while the next member goes down.
+  # shellcheck disable=SC2154 # lib.sh sets it.
+  [ "$(cat /data/live.sha256 2>/dev/null)" != "$live_checksum" ] || exit 0
   # In the background, since this command would end with the server and count as failed. Docker starts it again.
   (sleep $((1 + INDEX * 3)) && own SHUTDOWN) </dev/null >/dev/null 2>&1 &
   exit 0

@@ -178,6 +178,7 @@ start_sentinel() {
     done
   } >"$file.new"
   mv "$file.new" "$file"
+  echo "$live_checksum" >/data/live.sha256
   exec redis-server "$file" --sentinel
 }
 
