@@ -689,6 +689,8 @@ releases:
         - redis - a hand-over of the master within ten seconds of the previous one
           could fail, and lose acknowledged writes. It now waits until each Sentinel
           has seen the former master as a replica.
+        - redis - a release with new certificates no longer restarts each Sentinel
+          twice, which could stop the rollout.
         - redis - a restart of the queue dropped the transactions and scripts in its
           append-only file, and could put later writes into another application's
           database. This lost data on one host, and wherever all members had stopped.
@@ -881,6 +883,7 @@ releases:
       - 70-updates.yml
       - 71-entry-page.yml
       - 71-manual.yml
+      - 71-sentinel.yml
       - proxy-weight.yml
       - two-masters.yml
       - waf-reloads.yml
@@ -909,4 +912,4 @@ releases:
         - description: Move a one\-host platform to another server.
           name: move
           namespace: null
-    release_date: '2027-01-02'
+    release_date: '2027-01-03'

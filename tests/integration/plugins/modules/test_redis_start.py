@@ -154,3 +154,25 @@ def test_one_member_grows_to_three_and_stays_the_master(tmp_path, authority):
         hosts.start(old, "sentinel")
         wanted = {"ip": old, "quorum": 2, "num-slaves": 2, "num-other-sentinels": 2}.items()
         wait_for(lambda: sentinel.sentinel_master("queue").items() >= wanted, "the old Sentinel is one of three")
+
+
+@pytest.mark.parametrize("renewed", ["certificate", "ca"])
+def test_a_reload_restarts_a_sentinel_only_for_files_that_it_has_not_loaded(tmp_path, authority, renewed):
+    host = HOSTS[0]
+    tls = tmp_path / host / "live/tls"
+    with contextlib.closing(Hosts(tmp_path, authority, redis_members=[host])) as hosts:
+        hosts.begin(host)
+        wait_for(hosts.client(host, "sentinel").ping, "the Sentinel answers")
+        process = hosts.running[host, "sentinel"]
+        assert hosts.reload(host, "sentinel").returncode == 0
+        with pytest.raises(subprocess.TimeoutExpired):
+            process.wait(4)
+
+        if renewed == "ca":
+            (tls / "ca.crt").write_text(2 * authority.file.read_text())
+        else:
+            leaf = authority.leaf(host)
+            shutil.copy(leaf.certificate, tls / "tls.crt")
+            shutil.copy(leaf.key, tls / "private/tls.key")
+        assert hosts.reload(host, "sentinel").returncode == 0
+        assert process.wait(30) == 0
