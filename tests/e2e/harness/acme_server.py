@@ -16,6 +16,8 @@ import tempfile
 import typing as t
 import urllib.request
 
+from ports import free_ports
+
 from harness import lab_hosts, support
 
 TOOLS = support.REPO / ".cache" / "bin"
@@ -39,11 +41,6 @@ def build() -> None:
         else:
             mount = ["--volume", f"{TOOLS}:/out", "--env", "GOBIN=/out", "--env", "CGO_ENABLED=0"]
             subprocess.run(["docker", "run", "--rm", "--network", "host", *mount, go_image(), "go", "install", module], check=True, timeout=600)
-
-
-def free_address(address: str) -> str:
-    with socket.create_server((address, 0)) as server:
-        return f"{address}:{server.getsockname()[1]}"
 
 
 def own_address(towards: str) -> str:
@@ -82,7 +79,8 @@ def pebble(towards: str, lifetime: int = 90 * 86400, log: str = "pebble") -> t.I
     """``towards`` is the address of a lab host, and ``lifetime`` that of the certificates in seconds. No name has an address until `point` gives it one."""
     build()
     address = own_address(towards)
-    listen, dns_api, management, dns = free_address(address), free_address(address), free_address(address), free_address("127.0.0.1")
+    listen, dns_api, management = (f"{address}:{port}" for port in free_ports(3, address))
+    dns = f"127.0.0.1:{free_ports(1)[0]}"
     support.OUTPUT.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as name, open(support.OUTPUT / f"{log}.log", "wb") as output:
         folder = pathlib.Path(name)
