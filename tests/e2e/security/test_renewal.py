@@ -39,6 +39,11 @@ for place in $(ss -Hltnp | grep -v prometheus-redi | awk '{print $4}' | grep -v 
   done) &
 done; wait
 """
+# On a host: when each container started. Sentinel restarts to reload, and the clients of scheduled backups come and go.
+STARTED = """
+docker inspect --format '{{.HostConfig.AutoRemove}} {{.Name}} {{.State.StartedAt}}' $(docker ps -q) |
+  grep ^false | grep -v sentinel | sort
+"""
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -137,9 +142,8 @@ def check_renewals(project, server):
             shown[place].add(serial)
         return len(public) >= 3 and all(len(serials) >= 3 for serials in shown.values())
 
-    # Sentinel cannot reload, and its tier's reload step restarts it.
-    started = "docker inspect --format '{{.Name}} {{.State.StartedAt}}' $(docker ps -q) | grep -v sentinel | sort"
-    before, begin = on("certs1", started), time.monotonic()
+    before, begin = on("certs1", STARTED), time.monotonic()
+    assert before, "no container is listed"
     with load(project.addresses[0], server.root) as (outcomes, public):
         try:
             support.wait_for("two renewals", renewed_twice, 600, pause=20)
@@ -147,7 +151,7 @@ def check_renewals(project, server):
             print(f"{time.monotonic() - begin:.0f} s", dict(outcomes), len(public), {place: len(serials) for place, serials in shown.items()})
     assert {"443", "5000", "5432", "6379", "8404"} <= {place.rpartition(":")[2] for place in shown}
     assert set(outcomes) == {200}
-    assert on("certs1", started) == before, "a container was restarted"
+    assert on("certs1", STARTED) == before, "a container was restarted"
 
 
 def check_later_runs(project):
