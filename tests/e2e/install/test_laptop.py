@@ -134,4 +134,5 @@ def test_an_update_gets_the_new_base_and_a_secret_stays_off_the_host(shop):
     shop.commit("--mount=type=secret,id=token test $(wc -c </run/secrets/token) = 32 && test -x /usr/sbin/nginx")
     shop.corrente("playbook", "images", "-e", "images_update=web")
     places = "/var/cache/platform-build /var/lib/docker/buildkit /var/log /tmp"
-    assert shop.site.on_host(f"grep -rlF {token} {places} || true") == ""
+    # Exit code 1 means that grep has read everything, and found nothing.
+    assert shop.site.on_host(f"grep -rlF {token} {places} || test $? = 1") == ""
