@@ -14,7 +14,8 @@
 An image is built when its files or the image below it changed, otherwise nothing happens. With LAB_IMAGES=registry the
 official base images are pulled; otherwise they are made from Debian's packages, under names of their own, so that an
 engine's own images of these names stay what they are. MongoDB is not in Debian: it comes from conda-forge where this
-machine has micromamba, and is pulled where it has not. LAB_STORES=no leaves out the servers for logs and traces.
+machine has micromamba, and is pulled where it has not. MinIO comes from there too, and is compiled without micromamba
+or with LAB_MINIO=source. LAB_STORES=yes adds the servers for logs and traces.
 """
 
 from __future__ import annotations
@@ -44,6 +45,8 @@ FACTS = ROOT / "inventories/lab/group_vars/all/images.yml"
 REGISTRY = os.environ.get("LAB_REGISTRY", "198.18.0.41:5000")
 OFFICIAL = os.environ.get("LAB_IMAGES", "packages") == "registry"
 MICROMAMBA = shutil.which("micromamba")
+# The build that users get takes minutes to compile.
+MINIO = "tests/images/minio" if MICROMAMBA and os.environ.get("LAB_MINIO") != "source" else "images/minio"
 PREFIX = "novacorrente-lab"
 LABEL = "novacorrente_lab_inputs"
 CERTIFICATES = pathlib.Path("/usr/local/share/ca-certificates")
@@ -96,10 +99,11 @@ BASES = [
     base("mongo:8.0", "mongo", OFFICIAL or not MICROMAMBA),
 ]
 PRODUCTS = [
-    Image("minio", ROOT / "images/minio", f"{PREFIX}/minio:latest", True, weight=9),
+    Image("minio", ROOT / MINIO, f"{PREFIX}/minio:latest", True, weight=9),
     Image("keepalived", ROOT / "images/keepalived", f"{PREFIX}/keepalived:latest", True),
     Image("redis", ROOT / "images/redis", f"{PREFIX}/redis:latest", True),
     Image("haproxy", ROOT / "images/haproxy", f"{PREFIX}/haproxy:latest", True),
+    Image("nginx", ROOT / "images/nginx", f"{PREFIX}/nginx:latest", True),
     Image("neo4j", ROOT / "images/neo4j", f"{PREFIX}/neo4j:latest", True, weight=8),
     Image("mongodb", ROOT / "images/mongodb", f"{PREFIX}/mongodb:latest", True, weight=4),
     Image("api", ROOT / "examples/pipeline/source/api", f"{PREFIX}/api:latest", True, weight=5, siblings=("common",)),
@@ -111,10 +115,10 @@ STORES = [
     Image("tracereceiver", ROOT / "images/tracereceiver", f"{PREFIX}/tracereceiver:latest", True, weight=5),
     Image("tracestore", ROOT / "images/tracestore", f"{PREFIX}/tracestore:latest", True, weight=3),
 ]
-if os.environ.get("LAB_STORES") != "no":
+if os.environ.get("LAB_STORES") == "yes":
     PRODUCTS += STORES
 # Built only by name: the lab's inventory does not have them.
-OPTIONAL = [Image(name, ROOT / "images" / name, f"{PREFIX}/{name}:latest", True) for name in ("nginx", "postgresql", "restic")]
+OPTIONAL = [Image(name, ROOT / "images" / name, f"{PREFIX}/{name}:latest", True) for name in ("postgresql", "restic")]
 HOST = Image("host", ROOT / "tests/images/lab-host", f"{PREFIX}/host:latest", weight=10)
 if os.environ.get("LAB_DISTRIBUTION") == "ubuntu":
     HOST = dataclasses.replace(HOST, context=ROOT / "tests/images/lab-host-ubuntu", siblings=("lab-host",))
@@ -271,7 +275,7 @@ def context_of(image: Image) -> bytes:
             for path in certificates():
                 add(f"certificates/{path.name}", path.read_bytes())
             add("base.tar", bootstrap(SUITES[image.name]).read_bytes())
-        if image.name == "mongo:8.0" and MICROMAMBA:
+        if MICROMAMBA and "COPY micromamba" in dockerfile_of(image):
             add("micromamba", pathlib.Path(MICROMAMBA).read_bytes(), 0o755)
     return buffer.getvalue()
 
