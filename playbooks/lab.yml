@@ -12,15 +12,6 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   roles:
     - role: novacorrente.platform.lab
-  tasks:
-    - name: Provide the source tables of the demo
-      ansible.builtin.command:
-        argv:
-          - "{{ ansible_playbook_python }}"
-          - "{{ playbook_dir }}/../tools/demo_sources.py"
-          - "{{ playbook_dir }}/../.lab/sources"
-        creates: "{{ playbook_dir }}/../.lab/sources/us-employment.csv"
-      when: lab_state | default('present') == 'present'
 
 - name: Reach the hosts that were started
   hosts: lab_started

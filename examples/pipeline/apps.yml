@@ -102,7 +102,7 @@ platform_apps:
       PIPELINE_SCHEDULE: 0 2 * * *
 
 example_tables: "{{ inventory_dir }}/../../examples/pipeline/source/pipeline/sources.example.yml"
-example_sources: "{{ inventory_dir }}/../../.lab/sources"
+example_sources: "{{ inventory_dir }}/../../examples/pipeline/tables"
 
 # Links cannot be read while the one member of Neo4j restarts.
 platform_accept_risks: [NEO4J_SINGLE]

@@ -1,49 +1,52 @@
 ---
-# Staging: nine hosts in three zones, the same shape as production with fewer members. An example, complete but for the secrets: addresses
-# are from the range for documentation (the upper half of 192.0.2.0/24) and the image digests are placeholders.
-#   ansible-playbook playbooks/validate.yml -i inventories/staging -e validate_online=false
-# says that MinIO does not survive the loss of zone a, and why; compare inventories/prod/hosts.yml, where it does.
+# Three hosts that run everything, and go on without any one of them. Replace each change-me, and run:
+#   ansible-playbook site.yml -i inventories/staging
 all:
-  vars:
-    # Codes of findings that you accept. Links cannot be read while the one member of Neo4j restarts.
-    platform_accept_risks: [NEO4J_SINGLE]
   hosts:
-    edge1: {ansible_host: 192.0.2.131, platform_zone: a}
-    edge2: {ansible_host: 192.0.2.132, platform_zone: b}
-    app1: {ansible_host: 192.0.2.141, platform_zone: a}
-    app2: {ansible_host: 192.0.2.142, platform_zone: b}
-    data1: {ansible_host: 192.0.2.151, platform_zone: a}
-    data2: {ansible_host: 192.0.2.152, platform_zone: b}
-    data3: {ansible_host: 192.0.2.153, platform_zone: c}
-    data4: {ansible_host: 192.0.2.154, platform_zone: a}
-    ops1: {ansible_host: 192.0.2.161, platform_zone: c}
+    # Debian 13 with 10 GiB of memory each. You need to reach them by SSH, as a user with sudo.
+    # If a host's own address is another than that for SSH, add platform_address.
+    node1: {ansible_host: change-me, platform_zone: a}
+    node2: {ansible_host: change-me, platform_zone: b}
+    node3: {ansible_host: change-me, platform_zone: c}
+  vars:
+    # A free address in the hosts' network. It moves to an edge host that works.
+    platform_vip: change-me
+    # Point it at the virtual address.
+    platform_domain: change-me
+    # Set this to true if you accept the terms of Let's Encrypt (https://letsencrypt.org/repository/).
+    # The edge then gets a certificate that browsers trust.
+    tls_acme_terms_agreed: false
+
+    # While one host is off, MinIO reads and writes, but has no further drive to spare.
+    platform_accept_risks: [MINIO_TOO_FEW_NODES]
+  # A host runs what its groups say.
   children:
     edge:
-      hosts: {edge1: {}, edge2: {}}
+      hosts: {node1: {}, node2: {}}
+    frontend:
+      hosts: {node1: {}, node2: {}}
     api:
-      hosts: {app1: {}, app2: {}}
+      hosts: {node1: {}, node2: {}}
     worker:
-      hosts: {app1: {}, app2: {}}
+      hosts: {node2: {}, node3: {}}
     scheduler:
-      hosts: {app1: {}, app2: {}}
-    # Four nodes with two drives each: one set of 8 drives, parity 4, writes need 5. Any one host may be lost, but not zone a with two.
+      hosts: {node1: {}, node3: {}}
+    # The number and the addresses of its nodes are fixed at the first start.
     minio:
-      hosts: {data1: {}, data2: {}, data3: {}, data4: {}}
+      hosts: {node1: {}, node2: {}, node3: {}}
     redis:
-      hosts: {data1: {}, data2: {}, data3: {}}
-    # Documents, and the outbox of the graph: a replica set, one member a zone.
+      hosts: {node1: {}, node2: {}, node3: {}}
     mongodb:
-      hosts: {data1: {}, data2: {}, data3: {}}
-    # The graph. Neo4j Community has one member, and a cluster of Enterprise needs three.
+      hosts: {node1: {}, node2: {}, node3: {}}
+    # An applier beside each member keeps it equal to the others.
     neo4j:
-      hosts: {data3: {}}
+      hosts: {node1: {}, node2: {}, node3: {}}
+    # While node3 is off, there are no deployments, alerts or backups.
     registry:
-      hosts: {ops1: {}}
-    # Measurements: a rollout compares the first new member of the API with the others by them.
+      hosts: {node3: {}}
     prometheus:
-      hosts: {ops1: {}}
-    # Makes and keeps the backups. With a second host in another zone there is a copy that survives the loss of this one (inventories/prod).
+      hosts: {node3: {}}
     backup:
-      hosts: {ops1: {}}
+      hosts: {node3: {}}
     ops:
-      hosts: {ops1: {}}
+      hosts: {node3: {}}

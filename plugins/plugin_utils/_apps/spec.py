@@ -35,7 +35,9 @@ NAME = re.compile(r"(?=.{1,32}$)[a-z][a-z0-9]*([-_][a-z0-9]+)*")
 FIRST_PORT, PORT_PAIRS = 15000, 5500
 VARIABLE = v.matching(r"[A-Za-z_][A-Za-z0-9_]*", "a name of letters, digits and underscores")
 USER_NAME = v.matching(r"[A-Za-z0-9_][\w.@-]{0,63}", "a user name of letters, digits and ._@-")
-COMMANDS = ("command", "entrypoint", "before_deploy", "health_command")
+# Each runs in a container of its own at one step of a rollout, on hosts only.
+STEP_COMMANDS = ("smoke_test", "after_deploy", "before_rollback", "after_restore")
+COMMANDS = ("command", "entrypoint", "before_deploy", "health_command", *STEP_COMMANDS)
 DAY = 86400
 
 
@@ -80,6 +82,7 @@ KEYS: dict[str, Key] = {
     "data_name": Key(v.matching(NAME.pattern, "the name that the application had at first"), "", shapes=True),
     "before_deploy": Key(words.command),
     "before_deploy_seconds": Key(v.number(1, DAY), 1800),
+    **dict.fromkeys(STEP_COMMANDS, Key(words.command)),
     "test_release": Key(copy_keys.test_release, copy_keys.test_release(False), shapes=True),
     "copies": Key(copy_keys.COPIES, copy_keys.COPIES({}), secret=True),
     "schedule": Key(v.schedule, "", shapes=True),
@@ -237,8 +240,13 @@ def contradictions(app: App, stated: t.Sequence[str]) -> t.Iterator[AppProblem]:
         yield AppProblem(name, "volumes", path, "has a path twice", "another path for each volume")
     for path in sorted(set(app["files"]) & {"/tmp", *app["writable"]}):
         yield AppProblem(name, "files", path, "is also a writable directory", "the path of a file")
-    if app["before_deploy"] == []:
-        yield AppProblem(name, "before_deploy", None, "is empty", "a command")
+    for key in ("before_deploy", *STEP_COMMANDS):
+        if app[key] == []:
+            yield AppProblem(name, key, None, "is empty", "a command")
+        elif key in STEP_COMMANDS and key in stated and (app["kubernetes"] or app["schedule"] or app["once"]):
+            yield AppProblem(name, key, None, "is for web applications and workers on hosts", f"an entry without {key}")
+    if "smoke_test" in stated and app["strategy"] == "stop_first":
+        yield AppProblem(name, "smoke_test", None, "needs the old release to keep running", "strategy: start_first")
     for path in [entry["path"] for entry in app["probe"] or ()]:
         if app["routes"] and routes.route_of(routes.to_own_port(app["routes"]), path) is None:
             yield AppProblem(name, "probe", path, "is below none of its routes", "a path that the edge passes to this application")
@@ -269,6 +277,7 @@ def derived(app: App, stated: t.Sequence[str]) -> App:
         # Until the catalog knows of another application that uses it.
         "called": False,
         "migrates": "before_deploy" in stated or app["once"],
+        "step_commands": [key for key in STEP_COMMANDS if key in stated],
         "names": list(dict.fromkeys([app["name"], *app["aliases"]])),
         "timeout_seconds": app["timeout_seconds"] or (6 * 3600 if kind == "job" else 60),
         # A worker finishes its task first.

@@ -121,6 +121,7 @@ def source_of(app: App, path: str, groups: Groups, providers: services.Providers
         "migrate": app["migrates"],
         "settle": app["kind"] == "job",
         "restored": app["kind"] != "job",
+        **dict.fromkeys(app["step_commands"], True),
     }
     return Source(
         app["name"],
@@ -149,6 +150,10 @@ def member_memory_mib(app: App, size: str, proxied: bool) -> int:
     return int(app["replicas"] * sized["memory_mib"] + (sized["proxy_memory_mib"] if proxied else 0))
 
 
+def acts_after_restore(app: App, service: t.Mapping[str, t.Any]) -> bool:
+    return app["kind"] != "job" and (service["backup"]["restart_clients"] or "after_restore" in app["step_commands"])
+
+
 def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
     proxied = app["kind"] == "web" or bool(services.proxied(app, providers))
     used = [providers[name] for name in app["uses"] if name in providers]
@@ -165,7 +170,7 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
         "gate": {"scope": "member"},
         "backup": {
             "data_name": app["data_name"],
-            "after": [each["name"] for each in used if each["backup"]["restart_clients"] and app["kind"] != "job"],
+            "after": [each["name"] for each in used if acts_after_restore(app, each)],
         },
         "alerts": job_alerts(app["name"]) if app["kind"] == "job" else [],
     }

@@ -6,8 +6,7 @@ The file is section 2.1 of the guide, with the service that its section 3.2 adds
 
 import json
 import secrets
-import subprocess
-import sys
+import shutil
 
 import pytest
 from plays import write_files
@@ -77,7 +76,7 @@ class Owner(Imported):
         compose = COMPOSE.read_text().replace("\nvolumes:", f"{SCHEDULER}\nvolumes:")
         write_files(self.directory, {**CODE, "docker-compose.yml": compose, "scripts/sources.yml": TABLES.read_text()})
         sources = self.directory / "scripts/sources"
-        subprocess.run([sys.executable, support.REPO / "tools/demo_sources.py", sources], check=True)
+        shutil.copytree(support.REPO / "examples/pipeline/tables", sources)
         self.machine.commit(self.directory)
         write_files(self.machine.home, {"answers.yml": {"init_sources": user_project.sources("minio", "redis")}})
         where = (f"--hosts=operator@{self.site.address}", f"--domain={DOMAIN}", "--compose=docker-compose.yml")

@@ -1,59 +1,42 @@
 ---
-# Facts of this platform that hold for all hosts. Each variable is documented in roles/*/meta/argument_specs.yml; what is not set here has
-# the default shown behind it. Secrets are in vault.yml (see vault.yml.example and inventories/README.md), images in images.yml.
-
-# -- How the controller reaches the hosts --------------------------------------------------------------------------------------------
-# Name the user by -u, remote_user in ansible.cfg, or your SSH configuration. ansible_user here would override the credential of an AWX job.
-# AWX turns the check of host keys off, unless the inventory says this. Jobs then need a file with the keys (docs/awx.md).
-ansible_host_key_checking: true
-ansible_become: true
-# ansible_become_password: "{{ vault_become_password }}"   # where sudo asks for one; keep it in vault.yml
-# ansible_port: 22
-# ansible_ssh_private_key_file: ~/.ssh/platform
-
-# -- The platform ----------------------------------------------------------------------------------------------------------------------
+# Settings of the platform. All variables: roles/platform/README.md, and the README of each role.
 platform_name: novacorrente-prod
-platform_domain: platform.example.org # clients resolve it to platform_vip
-platform_vip: 192.0.2.10 # in the network of the edge hosts, and no host's own
-platform_zones: [a, b, c] # a host in any other zone is an error
 platform_time_zone: America/Sao_Paulo
-# platform_root: /srv/platform
+# No other virtual router in the hosts' network may have this number.
+edge_virtual_router_id: 51
 
-# Who may reach consoles: the operators and the controller. Everyone else sees only 80 and 443 on the virtual address and SSH.
-platform_operations_networks:
-  - 192.0.2.64/27
-# Addresses of the containers' networks on each host; nobody else may use them.
-# platform_container_networks: 198.19.0.0/17
+# site.yml creates the secrets that the vault lacks, and builds and locks the images.
+platform_make_missing: true
+registry_sources:
+  api: {context: examples/pipeline/source, dockerfile: api/Dockerfile}
+  pipeline: {context: examples/pipeline/source, dockerfile: pipeline/Dockerfile}
+  frontend: {context: examples/pipeline/source/frontend}
 
-# -- Notifications --------------------------------------------------------------------------------------------------------------
-# Where rollouts and alerts are announced. What is secret belongs into the vault: platform_alert_smtp_password, and
-# platform_alert_webhook_url for a webhook.
-# platform_alert_smtp_host: smtp.example.org
-# platform_alert_smtp_username: pipeline
-# platform_alert_email_to: [data@example.org]
+# Name the user by -u, or in your SSH configuration. ansible_user would override the credential of an AWX job.
+ansible_become: true
+# AWX turns the check of host keys off, unless the inventory says this.
+ansible_host_key_checking: true
+# The controller needs only SSH. Networks that you list here reach the databases and consoles directly.
+platform_ssh_tunnel: true
+platform_operations_networks: []
+# These hosts keep an encrypted copy of the CA, so that any controller can run the playbooks.
+platform_state_hosts: "{{ groups['mongodb'] | sort }}"
 
-# -- Monitoring and security -----------------------------------------------------------------------------------------------------------------
-# Dashboards, uptime, central logs, on-call and self-healing (docs/guides/monitoring.md).
-platform_observability: true
-# Alerts reach nobody until you set a channel. Test it with playbooks/alert_test.yml.
-# prometheus_channels: [{name: team, chat: "{{ vault_team_chat_url }}"}]
-# Hardening and the web application firewall. It needs ModSecurity, which the image of examples/pipeline/source/frontend has (docs/guides/protect-the-edge.md).
+tls_acme_directory: "{{ 'https://acme-v02.api.letsencrypt.org/directory' if tls_acme_terms_agreed | bool else '' }}"
+# Hardened hosts, and a web application firewall.
 platform_security_profile: standard
-
-# -- Rollouts ----------------------------------------------------------------------------------------------------------------------------
-# The first new member of the API or the workers is watched before the others follow.
-# platform_canary_seconds: 60
-
-# -- Backups -----------------------------------------------------------------------------------------------------------------------------
-# With two hosts in the group `backup`, in different zones, each backup is there twice. Secrets, CA and inventory lie beside them, encrypted to a key that is on
-# none of the hosts (age-keygen), so that a lost controller can be made anew.
-# backup_escrow_recipient: age1...
-
-# -- Limits of the check before each run (docs/validation.md) ----------------------------------------------------------------------------
-platform_minimum_disk_gib: 20
-# platform_minimum_inodes: 100000
-# platform_memory_reserve_mib: 384
-# platform_clock_tolerance: 5
-
+# Dashboards, uptime, central logs, traces, on-call and self-healing.
+platform_observability: true
+# Less processor time and memory while idle.
+platform_light_idle: true
 # Applications do not see each other's keys, unless they name the same database in uses.
 redis_separate_databases: true
+
+# Alerts, such as a failed run of the pipeline, reach nobody until you set a channel.
+# Keep the URL in the vault, and test it with playbooks/alert_test.yml.
+# prometheus_channels: [{name: team, chat: "{{ vault_team_chat_url }}"}]
+
+# A copy of each backup outside the platform: docs/guides/off-site-backups.md.
+# backup_extra_repositories: ["s3:https://s3.example.org/bucket/{{ platform_name }}"]
+# A public key from age-keygen. Its private key then opens a copy of all secrets beside the backups.
+# backup_escrow_recipient: age1...
