@@ -3,7 +3,6 @@
 # Runs the contract phase of the example API's migrations, which removes data that only older releases need. No rollback to those releases is possible after it.
 #   ansible-playbook playbooks/contract.yml -i inventories/prod -e contract_confirm=<platform_name>
 # The run is refused while a member runs a release that needs the data, with `--limit`, and without a backup that `restore_drill.yml` has verified.
-# It is for the deprecated role `api`. `examples/pipeline/README.md` has the command for `platform_apps`.
 #
 # Options:
 # - `contract_confirm` (required): the value of `platform_name`.
@@ -60,13 +59,9 @@
               - ps
               - --quiet
               - --filter=label=com.docker.compose.oneoff=False
-              - --filter=label=novacorrente.tier={{ item.tier }}
-              - --filter=label=com.docker.compose.service={{ item.service }}
-          loop:
-            - {tier: api, service: api}
-            - {tier: applier, service: applier}
-            # An older release of Neo4j has the applier in it.
-            - {tier: neo4j, service: applier}
+              - --filter=label=novacorrente.tier={{ item }}
+              - --filter=label=com.docker.compose.service=app
+          loop: [api, applier]
           register: contract_containers
           check_mode: false
           changed_when: false
@@ -126,6 +121,7 @@
           ansible.builtin.command:
             argv: >-
               {{ ['docker', 'exec', contract_containers.results[0].stdout_lines[0]]
+                 + ['/.platform/busybox', 'sh', '/.platform/launch.sh']
                  + ['python3', '-m', 'app.migrations', 'contract', '--running']
                  + contract_asked | map('extract', hostvars, 'contract_schemas') | flatten }}
           register: contract_done

@@ -175,7 +175,7 @@
   tasks:
     - name: Remove their marks
       ansible.builtin.raw: "{{ lookup('novacorrente.platform.backups', 'unmarking', apps=recovery_free) }}"
-      vars: {recovery_free: "{{ platform_apps | difference(recovery_waiting) }}"}
+      vars: {recovery_free: "{{ __platform_applications | difference(recovery_waiting) }}"}
       changed_when: true
 
     # The roles compare with this what has to be started.

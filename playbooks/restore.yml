@@ -57,7 +57,7 @@
     # A recovery holds them itself.
     - name: Go on if the applications may run
       ansible.builtin.meta: end_play
-      when: restore_recovers | default(false) or restore_online | default(false) | bool or not platform_apps
+      when: restore_recovers | default(false) or restore_online | default(false) | bool or not __platform_applications
 
     - name: Read which data the applications have
       ansible.builtin.setup:
@@ -183,12 +183,12 @@
       vars:
         # A recovery starts the applications itself.
         restore_later: >-
-          {{ platform_apps if restore_recovers | default(false) else restore_host.restore_waiting | default([]) }}
+          {{ __platform_applications if restore_recovers | default(false) else restore_host.restore_waiting | default([]) }}
         restore_after: >-
           {{ restore_plan.after | reject('in', restore_later) | list
              if restore_host.restore_done.rc | default(1) == 0 else [] }}
         restore_started: >-
-          {{ restore_resumed | select('in', platform_apps) | map('extract', __platform_catalog)
+          {{ restore_resumed | select('in', __platform_applications) | map('extract', __platform_catalog)
              | selectattr('hooks', 'contains', 'restored') | map(attribute='name') | list }}
 
     # A hook's task with run_once fails every host of the play, the lock host too. The host that ran it has noted the problem.

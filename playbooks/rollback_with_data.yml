@@ -82,9 +82,18 @@
   gather_facts: false
   become: true
   ignore_unreachable: true
+  vars_files: [../roles/rollout/vars/main.yml]
   vars: *held
   roles: [novacorrente.platform.platform]
   tasks:
+    - name: Rebuild the data that follow from the restored ones
+      ansible.builtin.include_tasks: ../roles/backup/tasks/after_restore.yml
+      loop: >-
+        {{ lookup('novacorrente.platform.backups', 'restore', tiers=rollback_choice.point.data | list, only='').after
+           | reject('in', __platform_applications) }}
+      loop_control: {loop_var: tier}
+      when: lookup('novacorrente.platform.rollout', 'succeeded')
+
     # Without the hold, a repeated run takes the rollback for complete.
     - name: Record the release set that passed
       novacorrente.platform.rollout_run: {do: finish}

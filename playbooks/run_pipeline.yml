@@ -97,12 +97,7 @@
       ansible.builtin.command:
         # There Compose finds the project of the slot in use.
         chdir: "{{ platform_root | default('/srv/platform') }}/api/current"
-        cmd: docker compose exec -T {{ run_container }} python3 -m app.seed
-      vars:
-        # An entry of platform_apps gets its secrets from the launcher.
-        run_container: >-
-          {{ 'api' if lookup('novacorrente.platform.catalog').api.example
-             else 'app /.platform/busybox sh /.platform/launch.sh' }}
+        cmd: docker compose exec -T app /.platform/busybox sh /.platform/launch.sh python3 -m app.seed
       register: run_seed
       changed_when: true
       run_once: true

@@ -26,7 +26,9 @@
         inventory: "{{ inventory_dir }}"
         pki: "{{ platform_pki_dir | default(lookup('novacorrente.platform.state', 'pki')) }}"
         names: "{{ rotate_secrets | default([]) }}"
-        accepted: "{{ query('novacorrente.platform.secret_names') }}"
+        accepted: >-
+          {{ query('novacorrente.platform.secret_names')
+             + query('novacorrente.platform.secret_names', 'optional') | select('in', hostvars[inventory_hostname]) }}
         members_changed: "{{ rollout.plan.changes | default(0) > 0 }}"
       register: __rotation
       # The result has secrets. The next task shows the error.

@@ -8,13 +8,14 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 ---
 module: app_command
-short_description: Run the before_deploy command of an application's release
+short_description: Run a command of an application's release
 version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:
-  - Runs the Compose file C(before_deploy.yml) of a staged release to its end, beside the running member, and removes its containers.
-  - A success is recorded with the release on this host, so the command is not run again for it.
+  - Runs one of the commands of a release to its end, beside the running member, and removes its containers.
+  - A success of V(before_deploy) or V(after_deploy) is recorded on this host, so it is not run again for the release.
+  - Nothing is run for a release that lacks the command.
   - Where an interrupted run left the command running, this waits for its end before it starts again. A migration is not cut off halfway.
   - The output in the result has no secret of this host's releases.
 extends_documentation_fragment:
@@ -35,6 +36,12 @@ options:
     description: Name of the release.
     type: str
     required: true
+  key:
+    description: The key of the application that has the command.
+    type: str
+    choices: [before_deploy, smoke_test, after_deploy, before_rollback, after_restore]
+    default: before_deploy
+    version_added: 0.5.0
   timeout:
     description: Seconds after which the command is stopped, and has failed.
     type: int
@@ -67,15 +74,24 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
 LINES = 30
+# What each command's failure means.
+EFFECTS = {
+    "before_deploy": "No member of {tier} was changed.",
+    "smoke_test": "The new release of {tier} starts, but does not work.",
+    "after_deploy": "All members of {tier} keep the new release, and the next run repeats the command.",
+    "before_rollback": "The older release of {tier} does not fit the data, so nothing was rolled back.",
+    "after_restore": "The data are restored. Run the command again by `corrente run {tier}`.",
+}
+ONCE = ("before_deploy", "after_deploy")
 
 
 class Command:
     """The Compose project in which the command runs."""
 
-    def __init__(self, releases: Releases, release: str) -> None:
+    def __init__(self, releases: Releases, release: str, key: str) -> None:
         self.project = f"{releases.tier}-once"
         self.container = f"{self.project}-app"
-        self.file = os.path.join(releases.path(release), "before_deploy.yml")
+        self.file = os.path.join(releases.path(release), f"{key}.yml")
 
     def compose(self, *words: str) -> docker.Answer:
         return docker.run("compose", "--project-name", self.project, "--file", self.file, *words, merged=True)
@@ -108,27 +124,33 @@ def main() -> t.NoReturn:
             "tier": {"type": "str", "required": True},
             "root": {"type": "path", "default": "/srv/platform"},
             "release": {"type": "str", "required": True},
+            "key": {"type": "str", "choices": list(EFFECTS), "default": "before_deploy"},
             "timeout": {"type": "int", "default": 1800},
         },
         supports_check_mode=True,
     )
     params = module.params
     releases, release = Releases(params["root"], params["tier"]), params["release"]
+    key, command = params["key"], Command(releases, release, params["key"])
     # Only the last one counts: a release that comes again after another one meets other data.
-    marker = os.path.join(releases.base, "before-deploy")
-    due = read_file(marker) != release.encode()
+    marker = os.path.join(releases.base, key.replace("_", "-"))
+    if key == "before_rollback" and releases.is_of_role(release):
+        cause = f"The older release of {params['tier']} is from before its role became a preset"
+        module.fail_json(msg=f"{cause}, so nothing was rolled back. Deploy its image and settings instead.")
+    due = read_file(marker) != release.encode() and (key == "before_deploy" or os.path.exists(command.file))
     if module.check_mode or not due:
         module.exit_json(changed=due)
     journal = Journal(params["root"])
     journal.claim()
-    failure, output = Command(releases, release).run(params["timeout"])
+    failure, output = command.run(params["timeout"])
     output = shown(output, params["root"]).strip()
     if failure:
         hints = advice(output, releases.recorded(release).get("hints", {}))
-        cause = f"before_deploy {failure}. No member of {params['tier']} was changed."
+        cause = f"{key} {failure}. {EFFECTS[key].format(tier=params['tier'])}"
         module.fail_json(msg=f"{cause}{hints}\nLast lines of its output:\n{output}", output=output)
-    write_file(marker, TreeFile("before-deploy", release.encode(), "0644"), ROOT)
-    journal.note("before_deploy", tier=params["tier"], release=release)
+    if key in ONCE:
+        write_file(marker, TreeFile(os.path.basename(marker), release.encode(), "0644"), ROOT)
+    journal.note(key, tier=params["tier"], release=release)
     module.exit_json(changed=True, output=output)
 
 

@@ -40,7 +40,7 @@ from ..backup.restore import everywhere
 from ..backup.retention import make_room, prune
 from ..backup_base.settings import FILE, Failure, Json, Settings
 from ..backup_base.space import mark_if_full
-from ..copies.drill import start_applications
+from ..copies.drill import start_applications, with_running_images
 
 COMMANDS = ["run", "base", "ledger", "status", "reach", "prune", "make-room", "drill", "beside", "end", "restore"]
 COMMANDS += ["try-upgrade", "points", "point"]
@@ -154,7 +154,7 @@ def main(arguments: t.Sequence[str]) -> int:
         answer, problems = make_room(settings, tiers)
         mark_if_full(settings)
     elif given.command == "drill":
-        answer = drill(settings, tiers, given.to, start_applications)
+        answer = drill(with_running_images(settings), tiers, given.to, start_applications)
         problems = answer["wrong"]
     elif given.command == "beside":
         answer = beside(settings, tiers, given.to, given.hours)

@@ -3,12 +3,14 @@
 
 from __future__ import annotations
 
+import contextlib
+import dataclasses
 import json
 import typing as t
 
 from ..backup.jobs import said
 from ..backup.restore import Restored
-from ..backup_base.settings import Json, Settings, read, write
+from ..backup_base.settings import Failure, Json, Settings, read, write
 from . import companions, gateway, place, recipe, stores, verdict
 from .release import Release
 from .release_test import check
@@ -35,6 +37,17 @@ def fault_of(settings: Settings, own: recipe.Recipe, restored: t.Mapping[str, Re
         release.prepare()
         checked = check(release)
         return verdict.fault_of(checked) if checked else ""
+
+
+def with_running_images(settings: Settings) -> Settings:
+    """A release of an application does not rewrite the settings, so its hosts are asked for its image."""
+    tiers = dict(settings.tiers)
+    for name in tiers.keys() & set(tiers.get("volumes", {}).get("members", {}).values()):
+        # The hosts may be lost, and the settings then have the newest image that is known.
+        with contextlib.suppress(Failure):
+            if running := recipe.running_release(settings, name):
+                tiers[name] = {**tiers[name], "image": running.image}
+    return dataclasses.replace(settings, tiers=tiers)
 
 
 def start_applications(settings: Settings, restored: t.Mapping[str, Restored]) -> Json:

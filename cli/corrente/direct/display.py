@@ -23,7 +23,7 @@ from corrente.text import printable
 # The name of a rollback in stored timelines.
 BACK = "take back"
 # What the plan's reasons say that only the hosts need.
-INTERNAL = re.compile(r"release \S+ -> \S+|back to release set \S+|(before_deploy|job)\.yml: .*|secrets/proxy/.*")
+INTERNAL = re.compile(r"release \S+ -> \S+|back to release set \S+|(before_\w+|after_\w+|smoke_test|job)\.yml: .*|secrets/proxy/.*")
 SHORTER = {
     r"(, )?proxy\.environment\.PLATFORM_IMAGE [^,]*": "",
     r"^compose\.yml: |\bapp\d*\.(environment\.)?|^secrets/shared/(env|files)/": "",
@@ -37,7 +37,7 @@ WORK = {
     "active": "waiting for the new containers",
     "retired": "waiting for the old containers to stop",
     "drained": "waiting for the open requests",
-    "app_command": "running before_deploy",
+    "app_command": "running a command of the release",
     "app_gate": "waiting for the gate",
 }
 
@@ -135,7 +135,7 @@ class Display:
         name = BACK if task.turn.goes_back else task.step.step
         if not task.step.step or self.open.get(task.host, {}).get("step") == name:
             if isinstance(task.step, steps.Migrate):
-                self.say(f"{task.step.tier} {task.host}: before_deploy")
+                self.say(f"{task.step.tier} {task.host}: {task.step.key}")
             return
         self.end(task.host)
         place = {"run": self.run.record.rollout["run"], "tier": task.step.tier, "member": task.host, "step": name}

@@ -36,6 +36,8 @@ def check_tiers(site: Site, tiers: t.Iterable[str]) -> None:
         entry = site.run.catalog[tier]
         if entry["role"] != ROLE:
             raise Unsuited(f"{tier} has to be checked")
+        if entry["update"]["canary"] and "canary" not in entry["hooks"]:
+            raise Unsuited(f"platform_canary_metrics names {tier}")
         if entry["update"]["tested"]:
             raise Unsuited(f"{tier} requires a release test")
 

@@ -324,6 +324,9 @@ class Release:
         staged, base = self.releases.staged(), self.releases.base
         if not staged or not seen.containers:
             return
+        # An application takes over from a role that has stored no data here. Each release keeps its own keys.
+        if self.params.get("from_image") and not os.path.exists(os.path.join(base, "data")):
+            return
         there = self.releases.recorded(staged).get("owner", self.params["owner"])
         if there != self.params["owner"]:
             raise TreeError(

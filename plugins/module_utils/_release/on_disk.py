@@ -142,6 +142,10 @@ class Releases:
                 found.append(dataclasses.replace(item, secret=is_secret))
         return found
 
+    def is_of_role(self, release: str) -> bool:
+        """Whether a role has made the release from its own templates. Those of applications have the launcher."""
+        return not os.path.exists(os.path.join(self.path(release), "config", "launch.sh"))
+
     def recorded(self, release: str) -> Record:
         """What was given with a release when it was staged. Empty where it is not there as a whole."""
         return t.cast(Record, json.loads(read_file(os.path.join(self.path(release), RECORD)) or b"{}"))

@@ -157,7 +157,9 @@ def mounted_files(member: Member) -> dict[str, tuple[str, str]]:
         readable = re.sub(r"[^\w.-]", "_", posixpath.basename(path), flags=re.ASCII)[:64]
         # The module release tells by the ending whether a file can be run.
         name = f"{readable}-{hashlib.sha256(path.encode()).hexdigest()[:8]}{'.sh' if file['executable'] else ''}"
-        found[name] = (path, references.expand_known(file["content"], member.values))
+        # Ansible's to_bytes turns the surrogates back into the bytes that are no UTF-8.
+        copied = file.get("data", b"").decode("utf-8", "surrogateescape")
+        found[name] = (path, copied or references.expand_known(file["content"], member.values))
     return found
 
 
@@ -215,7 +217,7 @@ def app_service(member: Member, words: list[str]) -> Service:
     app = member.app
     plain, secret = environment_of(member)
     user = member.user
-    scratch = f"size={max(4, app['memory_mib'] // 2)}m,mode=1777,exec"
+    scratch = f"size={app.get('scratch_mib') or max(4, app['memory_mib'] // 2)}m,mode=1777,exec"
     # Compose polls twice a second, so it waits for the proxy only if the application connects through it.
     awaited = "service_healthy" if member.proxied else "service_started"
     # In a slot both start at the same time, and the module release stops them in order.
@@ -359,6 +361,8 @@ def files_of(member: Member) -> dict[str, str]:
         files["before_deploy.yml"] = document(once_services(member, app["before_deploy"]))
     if app["once"]:
         files["before_deploy.yml"] = document(once_services(member, app["command"]))
+    for key in app["step_commands"]:
+        files[f"{key}.yml"] = document(once_services(member, app[key]))
     if app["kind"] == "job" or app["once"]:
         files["job.yml"] = document(once_services(member, app["command"]))
     files.update(own_files(member))

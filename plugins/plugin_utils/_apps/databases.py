@@ -56,7 +56,7 @@ def target_of(applications: Applications, app: str, wanted: str, clients: t.Sequ
     if app not in entries:
         raise NoDatabase(f"There is no application {app!r}. platform_apps has: {', '.join(entries) or 'none'}.")
     own = applications.read(app, spec.SHAPING)["uses"]
-    given = inventory.outer(inventory.outer(entries[app]).get("uses"))
+    given = {} if app in inventory.presets else inventory.outer(inventory.outer(entries[app]).get("uses"))
     managed = [name for name in given if external.is_external(name, given[name])] if isinstance(given, t.Mapping) else []
     service = chosen(app, wanted, own, managed, able_to(clients))
     return {"service": service, "hosts": sorted(applications.providers[service]["hosts"])}

@@ -151,7 +151,9 @@ class Applications:
         """What the role's tasks and templates need. It has no secret."""
         app = self.read(name, set(spec.KEYS) - spec.HIDDEN)
         proxied = services.proxied(app, self.providers)
-        ways = [services.way_through(self.providers[each]["offers"], self.fields(name, each, app["uses"][each])) for each in proxied]
+        ways = []
+        for each in proxied:
+            ways += services.ways_through(self.providers[each]["offers"], self.fields(name, each, app["uses"][each]))
         settings = {**app, "services": compose.names_of(app), "proxied": ways, "owner": str(compose.UID)}
         settings["links"] = links.links_of(app, self.providers)
         settings.update(called=bool(self.catalog[name]["clients"]), private=self.is_private(name))

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import functools
 import os
 import re
 import typing as t
@@ -18,17 +19,18 @@ from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import build as builds
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, preview_proxy
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, presets, preview_proxy
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.calls import with_named
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, AppProblem, Unresolved
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.target import cluster_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import MAX_APPLICATIONS, manager_of, name_faulty_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import dependencies_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import as_written, loader_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sizes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Source, build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, extra_sources, own_sources, shared_defaults
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, extra_sources, own_sources, role_variables, shared_defaults
 
 APP_ROLE = os.path.join(ROLES, "app")
 
@@ -57,7 +59,13 @@ class Inventory:
         return default if found is None else found
 
     def applications(self) -> dict[str, t.Any]:
-        """platform_apps by name. Their keys may still be templates."""
+        """The entries of the presets that are on, and of platform_apps, by name. Their keys may still be templates."""
+        loader, found = loader_of(self.templar), {}
+        for name, source in self.presets.items():
+            found[name] = role_variables(loader, source.path, "vars")[f"__{name}_entry"]
+        return {**found, **self.own_applications()}
+
+    def own_applications(self) -> dict[str, t.Any]:
         given = self.outer(self.variables.get("platform_apps")) or {}
         if not isinstance(given, t.Mapping):
             raise Problem("platform_apps", f"a {type(given).__name__}", "is not a dictionary", "a dictionary of applications by name")
@@ -65,9 +73,57 @@ class Inventory:
             raise Problem("platform_apps", f"{len(given)} applications", "has too many entries", f"a dictionary of at most {MAX_APPLICATIONS}")
         return {str(name): entry for name, entry in given.items()}
 
+    @functools.cached_property
+    def presets(self) -> presets.Presets:
+        sources = own_sources()
+        if not any(presets.is_preset(source) and self.groups.get(presets.group_of(source)) for source in sources):
+            return {}
+        entries, groups = self.own_applications(), []
+        for entry in map(self.outer, entries.values()):
+            groups += [self.resolved(entry.get("hosts"))] if isinstance(entry, t.Mapping) else []
+        tiers, images = self.names_in("platform_extra_tiers"), self.names_in("platform_images")
+        own = presets.Own([*entries, *tiers], groups, [*images, *self.names_in("registry_sources")])
+        return presets.turned_on(sources, self.groups, own, self.stated_flag)
+
+    def names_in(self, variable: str) -> list[str]:
+        found = self.outer(self.variables.get(variable))
+        return list(found) if isinstance(found, t.Mapping) else []
+
+    def stated_flag(self, host: str, name: str) -> bool | None:
+        found = self.stated(host, [name]).get(name)
+        return None if found is None else bool(boolean(found, strict=False))
+
+    def of_preset(self, name: str, host: str) -> Inventory:
+        """The variables that the entry of a preset has on one of its hosts."""
+        loader, path = loader_of(self.templar), self.presets[name].path
+        variables: dict[str, t.Any] = {}
+        for role in dict.fromkeys(["platform", *dependencies_of(path), name]):
+            variables.update(role_variables(loader, os.path.join(ROLES, role)))
+        hostvars = self.variables["hostvars"]
+        is_here = host == self.variables.get("inventory_hostname")
+        variables.update(self.variables if is_here else getattr(hostvars, "raw_get", hostvars.get)(host))
+        variables.update(role_variables(loader, path, "vars"), hostvars=hostvars)
+        # The catalog is made from these entries, so their shape cannot follow from it.
+        variables["__platform_applications"] = list(self.applications())
+        variables["__update_images"] = self.variables.get("__update_images", {})
+        return Inventory(variables, self.templar.copy_with_new_env(available_variables=variables))
+
     def application(self, name: str, keys: t.Container[str]) -> t.Any:
-        """An entry of platform_apps with these keys resolved. The others may need the variables of a role, or of another host."""
+        """An entry with these keys resolved. The others may need the variables of a role, or of another host."""
         applications = self.applications()
+        if name not in self.presets:
+            return self.entry_with(name, applications, keys)
+        hosts, here = self.presets[name].hosts or (), self.variables.get("inventory_hostname")
+        if keys is not SHAPING:
+            return self.of_preset(name, here if here in hosts else min(hosts)).entry_with(name, applications, keys)
+        # Each read of the catalog needs the shape, so it is kept with Ansible's inventory.
+        kept = getattr(manager_of(self.variables), "__dict__", {}).setdefault("_platform_shapes", {})
+        place = (name, min(hosts), *applications)
+        if place not in kept:
+            kept[place] = self.of_preset(name, min(hosts)).entry_with(name, applications, keys)
+        return kept[place]
+
+    def entry_with(self, name: str, applications: t.Mapping[str, t.Any], keys: t.Container[str]) -> t.Any:
         entry = self.outer(applications[name])
         if not isinstance(entry, t.Mapping):
             return entry
@@ -179,17 +235,18 @@ def survey(inventory: Inventory, all_images: bool = False) -> tuple[Catalog, lis
     sources, groups, flag = sources_of(inventory), inventory.groups, inventory.flag
     given = {name: inventory.application(name, SHAPING) for name in inventory.applications()}
     clusters, wrong = clusters_of(inventory)
-    named = inventory.value("platform_images", {}) if given else {}
-    images = list(named) if isinstance(named, t.Mapping) else []
+    images = inventory.names_in("platform_images")
     domain = inventory.value("platform_domain", "") if given else ""
     previews = str(inventory.value("platform_preview_domain", "")) if given else ""
     sources += preview_proxy.sources_of(previews, ROLES, groups)
     kept = getattr(manager_of(inventory.variables), "__dict__", {}).setdefault("_platform_catalogs", {})
-    key = repr([[(source.name, source.role) for source in sources], groups, given, clusters, images, domain, previews, all_images])
+    chosen = presets.measured(inventory.presets, inventory.names_in("platform_canary_metrics"))
+    shapes = [(source.name, source.role, source.hosts, source.hooks) for source in (*sources, *chosen.values())]
+    key = repr([shapes, groups, given, clusters, images, domain, previews, all_images])
     if key not in kept:
-        sources = [placed(source, inventory, all_images) for source in sources]
+        sources = [placed(source, inventory, all_images) for source in sources if not presets.is_preset(source)]
         if given:
-            catalog, misfits = with_applications(sources, given, APP_ROLE, groups, images, domain, flag, clusters)
+            catalog, misfits = with_applications(sources, given, APP_ROLE, groups, chosen, domain, flag, clusters)
         else:
             catalog, misfits = build(sources, groups, flag), []
         kept[key] = with_sizes(catalog, inventory), misfits

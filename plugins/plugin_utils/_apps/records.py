@@ -138,4 +138,5 @@ def wanted_of(
     )
     hosts = [] if app["kubernetes"] else list(catalog[app["name"]]["hosts"])
     stops_first = app["strategy"] == "stop_first"
-    return {**record, "hosts": hosts, "stops_first": stops_first, "has_image": declared is not None, "numbers": numbers}
+    more = {"hosts": hosts, "stops_first": stops_first, "has_image": declared is not None, "numbers": numbers}
+    return {**record, **more, "is_preset": catalog[app["name"]]["example"]}

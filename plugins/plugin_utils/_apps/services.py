@@ -119,6 +119,15 @@ def way_through(offer: t.Mapping[str, t.Any], fields: Fields) -> dict[str, t.Any
     return {**proxy, "name": offer["name"], "password": password, "greeting": greeting, "servers": servers, "addresses": fields["addresses"]}
 
 
+def ways_through(offer: t.Mapping[str, t.Any], fields: Fields) -> list[dict[str, t.Any]]:
+    """The way to the service, and that to its `second` server if the options ask for it."""
+    found, second = [way_through(offer, fields)], offer["proxy"]["second"]
+    if second and all(fields[option] == value for option, value in second["when"].items()):
+        way = way_through(offer, {**fields, "port": second["port"]})
+        found.append({**way, "name": f"{way['name']}-{second['name']}", "listen": second["listen"]})
+    return found
+
+
 def account_of(offer: t.Mapping[str, t.Any], fields: Fields, state: str = "present") -> t.Any:
     return fill(offer["account"], {**fields, "state": state})
 

@@ -111,7 +111,8 @@ def database_problems(apps: Apps, providers: services.Providers, separate: t.Cal
             if rule:
                 chosen = options[rule["option"]]
                 database = Database(app, numbered.name_of(app["data_name"], chosen, separate(service)), bool(chosen))
-                servers.setdefault((service, rule["option"], options.get(rule["within"], "")), []).append(database)
+                for server in rule["spans"].get(options.get(rule["within"]), [options.get(rule["within"], "")]):
+                    servers.setdefault((service, rule["option"], server), []).append(database)
     for (service, option, _server), databases in servers.items():
         for index, database in enumerate(databases):
             if problem := database_problem(database, databases[:index], f"uses.{service}.{option}"):

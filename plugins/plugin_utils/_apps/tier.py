@@ -11,7 +11,7 @@ from __future__ import annotations
 import os
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import calls, exposure, services, target, volume_backup
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import calls, exposure, presets, services, target, volume_backup
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.misfits import Clusters, cluster_misfits, misfits
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import KEYS, SHAPING, App, AppProblem, parse
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import OWN_PATH
@@ -38,23 +38,21 @@ def with_applications(
     given: t.Mapping[str, t.Any],
     path: str,
     groups: Groups,
-    images: t.Container[str],
+    chosen: presets.Presets,
     domain: str,
     flags: Flags = unset,
     clusters: Clusters | None = None,
 ) -> tuple[Catalog, list[AppProblem]]:
-    """The catalog of ``sources`` and the applications that can be read, and all problems. ``path`` is the role's. ``images`` is platform_images."""
+    """The catalog of ``sources`` and the applications that can be read, and all problems. ``path`` is the role's. ``chosen`` are the presets among them."""
     parsed = [parse(name, entry, SHAPING) for name, entry in given.items()]
     apps = [app for app, _problems in parsed if "kind" in app and (app["hosts"] or app["kubernetes"])]
     clusters = clusters or {}
-    examples = {source.name: source for source in sources if source.descriptor.get("example")}
-    # Who names a group of their own applications api or worker, and has no image of the example, does not ask for the example.
-    unwanted = {name for name, source in examples.items() if any(app["hosts"] == name for app in apps) and source.descriptor["images"][0] not in images}
-    kept = [source for source in sources if source.name not in unwanted]
+    kept = [source for source in sources if not presets.is_preset(source)]
+    examples = {source.name for source in kept if source.descriptor.get("example")}
     others = build(kept, groups, flags)
     # These tiers came after a release in which an application could have their names.
-    optional = {source.name for source in sources if (source.descriptor.get("enabled") or {}).get("with_images")}
-    taken = {source.name for source in sources} - set(examples) - (optional - set(others))
+    optional = {source.name for source in kept if (source.descriptor.get("enabled") or {}).get("with_images")}
+    taken = {source.name for source in kept} - examples - (optional - set(others))
     by_name = {app["name"]: app for app in apps if app["name"] not in taken}
     orders = calls.orders_of(by_name)
     placed = [{**app, "order": orders[name], "called": any(name in other["uses"] for other in apps)} for name, app in by_name.items()]
@@ -63,7 +61,9 @@ def with_applications(
     providers = services.providers_of(build([*kept, *offering], groups, flags) if offering else others)
     own = []
     for app in placed:
-        if not app["kubernetes"]:
+        if app["name"] in chosen:
+            own.append(presets.as_tier(source_of(app, path, groups, providers), chosen[app["name"]]))
+        elif not app["kubernetes"]:
             own.append(source_of(app, path, groups, providers))
         elif app["kubernetes"]["cluster"] in clusters:
             own.append(remote_source(app, path, groups, others, providers, clusters[app["kubernetes"]["cluster"]]))

@@ -11,6 +11,7 @@ from __future__ import annotations
 import datetime
 import difflib
 import posixpath
+import os
 import re
 import typing as t
 
@@ -28,6 +29,7 @@ OWN_MOUNTS = ("/.platform", "/run/secrets")
 LONGEST_BYTES = 130000
 # In place of the default of a key that has none.
 REQUIRED = object()
+MAX_FILE_BYTES = 8 * 1024 * 1024
 
 
 def part(name: str, read: Reader, value: t.Any) -> t.Any:
@@ -186,7 +188,23 @@ file_name = matching(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}", "a file name of letter
 request_path = matching(r"/[A-Za-z0-9._~%/@:+,=&?-]*", "a path that begins with /, with other characters than letters, digits and ._~/@:+,=&?- percent-encoded")
 
 
+def local_file(value: t.Any) -> bytes:
+    path, accepted = text(value), f"a file of the controller with at most {MAX_FILE_BYTES // 2**20} MiB"
+    try:
+        with open(os.path.expanduser(path), "rb") as stream:
+            content = stream.read(MAX_FILE_BYTES + 1)
+    except OSError as error:
+        raise Problem("", path, f"({path}) cannot be read: {error.strerror}", accepted) from None
+    if len(content) > MAX_FILE_BYTES:
+        raise Problem("", path, f"({path}) is too large", accepted)
+    return content
+
+
 def mounted_file(value: t.Any) -> dict[str, t.Any]:
+    """One with ``data`` is taken as it is, and has no ``content`` in which references are filled in."""
+    if isinstance(value, t.Mapping) and "src" in value:
+        found = record(src=(local_file, REQUIRED), executable=(boolean, False))(value)
+        return {"content": "", "data": found["src"], "executable": found["executable"]}
     read = record(content=(text, REQUIRED), executable=(boolean, False))
     return dict(read(value) if isinstance(value, t.Mapping) else {"content": text(value), "executable": False})
 

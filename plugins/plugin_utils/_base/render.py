@@ -18,12 +18,12 @@ from ansible.template import trust_as_template
 
 from ...module_utils._base.tree import TreeFile, encode_payload, is_secret
 from .options import typed_variables
+from .readers import MAX_FILE_BYTES
 
 if t.TYPE_CHECKING:
     from ansible.plugins.action import ActionBase
 
 SUFFIX = ".j2"
-MAX_FILE_BYTES = 8 * 1024 * 1024
 
 ModeOf = t.Callable[[str], str]
 

@@ -69,12 +69,16 @@ def options_of(path: str) -> dict[str, dict[str, t.Any]]:
     return {name: spec for entry in entries.values() for name, spec in (entry.get("options") or {}).items()}
 
 
-def load_role(path: str, collection: str = "novacorrente.platform") -> Role:
+def dependencies_of(path: str, collection: str = "novacorrente.platform") -> tuple[str, ...]:
     dependencies = []
     for item in _meta(path, "main.yml").get("dependencies") or []:
         role = item if isinstance(item, str) else str(item.get("role") or item.get("name"))
         dependencies.append(role.removeprefix(f"{collection}."))
-    return Role(os.path.basename(path), path, options_of(path), tuple(dependencies), _words(path))
+    return tuple(dependencies)
+
+
+def load_role(path: str, collection: str = "novacorrente.platform") -> Role:
+    return Role(os.path.basename(path), path, options_of(path), dependencies_of(path, collection), _words(path))
 
 
 def load_roles(directory: str, collection: str = "novacorrente.platform") -> dict[str, Role]:

@@ -110,8 +110,12 @@ def managed_hosts(catalog: t.Mapping[str, Entry], groups: Groups) -> list[str]:
     return [str(host) for host in groups.get("all", ()) if host in wanted or not used]
 
 
+def is_from_preset(entry: t.Mapping[str, t.Any]) -> bool:
+    return bool(entry["example"] and entry["prefix"] != entry["name"])
+
+
 def described(catalog: t.Mapping[str, Entry]) -> Catalog:
-    """The tiers that other descriptors can depend on by name. An application that has taken the name of an example tier is not that tier."""
+    """The tiers that other descriptors can depend on by name. An application is none of them."""
     return {name: entry for name, entry in catalog.items() if entry["prefix"] == name}
 
 

@@ -241,18 +241,27 @@ CALLS: Spec = {
     "stateful": flag("It has one member, so new connections wait while that restarts."),
 }
 
+SECOND: Spec = {
+    "name": required("str", "Its name in the proxy."),
+    "when": table("The options with which an application gets it."),
+    "port": required("int", "Port of the members."),
+    "listen": required("int", "Port on which the application finds it."),
+}
+
 PROXY: Spec = {
     "listen": required("int", "Port on which the application finds it, under the service's name and without TLS."),
     "check": names("Lines of HAProxy's configuration that find the members to use. Without them any member that accepts a connection is used."),
     "single": flag("New connections wait until exactly one member passes the check."),
     "alias": text("Host name under which the application finds it. By default the service's name."),
     "greeting": names("Lines that the proxy sends first where the application has a numbered database. The answer to each must be +OK."),
+    "second": optional("Another server on the same members, with the same checks.", SECOND),
     "http": optional("For an application: single requests are passed on, with the password as a token.", CALLS),
 }
 
 NUMBERED: Spec = {
     "option": required("str", "The option that names the database. It gives the fields {number} and {apart}, which is false for database 0."),
     "within": text("An option whose values are separate servers."),
+    "spans": table("Values of that option that stand for several of the others."),
 }
 
 PUBLIC: Spec = {
@@ -357,7 +366,7 @@ DESCRIPTOR: Spec = {
     "kind": text(
         "A `service` runs under systemd and is not rolled. The other kinds have releases.", "data", choices=["data", "application", "edge", "service"]
     ),
-    "example": flag("Part of the example application. An entry of platform_apps with the same name replaces it."),
+    "example": flag("An entry of platform_apps with the same name replaces it. The collection's presets have this."),
     "order": whole("Position in a rollout. The data tiers have 10 to 40, applications 50 to 59, the edge 60.", 45),
     "group": text("Inventory group of its hosts. By default the tier's name."),
     "enabled": optional("A variable decides on which hosts of the group the tier runs. By default it runs on all.", ENABLED),

@@ -74,7 +74,8 @@ def find_role(role: str) -> tuple[str, str] | None:
 def extra_source(name: str, role: str) -> Source:
     """A tier from a role outside the collection."""
     variable = f"platform_extra_tiers.{name}"
-    if not TIER_NAME.fullmatch(name) or any(name == source.name for source in own_sources()):
+    taken = [source.name for source in own_sources() if not source.descriptor.get("example")]
+    if not TIER_NAME.fullmatch(name) or name in taken:
         raise Problem(variable, role, "has a key that cannot name a tier", "a new name of at most 32 small letters, digits and underscores")
     found = find_role(role)
     if found is None:

@@ -17,20 +17,22 @@ from ...module_utils._host.converged import SERVICES, SURROUNDINGS, SYSTEM
 from ...module_utils._release.model import CURRENT
 from .._apps.build import image_name
 from .._apps.leftovers import leftovers
+from .._apps.spec import STEP_COMMANDS
 from .._apps.tier import ROLE as APP_ROLE
 from .._base.render import list_tree
 from .._base.values import number
-from .._catalog.catalog import Catalog, Groups, on_host, rolled
+from .._catalog.catalog import Catalog, Groups, is_from_preset, on_host, rolled
 from .._catalog.sources import COLLECTION, ROLES
 
 # These only steer a run, name paths on the controller, or have a check of their own.
 IGNORED = re.compile(
     r"rollout_(?!keeper).*|(probe|image_scan|platform_canary|platform_leaf)_.*|registry_(images|locked|sources)"
     r"|platform_(restart|fast_path|module_cache|secure_logging|pki_dir|verified_backup|ca_certificate)"
-    r"|(platform_update|registry_build)_.*"
+    r"|(platform_update|registry_build)_.*|backup_example_image"
 )
 # The keys of an application that only its own release reads.
 OWN_KEYS = ("image", "build", "env", "secrets", "secret_files", "files", "command", "entrypoint", "before_deploy")
+OWN_KEYS += STEP_COMMANDS
 # Certificates are checked this often in the time between their renewal and their expiry: by default once a day.
 CHECKS_PER_RENEWAL = 30
 # `corrente deploy` leaves out that many of these checks, less one, before it runs site.yml for them.
@@ -74,7 +76,13 @@ def with_files(value: t.Any) -> t.Any:
     return {**value, "src": digest_of_files([str(value["src"])])} if isinstance(value, dict) and "src" in value else value
 
 
-def shared_values(values: Values, tier_images: t.Container[str]) -> dict[str, t.Any]:
+def with_sources(entry: Values) -> Values:
+    """An application's entry, with the content of the controller's files that it names."""
+    files = entry.get("files")
+    return {**entry, "files": {path: with_files(files[path]) for path in files}} if isinstance(files, dict) else entry
+
+
+def shared_values(values: Values, tier_images: t.Container[str], preset_images: t.Iterable[str] = ()) -> dict[str, t.Any]:
     """A host's variables, without what concerns only one application's release."""
     found = {name: with_files(values[name]) for name in sorted(values) if not IGNORED.fullmatch(name)}
     if UNKNOWN in found.values() or not isinstance(found.get("platform_images") or {}, dict):
@@ -85,6 +93,8 @@ def shared_values(values: Values, tier_images: t.Container[str]) -> dict[str, t.
         images.pop(image_name(name), None)
         if name not in tier_images:
             images.pop(name, None)
+    for name in preset_images:
+        images.pop(name, None)
     # Roles read what the lock file has added to an image.
     locked = values.get("registry_locked")
     for name, entry in locked.items() if isinstance(locked, dict) else ():
@@ -99,7 +109,8 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin:
     ``pin`` gives an image's digest, if it is known. A role from outside can read anything, so it is never skipped.
     """
     tier_images = set().union(*(entry["images"] for entry in catalog.values()))
-    shared = {host: shared_values(values, tier_images) for host, values in hosts.items()}
+    preset_images = [entry["images"][0] for entry in catalog.values() if is_from_preset(entry)]
+    shared = {host: shared_values(values, tier_images, preset_images) for host, values in hosts.items()}
     if not hosts or any(UNKNOWN in values.values() for values in shared.values()):
         return {}
     first = next(iter(hosts.values()))
@@ -126,7 +137,7 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin:
             stated = [shared.get(host, {}).get("platform_apps", {}).get(name) for host in entry["hosts"]]
             surroundings[name] = keyed(common, near, stated)
         if entry["role"] == APP_ROLE:
-            own = [hosts[host].get("platform_apps", {}).get(name, {}) for host in entry["hosts"]]
+            own = [with_sources(hosts[host].get("platform_apps", {}).get(name, {})) for host in entry["hosts"]]
             built = locked.get(image_name(name), "") if isinstance(locked, dict) else ""
             digests = [pin(str(app.get("image") or built)) for app in own]
             if all(digests):

@@ -90,9 +90,9 @@ def of(task: Task, context: Context) -> list[Call]:
         case steps.RecoveryPoint():
             return recovery_point(step, context)
         case steps.Migrate():
-            arguments = {"tier": step.tier, "root": variables["platform_root"]}
-            arguments.update(release=release_of(task, run)["release"])
-            return [Call("app_command", {**arguments, "timeout": context.application(step.tier).before_deploy_seconds})]
+            return [app_command(task, step.key, context)]
+        case steps.SmokeTest():
+            return [app_command(task, "smoke_test", context)]
         case steps.AfterMigration():
             return after_migration(step, run)
         case steps.Silence():
@@ -287,6 +287,13 @@ def in_proxies(task: Task, context: Context, slots: t.Iterable[str], argument: s
 
 
 # Around a release
+
+
+def app_command(task: Task, key: str, context: Context) -> Call:
+    tier = task.step.tier
+    arguments = {"tier": tier, "root": context.variables["platform_root"], "key": key}
+    arguments.update(release=release_of(task, context.run)["release"])
+    return Call("app_command", {**arguments, "timeout": context.application(tier).before_deploy_seconds})
 
 
 def recovery_point(step: steps.RecoveryPoint, context: Context) -> list[Call]:

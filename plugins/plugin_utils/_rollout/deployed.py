@@ -94,6 +94,7 @@ class Deployed:
             data[name] = list(self.applications.wanted(name, None)["data"])
             for apps in self.running.values():
                 data[name] += apps.get(name, {}).get("data", ())
+            data[name] = [item for item in data[name] if not self.is_derived(item["tier"])]
         return sharing.groups(self.inputs.catalog, data)
 
     def groups(self) -> Values:
@@ -108,11 +109,16 @@ class Deployed:
         orders = {name: app["order"] for name, app in apps.items()}
         return {**found, "relatives": relatives.groups_of(marks), "orders": orders}
 
+    def is_derived(self, name: str) -> bool:
+        """Whether the data of a service follow from another tier's."""
+        catalog = self.inputs.catalog
+        follows = name in catalog and catalog[name]["backup"]["follows"]
+        return bool(follows and follows["tier"] in catalog and self.inputs.flag(follows["when"], True))
+
     def starts_empty(self, name: str) -> bool:
         """Whether no member of a service has ever run. One whose data follow from another tier fills itself."""
         entry = self.inputs.catalog[name]
-        follows = entry["backup"]["follows"]
-        if follows and follows["tier"] in self.inputs.catalog and self.inputs.flag(follows["when"], True):
+        if self.is_derived(name):
             return False
         members = [self.inputs.run.staged(name, host) for host in entry["hosts"]]
         return all(member.get("state") == NEW and not member.get("current") for member in members)

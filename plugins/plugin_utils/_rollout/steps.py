@@ -140,6 +140,11 @@ class Migrate(Step):
     name = "migrate"
     migrate: str
 
+    @property
+    def key(self) -> str:
+        """The key of an application that has the phase's command."""
+        return {"plan": "before_rollback", "expand": "before_deploy", "migrate": "after_deploy"}[self.migrate]
+
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
 class AfterMigration(Step):

@@ -130,11 +130,15 @@ def is_unchecked(staged: Staged) -> bool:
 
 
 def migration(run: Run, entry: Entry, phase: str, **fields: t.Any) -> list[Step]:
-    """An entry of platform_apps has only the phase expand. A rollback leaves its data as they are."""
-    is_entry = entry["role"] == ROLE or bool(entry["remote"])
-    if is_entry and (phase != "expand" or run.back_to):
-        return []
-    return hook(steps.Migrate, entry, migrate=phase, **fields)
+    """An application's rollback runs only the phase plan, so it leaves the data as they are."""
+    if entry["role"] != ROLE and not entry["remote"]:
+        return hook(steps.Migrate, entry, migrate=phase, **fields)
+    if phase == "expand":
+        return [] if run.back_to else hook(steps.Migrate, entry, migrate=phase, **fields)
+    step = release.step(steps.Migrate, entry, migrate=phase, **fields)
+    # A rollback with data brings back the data that its release fits.
+    is_due = bool(run.back_to) and not run.record.scope if phase == "plan" else not run.back_to
+    return [step] if is_due and step.key in entry["hooks"] else []
 
 
 def after_migration(run: Run, entry: Entry) -> list[Step]:

@@ -108,8 +108,11 @@ def check_data(findings: Findings, wanted: ownership.Wanted, answers: ownership.
         report(findings, problem, [host])
     for host in running:
         for name in sorted(wanted.keys() & answers[host]["applications"].get("tiers", ())):
+            # A preset keeps the accounts that its role had.
+            if wanted[name].get("is_preset"):
+                continue
             cause = "would replace a tier that a role has deployed, which would lose its accounts while it serves"
-            fix = "Remove the entry to keep the role. In an example inventory, delete group_vars/all/apps.yml."
+            fix = "Remove the entry, and deploy. The role's preset takes over, and an entry can replace that afterwards."
             problem = spec.AppProblem(name, "", None, cause, "a name that no role uses", "APP_REPLACES_TIER", fix=fix)
             report(findings, problem, [host])
 

@@ -8,12 +8,13 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import ApplicationError, Inventory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import KEYS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import Role
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number, plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry, on_host
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import role_variables
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import fingerprints
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import COMMON_ROLES, role_name
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import COMMON_ROLES, role_names
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.resources import memory_of, ports_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import risks_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.shared_values import SharedValues
@@ -38,7 +39,7 @@ class HostView:
         self.name = name
         self.raw = raw
         self.tiers = tiers
-        self.roles = list(dict.fromkeys([*COMMON_ROLES, *map(role_name, tiers.values())]))
+        self.roles = list(dict.fromkeys([*COMMON_ROLES, *(role for entry in tiers.values() for role in role_names(entry))]))
         self.values: dict[str, t.Any] = {}
         self.problems: dict[str, TemplateFault] = {}
 
@@ -68,7 +69,8 @@ class Resolver:
             for role in COMMON_ROLES:
                 self.resolve(view, role)
             for entry in view.tiers.values():
-                self.resolve(view, role_name(entry), entry)
+                for role in role_names(entry):
+                    self.resolve(view, role, entry)
             # check_apps names the application and the key, and shows no secret.
             view.problems.pop("platform_apps", None)
             views.append(view)
@@ -138,7 +140,19 @@ class Resolver:
                 found[name] = self.shared.resolve(name, app.variables, lambda value: plain(app.templar.template(value)))
             except Exception:  # filters and lookups raise anything
                 found[name] = fingerprints.UNKNOWN
-        return {**found, **view.values}
+        return self.with_presets({**found, **view.values}, view)
+
+    def with_presets(self, values: dict[str, t.Any], view: HostView) -> dict[str, t.Any]:
+        """The entries of presets in place of their variables, so that those count for one application only."""
+        inventory = self.app_view(view.raw)
+        if not inventory.presets:
+            return values
+        entries = dict(values.get("platform_apps") or {})
+        for name in inventory.presets.keys() & view.tiers.keys():
+            entries[name] = plain(inventory.application(name, KEYS))
+        own = {option for name in inventory.presets for option in self.roles[name].options}
+        found = {name: value for name, value in values.items() if name not in own}
+        return {**found, "platform_apps": dict(sorted(entries.items()))}
 
     def overridden(self, task_vars: t.Mapping[str, t.Any]) -> list[str]:
         """The options that a playbook sets for this play, so that they are in no host's view."""

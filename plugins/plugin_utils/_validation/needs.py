@@ -12,7 +12,7 @@ import os
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import Role, load_role, load_roles
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry, described
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry, described, is_from_preset
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.variables import spec_secrets
 
@@ -28,6 +28,11 @@ def role_name(entry: Entry) -> str:
     return str(name if os.path.realpath(folder) == os.path.realpath(ROLES) else entry["path"])
 
 
+def role_names(entry: Entry) -> list[str]:
+    """An application that a preset has made also has the variables of that role."""
+    return [role_name(entry), *([entry["name"]] if is_from_preset(entry) else [])]
+
+
 def all_roles(catalog: t.Mapping[str, Entry]) -> dict[str, Role]:
     """The roles of this collection, and those of the tiers from outside."""
     roles = {name: role for name, role in load_roles(ROLES).items() if name not in OUTSIDE_ROLES}
@@ -40,7 +45,7 @@ def needed_variables(entry: Entry, present: t.Container[str]) -> list[str]:
 
 
 def required_variables(catalog: t.Mapping[str, Entry], roles: t.Mapping[str, Role]) -> set[str]:
-    used = [roles[name] for name in (*COMMON_ROLES, *map(role_name, catalog.values()))]
+    used = [roles[name] for name in (*COMMON_ROLES, *(role for entry in catalog.values() for role in role_names(entry)))]
     present = described(catalog)
     by_specs = {name for role in used for name, spec in role.options.items() if spec.get("required")}
     return by_specs | {name for entry in catalog.values() for name in needed_variables(entry, present)}

@@ -14,14 +14,14 @@ api_login_attempts_per_minute: 10
 api_cache_ttl: 300
 api_cache_mib: 256
 api_query_memory_mib: 256
-api_drain_seconds: 5
+api_drain_seconds: 0
 api_shutdown_grace_seconds: 20
-api_minio_endpoint: "{{ platform_s3_address or platform_vip }}:9000"
+api_minio_endpoint: ""
 api_minio_access_key: "api{{ __platform_login }}"
 api_bucket_bronze: bronze
 api_bucket_silver: silver
 api_bucket_gold: gold
-api_sentinels: "{{ groups['redis'] | default([]) | novacorrente.platform.addresses(hostvars) | map('regex_replace', '$', ':26379') | list }}"
+api_sentinels: []
 api_redis_username: api
 api_mongodb_members: "{{ groups['mongodb'] | default([]) | novacorrente.platform.addresses(hostvars) | map('regex_replace', '$', ':27017') | list }}"
 api_mongodb_replica_set: "{{ __platform_mongodb_set_name }}"
@@ -33,5 +33,4 @@ api_neo4j_edition: "{{ __platform_neo4j_edition }}"
 api_neo4j_username: "api{{ __platform_login }}"
 api_neo4j_password: "{{ neo4j_api_password | default('') }}"
 api_neo4j_max_lag: 100
-api_trusted_proxies: "{{ groups['edge'] | default([]) | novacorrente.platform.addresses(hostvars)
-  + ([platform_container_networks] if 'edge' in group_names else []) }}"
+api_trusted_proxies: "{{ groups['edge'] | default([]) | novacorrente.platform.addresses(hostvars) }}"

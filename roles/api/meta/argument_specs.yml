@@ -3,9 +3,9 @@ argument_specs:
   main:
     short_description: Run a member of the API
     description:
-      - Deprecated and frozen. New inventories use the entries of C(platform_apps) in C(examples/pipeline).
+      - A preset of C(platform_apps), which the group C(api) turns on.
       - The reference API reads gold tables from MinIO with DuckDB and caches answers in Redis. Put your own image in its place with O(api_image); it must
-        listen with TLS on port 8000 and answer C(/health) and C(/ready).
+        have the Python modules C(app) and C(app.migrations), listen on port 8000, and answer C(/health) and C(/ready).
     author:
       - Nova Corrente platform team
     version_added: 0.1.0
@@ -38,7 +38,7 @@ argument_specs:
       api_version:
         type: str
         default: '{{ api_image.split(''@sha256:'')[1][:12] if ''@sha256:'' in api_image else api_image.split('':'')[-1] }}'
-        description: Version that C(/ready) and the header C(X-Platform-Version) name; a gate compares it.
+        description: Version that C(/ready) and the header C(X-Platform-Version) name.
       api_cors_origins:
         type: list
         default:
@@ -80,20 +80,20 @@ argument_specs:
         description: Memory limit of DuckDB in MiB; part of O(api_memory_mib).
       api_drain_seconds:
         type: int
-        default: 5
-        description: Seconds that the API goes on serving, while C(/ready) already answers 503, before it stops.
+        default: 0
+        description: Seconds that the API goes on serving before it stops. The edge has drained it by then.
       api_shutdown_grace_seconds:
         type: int
         default: 20
         description: Seconds that requests in flight have to finish after draining.
       api_minio_endpoint:
         type: str
-        default: '{{ platform_s3_address or platform_vip }}:9000'
-        description: S3 endpoint as C(host:port). By default HAProxy on the VIP.
+        default: ""
+        description: An S3 endpoint with TLS as C(host:port), in place of the proxy.
       api_minio_access_key:
         type: str
         default: "api{{ __platform_login }}"
-        description: Access key; the MinIO user that the role C(minio) makes for the API.
+        description: Access key, if C(minio_api_secret_key) is set.
       api_bucket_bronze:
         type: str
         default: bronze
@@ -108,13 +108,13 @@ argument_specs:
         description: Name of the gold bucket, the only one the API reads.
       api_sentinels:
         type: list
-        default: '{{ groups[''redis''] | default([]) | novacorrente.platform.addresses(hostvars) | map(''regex_replace'', ''$'', '':26379'') | list }}'
+        default: []
         elements: str
-        description: Addresses of the Sentinels as C(host:port).
+        description: Sentinels as C(host:port), in place of the proxy. They need C(redis_api_password).
       api_redis_username:
         type: str
         default: api
-        description: Redis user that the role C(redis) makes for the API.
+        description: Redis user, if C(redis_api_password) is set.
       api_mongodb_members:
         type: list
         elements: str
@@ -130,7 +130,7 @@ argument_specs:
       api_mongodb_username:
         type: str
         default: "api{{ __platform_login }}"
-        description: MongoDB user that the role C(mongodb) makes for the API.
+        description: MongoDB user, if O(api_mongodb_password) is set.
       api_mongodb_password:
         type: str
         no_log: true
@@ -150,7 +150,7 @@ argument_specs:
       api_neo4j_username:
         type: str
         default: "api{{ __platform_login }}"
-        description: Neo4j user that the role C(neo4j) makes for the API.
+        description: Neo4j user, if O(api_neo4j_password) is set.
       api_neo4j_password:
         type: str
         no_log: true
@@ -164,8 +164,7 @@ argument_specs:
         type: list
         elements: str
         description:
-          - Addresses and networks whose C(X-Forwarded-For) is believed. By default the edge hosts, and on one of these C(platform_container_networks), too, as
-            its own HAProxy comes from there.
+          - Addresses and networks whose C(X-Forwarded-For) is believed. By default the edge hosts. The member's own proxy always is.
       api_secret_key:
         type: str
         required: true

@@ -1,14 +1,5 @@
 ---
-- name: Stage the release
-  novacorrente.platform.release:
-    state: staged
-    tier: api
-    root: "{{ platform_root }}"
-    owner: "{{ api_uid }}"
-    images: ["{{ api_image }}"]
-    slots: "{{ __api_slots }}"
-    reload:
-      # The server looks for a renewed certificate; the signal makes it look at once.
-      - service: api
-        signal: HUP
-  register: api_release
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Stage the release of the entry in vars/main.yml
+  ansible.builtin.include_role: {name: novacorrente.platform.app, rolespec_validate: false}
+  vars: {tier: api}

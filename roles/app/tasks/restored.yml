@@ -1,9 +1,24 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Restarts the member after the restore of a service whose drivers remember the data from before (backup.restart_clients in its descriptor).
+# Follows the restore of a service that the application uses. Its drivers may remember the data from before.
 - name: Read the member's release
   novacorrente.platform.release: {state: reported, tier: "{{ tier }}", root: "{{ platform_root }}"}
   register: __app_reported
+
+- name: Run after_restore
+  novacorrente.platform.app_command:
+    tier: "{{ tier }}"
+    root: "{{ platform_root }}"
+    release: "{{ __app_reported.current }}"
+    key: after_restore
+    timeout: "{{ __app_settings.before_deploy_seconds }}"
+  when:
+    - "'after_restore' in __app_tier.hooks"
+    - inventory_hostname == __app_running | first | default('')
+  vars:
+    __app_running: >-
+      {{ __app_tier.hosts | zip(__app_tier.hosts | map('extract', hostvars, '__app_reported') | map('default', {}))
+         | selectattr('1.current', 'defined') | selectattr('1.current') | map('first') }}
 
 - name: Restart the member
   when: __app_reported.current | default('') | length > 0

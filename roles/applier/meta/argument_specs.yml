@@ -3,20 +3,22 @@ argument_specs:
   main:
     short_description: Run the applier beside a member of Neo4j
     description:
-      - Deprecated and frozen. New inventories use the entries of C(platform_apps) in C(examples/pipeline).
+      - A preset of C(platform_apps). It runs on the hosts of C(neo4j) if the preset C(api) is on and there is MongoDB.
       - The applier copies the numbered changes of the outbox in MongoDB into the graph. It runs from the image of the example API.
-      - Its settings are the variables C(neo4j_applier*) and C(neo4j_outbox_*) of the role C(neo4j). Only the outbox needs the secrets below.
+      - The variables C(neo4j_applier) and C(neo4j_outbox_*) belong to the role C(neo4j).
     author:
       - Nova Corrente platform team
     version_added: 0.3.0
     options:
-      neo4j_api_password:
+      neo4j_applier_image:
         type: str
-        required: true
-        no_log: true
-        description: Password of the user C(api) in Neo4j.
-      neo4j_applier_password:
-        type: str
-        required: true
-        no_log: true
-        description: Password of the user C(applier) in Neo4j.
+        default: "{{ platform_images.api }}"
+        description: Image of the applier, which is the API's (C(python3 -m app.applier)).
+      neo4j_applier_memory_mib:
+        type: int
+        default: 192
+        description: Memory limit of the applier's container in MiB.
+      neo4j_applier_cpus:
+        type: float
+        default: 0.5
+        description: CPUs that the applier may use.

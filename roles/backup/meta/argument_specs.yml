@@ -140,7 +140,7 @@ argument_specs:
         default: "{{ platform_images.api if __platform_example_api else '' }}"
         description: >-
           Image of the example's API, which a drill starts and queries on the restored data. By default that of the
-          deprecated role C(api), if the inventory uses it.
+          preset C(api). The image that the application C(api) runs comes first, if its hosts answer.
       backup_paused:
         type: bool
         default: false

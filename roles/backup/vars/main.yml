@@ -14,7 +14,7 @@ __backup_lacks_source: "{{ ansible_check_mode and __host_borrowed | default({}) 
 # The first host fetches the backups, the others keep copies.
 __backup_fetches: "{{ inventory_hostname == groups['backup'][0] }}"
 # It also runs the copies of applications.
-__backup_copies: "{{ __backup_fetches and platform_apps | length > 0 }}"
+__backup_copies: "{{ __backup_fetches and __platform_applications | length > 0 }}"
 
 # A dry run on a bare host has not installed the server, nor made its user.
 __backup_bare: "{{ ansible_check_mode and (__backup_installed is changed

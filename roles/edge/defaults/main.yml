@@ -1,6 +1,6 @@
 ---
 # Each variable is documented in meta/argument_specs.yml.
-edge_nginx_image: "{{ platform_images.frontend | default(platform_images.nginx, true) }}"
+edge_nginx_image: "{{ __platform_nginx_image }}"
 edge_serves_files: "{{ edge_nginx_image != platform_images.nginx | default('') }}"
 edge_haproxy_image: "{{ platform_images.haproxy }}"
 edge_keepalived_image: "{{ platform_images.keepalived }}"

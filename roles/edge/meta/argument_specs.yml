@@ -12,8 +12,9 @@ argument_specs:
     options:
       edge_nginx_image:
         type: str
-        default: '{{ platform_images.frontend | default(platform_images.nginx, true) }}'
-        description: Image reference with digest of nginx 1.25 or newer, with curl. The example's frontend is such an image with its files.
+        description:
+          - Image reference with digest of nginx 1.25 or newer, with curl. By default C(platform_images.nginx).
+          - Without the group C(frontend), C(platform_images.frontend) comes first, and the edge serves its files.
       edge_serves_files:
         type: bool
         description: Whether paths without a route get the files of the image instead of 404. True unless the image is C(platform_images.nginx).

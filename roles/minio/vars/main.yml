@@ -1,9 +1,9 @@
 ---
 # Which users exist. The probe uses the pipeline's where there is one.
 __minio_accounts:
-  api: "{{ __platform_example_api }}"
-  pipeline: "{{ __platform_example_pipeline }}"
-  platform-probe: "{{ not __platform_example_pipeline }}"
+  api: "{{ __platform_example_api and minio_api_secret_key is defined }}"
+  pipeline: "{{ __platform_example_pipeline and minio_pipeline_secret_key is defined }}"
+  platform-probe: "{{ not (__platform_example_pipeline and minio_pipeline_secret_key is defined) }}"
 
 __minio_single: "{{ minio_members | length == 1 and minio_drives | length == 1 }}"
 

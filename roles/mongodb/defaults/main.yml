@@ -30,7 +30,8 @@ mongodb_members: "{{ __mongodb_members }}"
 mongodb_sync_timeout: 14400
 
 mongodb_database: platform
-mongodb_roles: "{{ __mongodb_example_roles if __platform_example_api else __mongodb_probe_roles }}"
+mongodb_roles: >-
+  {{ (__mongodb_example_roles if __mongodb_has_applier else []) + ([] if __mongodb_has_api else __mongodb_probe_roles) }}
 mongodb_users:
   - name: admin
     password: "{{ mongodb_admin_password }}"
@@ -38,16 +39,16 @@ mongodb_users:
   - name: "api{{ __platform_login }}"
     password: "{{ mongodb_api_password | default('') }}"
     roles: [{role: readWrite, db: "{{ mongodb_database }}"}]
-    state: "{{ 'present' if __platform_example_api else 'absent' }}"
+    state: "{{ 'present' if __mongodb_has_api else 'absent' }}"
   - name: "applier{{ __platform_login }}"
     password: "{{ mongodb_applier_password | default('') }}"
     roles: [{role: applier}]
-    state: "{{ 'present' if __platform_example_api else 'absent' }}"
+    state: "{{ 'present' if __mongodb_has_applier else 'absent' }}"
   # The probe uses the account of the example API where there is one.
   - name: platform-probe
     password: "{{ (mongodb_admin_password ~ ':probe') | hash('sha256') }}"
     roles: [{role: platform-probe}]
-    state: "{{ 'absent' if __platform_example_api else 'present' }}"
+    state: "{{ 'absent' if __mongodb_has_api else 'present' }}"
   - name: backup
     password: "{{ backup_mongodb_password | default('') }}"
     roles: [{role: backup}, {role: clusterMonitor}, {role: readWrite, db: ledger}]

@@ -19,6 +19,9 @@ __mongodb_members: >-
   {%- endfor -%}
   {{ found.members }}
 
+# A preset has a login of its own while the vault has its password. Otherwise it has that of any application.
+__mongodb_has_api: "{{ __platform_example_api and mongodb_api_password is defined }}"
+__mongodb_has_applier: "{{ __platform_example_api and mongodb_applier_password is defined }}"
 __mongodb_example_roles:
   - name: applier
     privileges:

@@ -17,10 +17,10 @@ neo4j_tx_log_retention: 2 days 1G
 neo4j_settings: {}
 neo4j_jvm_options: []
 
-neo4j_users: "{{ __neo4j_outbox_users if __platform_outbox else [] }}"
+neo4j_users: "{{ __neo4j_outbox_users | selectattr('password') if __platform_outbox else [] }}"
 __neo4j_outbox_users:
-  - {name: "api{{ __platform_login }}", password: "{{ neo4j_api_password }}", roles: [reader]}
-  - {name: "applier{{ __platform_login }}", password: "{{ neo4j_applier_password }}", roles: [architect]}
+  - {name: "api{{ __platform_login }}", password: "{{ neo4j_api_password | default('') }}", roles: [reader]}
+  - {name: "applier{{ __platform_login }}", password: "{{ neo4j_applier_password | default('') }}", roles: [architect]}
 neo4j_constraints: "{{ __neo4j_outbox_constraints if __platform_outbox else [] }}"
 __neo4j_outbox_constraints:
   - {name: insight_id, label: Insight, properties: [id]}
@@ -28,9 +28,6 @@ __neo4j_outbox_constraints:
 neo4j_indexes: []
 
 neo4j_applier: "{{ inventory_hostname in __platform_catalog.applier.hosts | default([]) }}"
-neo4j_applier_image: "{{ platform_images.api | default('') }}"
-neo4j_applier_memory_mib: 192
-neo4j_applier_cpus: 0.5
 neo4j_outbox_members: "{{ groups['mongodb'] | default([]) | novacorrente.platform.addresses(hostvars) | map('regex_replace', '$', ':27017') | list }}"
 neo4j_outbox_replica_set: "{{ __platform_mongodb_set_name }}"
 neo4j_outbox_database: "{{ __platform_mongodb_database }}"

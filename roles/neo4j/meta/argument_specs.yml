@@ -157,18 +157,14 @@ argument_specs:
           - Whether an applier runs beside the member and copies the changes of the example API from the outbox in MongoDB into the graph.
           - The default is V(true) if the inventory has both the example API and MongoDB. Two or more Community members need it.
           - With V(false) applications write to Neo4j directly, and the example API does not use the graph.
-      neo4j_applier_image:
+      neo4j_api_password:
         type: str
-        default: "{{ platform_images.api | default('') }}"
-        description: Image of the applier, which is the API's (C(python3 -m app.applier)).
-      neo4j_applier_memory_mib:
-        type: int
-        default: 192
-        description: Memory limit of the applier's container in MiB.
-      neo4j_applier_cpus:
-        type: float
-        default: 0.5
-        description: CPUs that the applier may use.
+        no_log: true
+        description: If it is set, the preset C(api) logs in with it as C(api), which may only read in Enterprise.
+      neo4j_applier_password:
+        type: str
+        no_log: true
+        description: If it is set, the preset C(applier) logs in with it as C(applier).
       neo4j_outbox_members:
         type: list
         elements: str

@@ -6,7 +6,5 @@ neo4j_members: word
 neo4j_tx_log_size: neo4j_size
 neo4j_settings: line
 neo4j_settings.<key>: name
-neo4j_applier_image: word
-neo4j_applier_memory_mib: [6, 16777216]
 neo4j_outbox_members: word
 neo4j_outbox_replica_set: name

@@ -22,6 +22,9 @@ validation:
   # It listens on port 6363, and starts the backup service for each connection.
   processes: [systemd]
   rule: neo4j
+  variables:
+    - {name: neo4j_api_password, with: [applier]}
+    - {name: neo4j_applier_password, with: [applier]}
 offers:
   name: neo4j
   client: shell

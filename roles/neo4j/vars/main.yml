@@ -22,8 +22,16 @@ __neo4j_gate_outbox:
 __neo4j_staged: "{{ groups['neo4j'] | zip(groups['neo4j'] | map('extract', hostvars, 'neo4j_release') | map('default', {}))
   | selectattr('1.state', 'defined') }}"
 
-# The applier's containers are found by label: there is a second one while an older release of Neo4j runs its own.
-__neo4j_find_appliers: docker ps --quiet --filter=label=com.docker.compose.service=applier --filter=label=com.docker.compose.oneoff=False
-  --filter=label=novacorrente.tier
-# Runs the applier's command line, whose arguments follow, in one of them.
-__neo4j_ask_applier: [sh, -c, 'exec docker exec "$({{ __neo4j_find_appliers }} | head -n 1)" python3 -m app.applier "$@"', applier]
+__neo4j_find_appliers: docker ps --quiet --filter=label=novacorrente.tier=applier --filter=label=com.docker.compose.service=app
+# Runs the applier's command line, whose arguments follow, in its container.
+__neo4j_ask_applier:
+  - sh
+  - -c
+  - >-
+    exec docker exec "$({{ __neo4j_find_appliers }} | head -n 1)"
+    /.platform/busybox sh /.platform/launch.sh python3 -m app.applier "$@"
+  - applier
+# The appliers are rolled out after Neo4j, so its gate cannot wait for one that does not run yet.
+__neo4j_appliers_run: >-
+  {{ groups['neo4j'] | map('extract', hostvars, 'app_applier_release') | map('default', {})
+     | selectattr('state', 'defined') | selectattr('state', 'eq', 'new') | list | length == 0 }}

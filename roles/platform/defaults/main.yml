@@ -69,10 +69,28 @@ platform_second_app_secret: ""
 platform_max_header_kib: 32
 platform_extra_tiers: {}
 __platform_catalog: "{{ lookup('novacorrente.platform.catalog') }}"
-# Names of the example application's tiers that this inventory has.
+# Names of all applications, and of those that presets have made.
+__platform_applications: "{{ __platform_catalog.values() | selectattr('backup.data_name') | map(attribute='name') }}"
 __platform_example: "{{ __platform_catalog.values() | selectattr('example') | map(attribute='name') }}"
 __platform_example_api: "{{ 'api' in __platform_example }}"
 __platform_example_pipeline: "{{ __platform_example | intersect(['worker', 'scheduler']) | length > 0 }}"
+# An inventory without the preset frontend may have the edge serve that image's files.
+__platform_nginx_image: >-
+  {{ platform_images.nginx if 'frontend' in __platform_example
+     else platform_images.frontend | default(platform_images.nginx, true) }}
+# What the presets worker and scheduler share.
+__platform_pipeline_env:
+  PIPELINE_JOB_TIMEOUT: "{{ platform_job_timeout }}"
+  PIPELINE_RETRIES: "{{ platform_job_retries }}"
+  REDIS_HOST: ${redis.host}
+  REDIS_CA_FILE: ${platform.ca_file}
+  ALERT_PLATFORM: "{{ platform_name }}"
+  ALERT_SMTP_HOST: "{{ platform_alert_smtp_host }}"
+  ALERT_SMTP_PORT: "{{ platform_alert_smtp_port }}"
+  ALERT_SMTP_SECURITY: "{{ platform_alert_smtp_security }}"
+  ALERT_SMTP_USERNAME: "{{ platform_alert_smtp_username }}"
+  ALERT_EMAIL_FROM: "{{ platform_alert_email_from }}"
+  ALERT_EMAIL_TO: "{{ platform_alert_email_to | join(',') }}"
 # Values of the variables that replace ports in the descriptors.
 __platform_port_variables: >-
   {%- set names = __platform_catalog.values() | map(attribute='ports') | flatten | map(attribute='variable') | select | unique | list -%}
@@ -147,15 +165,14 @@ __platform_logsearch_hosts: "{{ [] if 'logsearch' in (platform_apps or {}) else 
 __platform_tracestore_hosts: "{{ [] if 'tracestore' in (platform_apps or {}) else __platform_catalog.tracestore.hosts | default([]) }}"
 # The standard variables of OpenTelemetry for the members of `tier`. Without a server, the example application writes its spans to its log.
 __platform_otel: >-
-  {{ __platform_otel_all | combine(__platform_otel_store if tier in __platform_example else {})
-     | dict2items | selectattr('value') | items2dict if platform_traces | bool else {} }}
+  {{ __platform_otel_all | dict2items | selectattr('value') | items2dict if platform_traces | bool else {} }}
 __platform_otel_store: >-
   {{ __platform_otel_to_store if __platform_tracestore_hosts | length > 0 and not platform_traces_endpoint else {} }}
 __platform_otel_to_store:
   OTEL_TRACES_EXPORTER: otlp
   OTEL_EXPORTER_OTLP_ENDPOINT: >-
     https://{{ __platform_tracestore_hosts | novacorrente.platform.addresses(hostvars) | first }}:4318
-  OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE: "{{ '/live/tls' if tier in __platform_example else '/.platform' }}/ca.crt"
+  OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE: /.platform/ca.crt
 __platform_otel_all:
   OTEL_SERVICE_NAME: "{{ tier }}"
   OTEL_RESOURCE_ATTRIBUTES: "service.namespace={{ platform_name | urlencode }},host.name={{ inventory_hostname | urlencode }}"
@@ -180,31 +197,4 @@ platform_canary_requests: "{{ 0 if __platform_sets_waits else 100 }}"
 # hostvars lacks the defaults of roles.
 __platform_sets_waits: "{{ 'platform_canary_seconds' in hostvars[inventory_hostname] or 'rollout_gate_healthy_time' in hostvars[inventory_hostname] }}"
 platform_canary_patience: 300
-platform_canary_metrics: "{{ __platform_canary_metrics }}"
-# Requests of machines that look whether the API is there say nothing about its users.
-__platform_canary_metrics:
-  api:
-    - name: error_ratio
-      query: >-
-        (sum by (instance) (rate(api_requests_total{status=~"5..",route!~"/health|/ready|/metrics"}[$window]))
-        or 0 * sum by (instance) (rate(api_requests_total{route!~"/health|/ready|/metrics"}[$window])))
-        / sum by (instance) (rate(api_requests_total{route!~"/health|/ready|/metrics"}[$window]))
-      samples: &requests sum by (instance) (increase(api_requests_total{route!~"/health|/ready|/metrics"}[$window]))
-      success_when: <= 0.01
-      fail_when: "> 0.05"
-      factor: 1.5
-      offset: 0.005
-      fail_after: 180
-    - name: p95_seconds
-      query: >-
-        histogram_quantile(0.95, sum by (instance, le) (rate(api_request_duration_seconds_bucket{route!~"/health|/ready|/metrics"}[$window])))
-      samples: *requests
-      # Nobody notices less, and so little differs from one busy moment to the next.
-      success_when: <= 0.05
-      # However slow the others are.
-      fail_when: "> 5"
-      factor: 1.5
-      # A busy machine doubles it for a moment. What lies between is looked at for longer, and taken back where it lasts.
-      fail_factor: 3
-      offset: 0.01
-      fail_after: 180
+platform_canary_metrics: {}

@@ -439,6 +439,8 @@ argument_specs:
           nothing back. By the default metrics, one that is known to do worse than the others for three minutes is rolled back.
       platform_canary_metrics:
         type: dict
+        default: {}
         description: >-
-          By tier, the metrics that compare a canary with the members that are not updated yet: the option C(metrics) of the module C(prometheus_gate),
-          by the label C(instance). Only the API and the workers have a canary. A tier that is not named has the gate of its containers alone.
+          For a preset or a tier of your own, the metrics that compare a canary with the members that are not updated
+          yet: the option C(metrics) of the module C(prometheus_gate), by the label C(instance). Otherwise an
+          application is compared by its answers, and a tier has its gate alone.

@@ -23,8 +23,8 @@ redis_start_patience: 60
 
 redis_acl: "{{ __redis_acl | dict2items | selectattr('key', 'in', __redis_users) | items2dict }}"
 redis_acl_passwords:
-  api: "{{ redis_api_password if __platform_example_api else '' }}"
-  pipeline: "{{ redis_pipeline_password if __platform_example_pipeline else '' }}"
+  api: "{{ redis_api_password if __redis_has_api else '' }}"
+  pipeline: "{{ redis_pipeline_password if __redis_has_pipeline else '' }}"
   platform-probe: "{{ (redis_admin_password ~ ':probe') | hash('sha256') }}"
   backup: "{{ backup_redis_password if groups['backup'] | default([]) else '' }}"
 redis_second_passwords: {}

@@ -34,19 +34,27 @@ offers:
   name: redis
   client: shell
   options:
-    instance: {default: queue, pattern: queue|cache, accepted: "queue, which keeps its data, or cache, which evicts keys"}
+    instance:
+      default: queue
+      pattern: queue|cache|both
+      accepted: queue, which keeps its data, cache, which evicts keys, or both
     database: {default: "", pattern: "|[0-9]{1,3}|[a-z][a-z0-9_-]{0,47}", accepted: "a name of small letters, digits, _ and -, a number below 1000, or shared"}
     key_prefix: {default: "", pattern: "[A-Za-z0-9_.:-]*", accepted: "letters, digits and _.:-"}
   variables: {separate: redis_separate_databases}
-  numbered: {option: database, within: instance}
+  numbered: {option: database, within: instance, spans: {both: [queue, cache]}}
   choices:
     # COPY can write to another database.
     own_commands: {by: apart, cases: {"True": " -copy +flushdb", "False": ""}}
-    port: {by: instance, cases: {queue: 6380, cache: 6379}}
+    port: {by: instance, cases: {queue: 6380, cache: 6379, both: 6380}}
+    master: {by: instance, cases: {queue: queue, cache: cache, both: queue}}
+    cache_port: {by: instance, cases: {queue: 6379, cache: 6379, both: 6378}}
   values:
     url: redis://{username}:{password}@redis:6379/{number}
     host: redis
     port: "6379"
+    # With one instance, these lead to that one.
+    cache_url: redis://{username}:{password}@redis:{cache_port}/{number}
+    cache_port: "{cache_port}"
     database: "{number}"
     username: "{username}"
     password: "{password}"
@@ -57,7 +65,8 @@ offers:
     unless: {instance: cache}
     rights: {former_instances: ["{instance}"], former_rules: ["+select|{number}"]}
   keeps_accounts: true
-  copy: {}
+  copy:
+    values: {cache_url: "redis://{username}:{password}@redis:6379/{number}", cache_port: "6379"}
   account:
     name: "{username}"
     password: "{password}"
@@ -74,7 +83,7 @@ offers:
     passwords: [password, sentinelPassword]
     metadata:
       addresses: "{members}"
-      sentinelMaster: "{instance}"
+      sentinelMaster: "{master}"
       sentinelUsername: "{username}"
       username: "{username}"
       databaseIndex: "{number}"
@@ -84,6 +93,7 @@ offers:
   proxy:
     listen: 6379
     single: true
+    second: {name: cache, when: {instance: both}, port: 6379, listen: 6378}
     # A new connection is in database 0, and a driver that is given only a host would stay there.
     greeting: ["AUTH {username} {password}", "SELECT {number}"]
     check:

@@ -8,5 +8,5 @@ scheduler_log_level: info
 scheduler_cron: 0 2 * * *
 scheduler_time_zone: "{{ platform_time_zone }}"
 scheduler_misfire_seconds: 21600
-scheduler_sentinels: "{{ groups['redis'] | default([]) | novacorrente.platform.addresses(hostvars) | map('regex_replace', '$', ':26379') | list }}"
+scheduler_sentinels: []
 scheduler_redis_username: pipeline

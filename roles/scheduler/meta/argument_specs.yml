@@ -3,7 +3,7 @@ argument_specs:
   main:
     short_description: Run a member of the pipeline's scheduler
     description:
-      - Deprecated and frozen. New inventories use the entries of C(platform_apps) in C(examples/pipeline).
+      - A preset of C(platform_apps), which the group C(scheduler) turns on.
       - The scheduler puts a run on the queue at each scheduled time. Several members agree in Redis, so that each run is queued once.
     author:
       - Nova Corrente platform team
@@ -48,10 +48,10 @@ argument_specs:
         description: A run that was missed is still started when it is not older than this, in seconds.
       scheduler_sentinels:
         type: list
-        default: '{{ groups[''redis''] | default([]) | novacorrente.platform.addresses(hostvars) | map(''regex_replace'', ''$'', '':26379'') | list }}'
+        default: []
         elements: str
-        description: Addresses of the Sentinels as C(host:port).
+        description: Sentinels as C(host:port), in place of the proxy. They need C(redis_pipeline_password).
       scheduler_redis_username:
         type: str
         default: pipeline
-        description: Redis user that the role C(redis) makes for the pipeline.
+        description: Redis user, if C(redis_pipeline_password) is set.

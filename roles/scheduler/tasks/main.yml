@@ -1,9 +1,5 @@
 ---
-- name: Stage the release
-  novacorrente.platform.release:
-    state: staged
-    tier: scheduler
-    root: "{{ platform_root }}"
-    owner: "{{ scheduler_uid }}"
-    images: ["{{ scheduler_image }}"]
-  register: scheduler_release
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Stage the release of the entry in vars/main.yml
+  ansible.builtin.include_role: {name: novacorrente.platform.app, rolespec_validate: false}
+  vars: {tier: scheduler}

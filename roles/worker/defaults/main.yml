@@ -11,10 +11,10 @@ worker_scratch_mib: 512
 worker_max_source_mib: "{{ worker_scratch_mib | int // 3 }}"
 worker_query_memory_mib: 384
 worker_stop_grace_seconds: "{{ platform_job_timeout }}"
-worker_minio_endpoint: "{{ platform_s3_address or platform_vip }}:9000"
+worker_minio_endpoint: ""
 worker_minio_access_key: "pipeline{{ __platform_login }}"
 worker_bucket_bronze: bronze
 worker_bucket_silver: silver
 worker_bucket_gold: gold
-worker_sentinels: "{{ groups['redis'] | default([]) | novacorrente.platform.addresses(hostvars) | map('regex_replace', '$', ':26379') | list }}"
+worker_sentinels: []
 worker_redis_username: pipeline

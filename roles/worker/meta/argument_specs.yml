@@ -3,7 +3,7 @@ argument_specs:
   main:
     short_description: Run a member of the pipeline's workers
     description:
-      - Deprecated and frozen. New inventories use the entries of C(platform_apps) in C(examples/pipeline).
+      - A preset of C(platform_apps), which the group C(worker) turns on.
       - Workers take pipeline runs from the queue in Redis and bring tables from their sources through bronze and silver to gold.
     author:
       - Nova Corrente platform team
@@ -69,12 +69,12 @@ argument_specs:
         description: Seconds that a worker has to finish its job before it is killed; the job is then repeated by another. By default C(platform_job_timeout).
       worker_minio_endpoint:
         type: str
-        default: '{{ platform_s3_address or platform_vip }}:9000'
-        description: S3 endpoint as C(host:port). By default HAProxy on the VIP.
+        default: ""
+        description: An S3 endpoint with TLS as C(host:port), in place of the proxy.
       worker_minio_access_key:
         type: str
         default: "pipeline{{ __platform_login }}"
-        description: Access key; the MinIO user that the role C(minio) makes for the pipeline.
+        description: Access key, if C(minio_pipeline_secret_key) is set.
       worker_bucket_bronze:
         type: str
         default: bronze
@@ -89,10 +89,10 @@ argument_specs:
         description: Name of the gold bucket.
       worker_sentinels:
         type: list
-        default: '{{ groups[''redis''] | default([]) | novacorrente.platform.addresses(hostvars) | map(''regex_replace'', ''$'', '':26379'') | list }}'
+        default: []
         elements: str
-        description: Addresses of the Sentinels as C(host:port).
+        description: Sentinels as C(host:port), in place of the proxy. They need C(redis_pipeline_password).
       worker_redis_username:
         type: str
         default: pipeline
-        description: Redis user that the role C(redis) makes for the pipeline.
+        description: Redis user, if C(redis_pipeline_password) is set.
