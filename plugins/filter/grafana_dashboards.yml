@@ -10,6 +10,7 @@ DOCUMENTATION:
     - Nova Corrente platform team (@novacorrente)
   description:
     - Makes the shared dashboards, and one for each tier whose role has C(meta/dashboard.yml).
+    - An application has one if its entry has C(dashboard).
   options:
     _input:
       description: The tiers, as P(novacorrente.platform.catalog#lookup) gives them.

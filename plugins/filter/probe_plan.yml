@@ -21,6 +21,9 @@ DOCUMENTATION:
     budget:
       description: What may fail by kind. It is merged with the defaults.
       type: dict
+    sessions:
+      description: The key C(probe_session) by application. The result tells only which parts each has.
+      type: dict
     planned:
       description: The C(tiers) of a rollout's plan. An application of which no member runs yet is not asked.
       type: dict

@@ -24,13 +24,16 @@ options:
       - V(logins) gives the text of the edge's password file for it, and V(preview_logins) that of previews.
       - V(record) gives what a member notes about its data and its routes.
       - V(maintenance_token) gives the secret with which a request passes its maintenance page.
+      - V(probe_session) gives that key with its password, and the host name of each of its paths.
+      - V(account) gives its C(username) and C(password) in O(service).
       - V(database) gives C(service) and C(hosts) of the database that takes a dump, and V(database_login) its account there, with the password.
       - V(client_certificate) gives the certificate and key with which the tier of that name connects to pods.
     type: str
-    choices: [settings, release, record, logins, preview_logins, maintenance_token, database, database_login, client_certificate]
+    choices: [settings, release, record, logins, preview_logins, maintenance_token, probe_session, account,
+              database, database_login, client_certificate]
     default: settings
   service:
-    description: The service of V(database) and V(database_login), if the application has several.
+    description: The service of V(account), and of V(database) and V(database_login), if the application has several.
     type: str
     default: ""
 """
@@ -52,7 +55,7 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import client_certificate, databases
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import client_certificate, databases, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
 
 
@@ -66,6 +69,11 @@ class LookupModule(LookupBase):
         def database(name: str) -> dict[str, t.Any]:
             return databases.target_of(applications, name, self.get_option("service"), databases.WITH_DUMPS)
 
+        def account(name: str) -> dict[str, str]:
+            service = self.get_option("service")
+            fields = applications.fields(name, service, applications.read(name, spec.SHAPING)["uses"][service])
+            return {key: fields[key] for key in ("username", "password")}
+
         readers: dict[str, t.Callable[[str], t.Any]] = {
             "settings": applications.settings_for_role,
             "release": applications.release,
@@ -74,6 +82,8 @@ class LookupModule(LookupBase):
             "preview_logins": lambda name: applications.hashed(name, applications.inventory.value("platform_preview_logins", {})),
             "maintenance_token": applications.maintenance_token,
             "client_certificate": lambda name: client_certificate.with_key(applications.seeds()[0], name),
+            "probe_session": applications.probe_session,
+            "account": account,
             "database": database,
             "database_login": lambda name: databases.login_of(applications, name, database(name)["service"]),
         }

@@ -16,10 +16,10 @@ import asyncio
 import contextlib
 import datetime
 import fcntl
+import functools
 import json
 import math
 import os
-import random
 import signal
 import socket
 import ssl
@@ -37,64 +37,35 @@ os.environ["SSL_CERT_FILE"] = os.devnull
 import aiohttp.abc  # noqa: E402
 import yarl  # noqa: E402
 
+from .session import Session  # noqa: E402
+from .terms import (  # noqa: E402
+    AGENT,
+    APPLICATION,
+    FAILURES,
+    MAINTENANCE,
+    OBJECTS,
+    PAUSE,
+    Config,
+    Misrouted,
+    NotAsked,
+    Refused,
+    failure,
+)
+
 del os.environ["SSL_CERT_FILE"]
 os.environ.update(ENVIRONMENT)
 
 TIMEOUT = 30.0  # seconds after which a request has failed
 IN_FLIGHT = 1000  # requests of a kind that may wait for their answer at a time
 LATE = 0.25  # seconds of delay from which the probe itself, not the platform, stood still
-RECONNECT = 2.0  # seconds that a WebSocket may be without a connection
 ORPHANED = 60.0  # seconds that the probe outlives the playbook that started it
-OBJECTS = 32  # different insights, documents, keys and objects that are written
 AFTERWARDS = 2.0  # seconds from the end until what was written is removed
 EAGER = 0.2  # seconds between the first requests of a kind that has not succeeded yet
-PAUSE = 5.0  # seconds between two tries to log in, or to find something to read
-WARM = 8  # requests after which each member of the API has fetched a table
 CONNECTIONS = 16  # that the requests for one application may have; the edge limits those of a client
-RENEWAL = 60.0  # seconds between two logins at most, as users log in all the time
 PRELOADED: list[ssl.SSLContext] = []  # the system's authorities, loaded while the configuration is awaited
-AGENT = "novacorrente-probe"  # the proxy of an application counts these requests apart from those of visitors
-APPLICATION = "X-Platform-App"  # the header in which that proxy names its application
-MAINTENANCE = "X-Platform-Maintenance"  # has the token that passes a maintenance page, and marks that page
-# Refusals that only say that not all members have a new password yet, or that too many log in from here.
-UNTOLD = ("HTTP 401", "HTTP 429")
 
-Config = dict[str, t.Any]
 # Gets the number of the request and raises where it fails. What it returns is the leader that answered, where there is one.
 Request = t.Callable[[int], t.Awaitable[str | None]]
-
-
-class Refused(Exception):
-    """An answer that is an error; its text is the class of the failure."""
-
-
-class Misrouted(Refused):
-    """An answer that may mean that the route is not, or no longer, the application's."""
-
-    def __init__(self, text: str, is_other: bool = False, is_own: bool = False) -> None:
-        super().__init__(text)
-        self.is_other, self.is_own = is_other, is_own
-
-
-class NotAsked(Exception):
-    """A request that was not sent, as its route still leads to another application or to a maintenance page."""
-
-
-def failure(exc: BaseException) -> str:
-    """The class of a failure, in words that hold no secret."""
-    if isinstance(exc, Refused):
-        return str(exc)
-    if isinstance(exc, (asyncio.TimeoutError, TimeoutError)):
-        return "timeout"
-    if isinstance(exc, aiohttp.ClientConnectorError):
-        return "no connection"
-    if isinstance(exc, (aiohttp.ClientConnectionError, aiohttp.ClientPayloadError, ConnectionError)):
-        return "connection lost"
-    return {"ConnectionError": "connection lost"}.get(type(exc).__name__, type(exc).__name__)  # redis-py has one of its own
-
-
-# What a request of `Web` raises that was not answered as it should be.
-FAILURES = (aiohttp.ClientError, asyncio.TimeoutError, OSError, Refused, ValueError, KeyError)
 
 
 class Resolver(aiohttp.abc.AbstractResolver):
@@ -209,14 +180,9 @@ def http(session: aiohttp.ClientSession, url: str, requests: list[Config], token
 
 
 class Web:
-    """What goes through the edge: applications, the example API with its WebSocket, and S3."""
+    """What goes through the edge: applications and S3."""
 
-    def __init__(self, config: Config, note: t.Callable[[str], None], record: t.Callable[[str, float, str], None]) -> None:
-        self.api: Config = config.get("api", {})
-        self.record = record
-        self.users = [kind for kind in ("api_read", "api_write") if config["rates"].get(kind)]  # kinds that need a login
-        # Names of its own: the probe of a run that was killed lives a minute longer, and then removes what it wrote.
-        self.insights = f"{self.api.get('url')}/api/v1/insights/rollout-probe-{os.path.basename(config['directory'])}"
+    def __init__(self, config: Config, note: t.Callable[[str], None]) -> None:
         context = PRELOADED.pop() if PRELOADED else ssl.create_default_context()
         if config["ca_file"]:
             context.load_verify_locations(config["ca_file"])
@@ -237,17 +203,13 @@ class Web:
             connector = aiohttp.TCPConnector(limit=connections, ssl=trust, resolver=Resolver(config["address"]), force_close=not keep_alive)
             return aiohttp.ClientSession(connector=connector, timeout=limit, cookie_jar=aiohttp.DummyCookieJar(), trace_configs=[trace])
 
-        # The edge allows a client 100 to the API. Those to S3 go another way: where it hangs, the API is not to wait for them.
+        # The edge allows a client 100 connections. Those to S3 go another way, so that sessions do not wait for it.
         self.session, self.store = session(90), session(0, context)
         self.store_without_pool = session(0, context, keep_alive=False)
         tokens = config.get("maintenance_tokens")
         self.applications = {kind: http(session(CONNECTIONS), config["url"], rows, tokens) for kind, rows in config.get("http", {}).items()}
         late = config.get("afterwards", ())
         self.afterwards = [(row, http(self.session, config["url"], [row], tokens)) for row in late]
-        self.headers: dict[str, str] = {}
-        self.refusal = "no token"  # why there are no headers yet
-        self.reads: dict[str, str] = {}  # URLs that were answered once
-        self.connected = asyncio.Event()
         self.objects: list[tuple[yarl.URL, yarl.URL]] = []
         if config["rates"].get("s3"):
             self.objects = self._objects(config["s3"])
@@ -268,9 +230,9 @@ class Web:
             for n, (put, get) in enumerate(pairs)
         ]
 
-    async def ask(self, method: str, url: str | yarl.URL, data: bytes | None = None, session: aiohttp.ClientSession | None = None, **options: t.Any) -> bytes:
+    async def ask(self, method: str, url: str | yarl.URL, data: bytes | None, session: aiohttp.ClientSession) -> bytes:
         """The answer's body. Raises Refused."""
-        async with (session or self.session).request(method, url, data=data, **options) as answer:
+        async with session.request(method, url, data=data) as answer:
             body = await answer.read()
             if answer.status >= 400:
                 raise Refused(f"HTTP {answer.status}")
@@ -288,105 +250,12 @@ class Web:
         except aiohttp.ClientConnectionError:
             return await self.ask(method, url, data, self.store_without_pool)
 
-    def authorized(self) -> dict[str, str]:
-        if not self.headers:
-            raise Refused(self.refusal)
-        return self.headers
-
-    async def insight(self, method: str, name: int | str, title: str = "Rollout probe", headers: dict[str, str] | None = None) -> None:
-        headers = headers or self.authorized()
-        data = json.dumps({"title": title, "tags": ["probe"]}).encode() if method == "PUT" else None
-        await self.ask(method, f"{self.insights}-{name}", data, headers=headers)
-
-    async def api_read(self, _number: int) -> None:
-        headers = self.authorized()
-        if not self.reads:
-            raise Refused("nothing to read")
-        # Not in turn, as the edge gives its members turns: each would get the same question again and again.
-        url = random.choice(list(self.reads.values()))  # noqa: S311 - no secret
-        await self.ask("GET", url, headers=headers)
-
-    async def api_write(self, number: int) -> None:
-        await self.insight("PUT", number % OBJECTS)
-
-    async def change_graph(self, number: int) -> str:
-        """Write an insight that is another one each time; what its node in the graph is called."""
-        name = f"graph-{number % OBJECTS}"
-        await self.insight("PUT", name, f"Rollout probe {number}")
-        return f"{self.insights.rpartition('/')[2]}-{name}"
-
     async def s3(self, number: int) -> None:
         put, get = self.objects[number % OBJECTS]
         text = str(number).encode()
         await self.ask_store("PUT", put, text)
         if not await self.ask_store("GET", get):
             raise Refused("empty object")
-
-    async def websocket(self, _number: int) -> None:
-        await asyncio.wait_for(self.connected.wait(), RECONNECT)
-
-    async def log_in(self) -> None:
-        """Keep a token that is valid, and know what there is to read. A login that fails is a failure of all that needs one."""
-        login = json.dumps({"username": self.api["username"], "password": self.api["password"]}).encode()
-        renewal = 0.0
-        while True:
-            due = time.monotonic()
-            if due >= renewal:
-                try:
-                    answer = json.loads(await self.ask("POST", f"{self.api['url']}/api/v1/auth/token", login, headers={"Content-Type": "application/json"}))
-                    self.headers = {"Authorization": f"Bearer {answer['access_token']}", "Content-Type": "application/json"}
-                    renewal = due + min(float(answer.get("expires_in", 600)) / 2, RENEWAL)
-                except FAILURES as exc:
-                    self.refusal = f"login: {failure(exc)}"
-                    if failure(exc) not in UNTOLD:
-                        for kind in self.users:
-                            self.record(kind, due, self.refusal)
-            if self.headers:
-                await self.explore()
-            await asyncio.sleep(PAUSE)
-
-    async def explore(self) -> None:
-        """Find what users read. Each counts from its first answer on: that a new platform has no table yet is no failure."""
-        home = f"{self.api['url']}/api/v1"
-        if self.api["insights"] and "insight" not in self.reads:
-            with contextlib.suppress(*FAILURES):
-                await self.insight("PUT", 0)
-                self.reads["insight"] = f"{self.insights}-0"
-        if self.api["runs"] and "runs" not in self.reads:
-            with contextlib.suppress(*FAILURES):
-                await self.ask("GET", f"{home}/runs?limit=1", headers=self.headers)
-                self.reads["runs"] = f"{home}/runs?limit=1"
-        if "rows" not in self.reads:
-            with contextlib.suppress(*FAILURES):
-                tables = json.loads(await self.ask("GET", f"{home}/tables", headers=self.headers))["tables"]
-                if not tables:
-                    self.reads["tables"] = f"{home}/tables"
-                    return
-                rows = f"{home}/tables/{tables[0]['name']}?limit=1"
-                # Another row each time, so that no cache answers and each member has the table, as one that is in use.
-                for offset in range(WARM):
-                    await self.ask("GET", f"{rows}&offset={offset}", headers=self.headers)
-                self.reads["rows"] = rows
-
-    async def listen(self) -> None:
-        """Keep a WebSocket open. Told to reconnect, or cut off, it does so at once."""
-        while True:
-            with contextlib.suppress(aiohttp.ClientError, asyncio.TimeoutError, OSError):
-                if self.headers:
-                    protocols = ("bearer", self.headers["Authorization"][7:])
-                    async with self.session.ws_connect(f"{self.api['url']}/ws/runs", protocols=protocols, heartbeat=2.0) as stream:
-                        async for _message in stream:
-                            self.connected.set()  # the first message greets
-            self.connected.clear()
-            await asyncio.sleep(0.1)
-
-    async def tidy(self) -> None:
-        """Remove the insights that were written."""
-        if self.headers and self.api["insights"]:
-            # One after the other: all at once would open a TLS connection each.
-            for name in (name for number in range(OBJECTS) for name in (number, f"graph-{number}")):
-                with contextlib.suppress(*FAILURES):
-                    await self.insight("DELETE", name)
 
 
 def mongodb(config: Config, ca_file: str) -> Request:
@@ -432,8 +301,8 @@ def redis(config: Config, ca_file: str) -> Request:
     return write_and_read
 
 
-def neo4j(config: Config, ca_file: str, change: t.Callable[[int], t.Awaitable[str]]) -> Request:
-    """Writes by the API and waits until that is in the graph. Reads as the API does it: at the members in turn, at the next one where one does not answer."""
+def neo4j(config: Config, ca_file: str, writer: Session) -> Request:
+    """Writes through an application, and waits until the graph has that. Reads at the members in turn."""
     sys.modules.update(dict.fromkeys(("numpy", "pandas", "pyarrow")))  # type: ignore[arg-type]  # not to be loaded along, which takes longer than all else
     import neo4j
 
@@ -442,24 +311,24 @@ def neo4j(config: Config, ca_file: str, change: t.Callable[[int], t.Awaitable[st
     options.update(encrypted=True, trusted_certificates=trust, max_transaction_retry_time=0, telemetry_disabled=True, notifications_min_severity="OFF")
     drivers = [neo4j.AsyncGraphDatabase.driver(f"bolt://{member}", **options) for member in config["members"]]
 
-    async def look(transaction: t.Any, insight: str) -> int:
-        """By which request the insight was written that the member has."""
-        row = await (await transaction.run("MATCH (n:Insight {id: $id}) RETURN n.title AS title", id=insight)).single()
-        return int(row["title"].rpartition(" ")[2]) if row else -1
+    async def look(transaction: t.Any, name: str) -> int:
+        """By which request the object was written that the member has. Its text ends with that number."""
+        row = await (await transaction.run(config["query"], name=name)).single()
+        return int(row["text"].rpartition(" ")[2]) if row else -1
 
-    async def read(insight: str, first: int) -> int:
+    async def read(name: str, first: int) -> int:
         for attempt in range(len(drivers)):
             try:
                 async with drivers[(first + attempt) % len(drivers)].session(database="neo4j") as session:
-                    return int(await session.execute_read(look, insight))
+                    return int(await session.execute_read(look, name))
             except (neo4j.exceptions.Neo4jError, neo4j.exceptions.DriverError, OSError):
                 if attempt == len(drivers) - 1:
                     raise
         return -1
 
     async def arrived(number: int) -> None:
-        insight = await change(number)
-        while await read(insight, number) < number:
+        name = await writer.put(f"graph-{number % OBJECTS}", number, config["fields"])
+        while await read(name, number) < number:
             await asyncio.sleep(0.2)
 
     return arrived
@@ -492,6 +361,23 @@ class Probe:
             self.waiting.pop(kind, None)
         elif kind in self.waiting:
             self.waiting[kind] = error
+
+    def failed_login(self, kinds: t.Iterable[str], due: float, error: str) -> None:
+        for kind in kinds:
+            self.record(kind, due, error)
+
+    def sessions_of(self, config: Config, web: Web) -> dict[str, tuple[Session, dict[str, str]]]:
+        """By application, its session and the kind of each part that is asked."""
+        kinds: dict[str, dict[str, str]] = {}
+        for kind, asked in config.get("session_kinds", {}).items():
+            if kind in self.rates:
+                kinds.setdefault(asked["app"], {}).update({asked["part"]: kind} if asked["part"] else {})
+        found = {}
+        for app, parts in kinds.items():
+            # An open WebSocket needs no further login.
+            failed = functools.partial(self.failed_login, [parts[part] for part in parts if part != "websocket"])
+            found[app] = Session(app, config, web.session, failed), parts
+        return found
 
     async def ready(self) -> None:
         """Ends once each kind and path has succeeded. An application that fails already is watched for all of the timeout, to know how often."""
@@ -571,20 +457,24 @@ class Probe:
                 stop.set()
 
     async def run(self, config: Config, stop: asyncio.Event, parent: tuple[int, int], say: t.Callable[[Config], None], written: t.Callable[[], None]) -> None:
-        web = Web(config, self.note, self.record)
-        requests: dict[str, Request] = {kind: getattr(web, kind) for kind in ("api_read", "api_write", "websocket", "s3")}
+        web = Web(config, self.note)
+        requests: dict[str, Request] = {"s3": web.s3}
+        sessions = self.sessions_of(config, web)
+        for session, parts in sessions.values():
+            requests.update({kind: getattr(session, part) for part, kind in parts.items()})
         for name, make in (("mongodb", mongodb), ("redis", redis)):
             if name in self.rates:
                 requests[name] = make(config[name], config["ca_file"])
-        if "neo4j" in self.rates:
-            requests["neo4j"] = neo4j(config["neo4j"], config["ca_file"], web.change_graph)
+        if "neo4j" in self.rates and "neo4j" in config.get("session_kinds", {}):
+            writer, _parts = sessions[config["session_kinds"]["neo4j"]["app"]]
+            requests["neo4j"] = neo4j(config["neo4j"], config["ca_file"], writer)
         requests.update(web.applications)
         if unknown := self.rates.keys() - requests.keys():
             sys.exit(f"The probe has no kind of request {', '.join(sorted(unknown))}. See probe.kinds in the tier descriptors.")
         self.note("started", rates=self.rates)
         work = [self.watch(stop, parent, config["max_seconds"]), *(self.pace(kind, requests[kind]) for kind in self.rates)]
-        if self.rates.keys() & {"api_read", "api_write", "websocket"}:
-            work += [web.log_in(), web.listen()]
+        for session, parts in sessions.values():
+            work += session.background(parts)
         tasks = [asyncio.ensure_future(one) for one in work]
         ends = asyncio.ensure_future(stop.wait())
         await asyncio.wait({ends, asyncio.ensure_future(self.ready())}, timeout=config["patience"], return_when=asyncio.FIRST_COMPLETED)
@@ -607,7 +497,7 @@ class Probe:
         # Nobody waits for this, and the report comes first.
         await asyncio.sleep(AFTERWARDS)
         with contextlib.suppress(asyncio.TimeoutError):
-            await asyncio.wait_for(web.tidy(), TIMEOUT)
+            await asyncio.wait_for(asyncio.gather(*(session.tidy() for session, _parts in sessions.values())), TIMEOUT)
         os._exit(0)  # nobody waits for what is still open
 
 

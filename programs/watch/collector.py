@@ -57,7 +57,9 @@ def sources_of(settings: Json, engine: Engine) -> list[Source]:
     found = [Source({"tier": "containers"}, functools.partial(containers, engine))]
     for tier, given in settings["tiers"].items():
         for name, port in given["ports"].items():
-            server = Server(tier, given["driver"], pathlib.Path(settings["root"], tier), settings["address"], port, engine, given["service"], given["keep"])
+            root = pathlib.Path(settings["root"], tier)
+            relay = {key: given[key] for key in ("service", "keep", "replicas") if key in given}
+            server = Server(tier, given["driver"], root, settings["address"], port, engine, **relay)
             labels = {"tier": tier, **({"server": name} if len(given["ports"]) > 1 else {})}
             found.append(Source(labels, functools.partial(DRIVERS[server.driver], server), server.close))
     return found

@@ -14,9 +14,11 @@ import time
 import typing as t
 
 from ...plugins.module_utils._base import web
+from ...plugins.module_utils._base.files import Json
 from . import metrics, readings
 from .engine import PROJECT, SERVICE, TIER, Engine, label
 from .exporters import Exporter
+from .metrics import Sample
 from .readings import Samples
 
 MINIO = {
@@ -37,6 +39,7 @@ class Server:
     engine: Engine
     service: str = ""
     keep: str = ".*"
+    replicas: int = 1
     client: t.Any = None
 
     def text(self, path: str) -> str:
@@ -128,14 +131,36 @@ def nginx(server: Server) -> Samples:
     yield from server.client.samples()
 
 
+def relayed(server: Server, container: Json, labels: dict[str, str]) -> list[Sample]:
+    """A label that would hide whose series it is gets the prefix exported_, as in Prometheus."""
+    networks = container["NetworkSettings"]["Networks"].values()
+    address = next((network["IPAddress"] for network in networks), "") or "127.0.0.1"
+    found = []
+    for sample in metrics.parse(web.fetch(address, server.port, "/metrics"), server.keep):
+        own = {f"exported_{key}" if key in ("tier", *labels) else key: text for key, text in sample.labels.items()}
+        found.append(sample._replace(labels={**own, **labels}))
+    return found
+
+
 def relay(server: Server) -> Samples:
+    """A container that starts or stops costs only its own metrics. The reading fails if none answers."""
     if not server.service:
         yield from metrics.parse(web.fetch("127.0.0.1", server.port, "/metrics"), server.keep)
         return
+    services = [server.service, *(f"{server.service}{number}" for number in range(2, server.replicas + 1))]
+    errors, has_answer = [], False
     for each in server.engine.members():
-        if (label(each, TIER), label(each, SERVICE), each["State"]["Status"]) == (server.tier, server.service, "running"):
-            address = next((network["IPAddress"] for network in each["NetworkSettings"]["Networks"].values()), "") or "127.0.0.1"
-            yield from (sample.labelled(project=label(each, PROJECT)) for sample in metrics.parse(web.fetch(address, server.port, "/metrics"), server.keep))
+        service = label(each, SERVICE)
+        if label(each, TIER) != server.tier or service not in services or each["State"]["Status"] != "running":
+            continue
+        replica = {"replica": str(services.index(service) + 1)} if server.replicas > 1 else {}
+        try:
+            yield from relayed(server, each, {"project": label(each, PROJECT), **replica})
+            has_answer = True
+        except web.FAILURES as error:
+            errors.append(error)
+    if errors and not has_answer:
+        raise errors[0]
 
 
 DRIVERS: dict[str, t.Callable[[Server], Samples]] = {"minio": minio, "mongodb": mongodb, "neo4j": neo4j, "nginx": nginx, "redis": redis, "relay": relay}

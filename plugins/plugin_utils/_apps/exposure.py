@@ -19,13 +19,26 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.des
 READY = f"{OWN_PATH}/ready"
 
 
+def public_health(app: App) -> str:
+    """A path by which the edge is checked: `health`, or the first of `probe` if a route hides that."""
+    if not app["health"] or app["health_port"] or app["protocol"] != "http":
+        return ""
+    paths = [app["health"]]
+    if any(route["hidden"] and routes.takes(route, app["health"]) for route in app["routes"]):
+        paths += [entry["path"] for entry in app["probe"] or ()]
+    for path in paths:
+        route = routes.route_of(app["routes"], path)
+        if route and routes.is_open(route) and not (route["host"] or route["strip"]):
+            return str(path)
+    return ""
+
+
 def backend_of(app: App, name: str) -> dict[str, t.Any]:
-    route = routes.route_of(app["routes"], app["health"]) if app["health"] and not app["health_port"] else None
-    public_health = route and not (route["host"] or route["strip"] or route["login"]) and app["protocol"] == "http"
     return {
         "name": name,
         "health": READY,
-        "through": app["health"] if public_health else "",
+        "through": public_health(app),
+        "headers": app["security_headers"],
         "retry": app["retry"],
         "retry_errors": True,
         "timeout_seconds": app["timeout_seconds"],
@@ -41,8 +54,8 @@ def backend_of(app: App, name: str) -> dict[str, t.Any]:
 def routes_of(app: App) -> list[dict[str, t.Any]]:
     found = []
     for route in app["routes"]:
-        plain = {key: route[key] for key in ("host", "path", "redirect", "strip")}
-        found.append({**plain, "guarded": route["login"], "websocket": True})
+        plain = {key: route[key] for key in ("host", "path", "redirect", "strip", "exact", "hidden")}
+        found.append({**plain, "guarded": route["login"], "login": route["passwords"], "websocket": True})
     return found + hidden_metrics(app)
 
 
@@ -51,7 +64,7 @@ def hidden_metrics(app: App) -> list[dict[str, t.Any]]:
     path, found = app["metrics"].partition("?")[0], []
     for route in routes.served(app["routes"]) if path else ():
         public = route["path"].rstrip("/") + path if route["strip"] else path
-        if routes.is_below(public, route["path"]):
+        if routes.takes(route, public):
             found.append({"host": route["host"], "path": public, "exact": True, "hidden": True})
     return found
 

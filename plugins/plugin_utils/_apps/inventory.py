@@ -25,6 +25,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
     left_data,
     links,
     maintenance,
+    probe_session,
     records,
     references,
     relatives,
@@ -177,6 +178,17 @@ class Applications:
 
     def maintenance_token(self, name: str) -> str:
         return maintenance.token(str(self.inventory.value("platform_app_secret", "") or ""), name)
+
+    def probe_session(self, name: str) -> dict[str, t.Any]:
+        """As its first host has it, because the probe runs for any host. It has a password."""
+        inventory, keys = self.inventory, {*spec.SHAPING, "probe_session"}
+        if hasattr(hostvars := inventory.variables.get("hostvars"), "raw_get"):
+            own = {**inventory.variables, **t.cast(t.Any, hostvars).raw_get(self.catalog[name]["hosts"][0])}
+            inventory = Inventory(own, inventory.templar.copy_with_new_env(available_variables=own))
+        app, problems = spec.parse(name, inventory.application(name, keys), keys)
+        if problems:
+            raise ApplicationError("\n".join(map(str, problems)))
+        return probe_session.for_client(app)
 
     def logins(self, name: str) -> str:
         return self.hashed(name, self.read(name, {*spec.SHAPING, "logins"})["logins"])

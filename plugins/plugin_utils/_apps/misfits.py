@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import links, services, target
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import links, routes, services, target
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, AppProblem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import suggestion
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Groups
@@ -54,9 +54,11 @@ def misfits(
         if gateway and any(route["redirect"] or route["strip"] or route["login"] for route in app["routes"]):
             accepted = "routes with host and path only, or a cluster without a gateway"
             yield AppProblem(name, "routes", None, "has redirect, strip or login, which need the platform's edge", accepted, "APP_ROUTE")
+        if gateway:
+            yield from gateway_misfits(app)
         if app["test_release"]["required"] and not groups.get("backup"):
             yield AppProblem(name, "test_release", None, "needs backups, and the inventory has none", "test_release with a host in the group backup")
-        unrouted = all(route["redirect"] for route in app["routes"]) and "routes" not in app["unread"]
+        unrouted = not routes.served(app["routes"]) and "routes" not in app["unread"]
         if app["maintenance"] and (gateway or unrouted):
             accepted = "maintenance with routes that reach the application, and without a cluster's gateway"
             yield AppProblem(name, "maintenance", None, "needs a route at the platform's edge", accepted, "APP_ROUTE")
@@ -69,6 +71,19 @@ def misfits(
     yield from route_collisions(catalog, names, domain)
     yield from port_collisions(catalog, names)
     yield from public_port_collisions(apps, catalog)
+
+
+def gateway_misfits(app: App) -> t.Iterator[AppProblem]:
+    """What only the platform's edge does."""
+    needs = {
+        "security_headers": app["security_headers"] != "own",
+        "probe_session": app["has_session"],
+    }
+    for number, route in enumerate(app["routes"]):
+        needs.update({f"routes[{number}].{option}": route[option] for option in ("passwords", "hidden", "exact")})
+    for key in (key for key, is_used in needs.items() if is_used):
+        accepted = "an entry without it, or a cluster without a gateway"
+        yield AppProblem(app["name"], key, None, "needs the platform's edge", accepted, "APP_ROUTE")
 
 
 def cluster_misfits(apps: t.Sequence[App], catalog: Catalog, clusters: Clusters) -> t.Iterator[AppProblem]:

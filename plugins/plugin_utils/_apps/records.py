@@ -105,8 +105,8 @@ def public_requests(app: App, domain: str) -> list[dict[str, t.Any]]:
     found = []
     for request, serving in zip(app["requests"], covered, strict=True):
         found.append({**request, "route": serving["path"] if serving else ""})
-    for route in routes.served(app["routes"]) if found else ():
-        if route not in covered and not route["login"]:
+    for route in routes.askable(app["routes"]) if found else ():
+        if route not in covered and routes.is_open(route):
             found.append({"host": routes.asked_host(route), "path": route["path"], "route": route["path"], "below": 500})
     return [{**request, "host": request["host"] or domain, "tier": app["name"]} for request in found]
 

@@ -23,6 +23,9 @@ class Route(t.TypedDict):
     redirect: str
     strip: bool
     login: bool
+    passwords: bool
+    hidden: bool
+    exact: bool
     # 0 for the application's key `port`.
     port: int
 
@@ -64,6 +67,9 @@ KEYS = v.record(
     redirect=(TARGET, ""),
     strip=(v.boolean, False),
     login=(v.boolean, False),
+    passwords=(v.boolean, False),
+    hidden=(v.boolean, False),
+    exact=(v.boolean, False),
     port=(v.port, 0),
 )
 
@@ -72,8 +78,14 @@ def route(value: t.Any) -> Route:
     if value is None or value == {}:
         raise Problem("", value, "is not a route", "a path, or a dictionary with host, path or both")
     found: Route = KEYS(value if isinstance(value, t.Mapping) else {"path": path_of(value)})
-    if found["redirect"] and (found["strip"] or found["login"]):
-        raise Problem("", value, "redirects, so no request reaches the application", "redirect without strip and login")
+    if found["redirect"] and (found["strip"] or found["login"] or found["passwords"]):
+        accepted = "redirect without strip, login and passwords"
+        raise Problem("", value, "redirects, so no request reaches the application", accepted)
+    if found["hidden"] and any(found.get(key) for key in ("redirect", "strip", "login", "passwords", "port")):
+        accepted = "hidden with host, path and exact only"
+        raise Problem("", value, "is hidden, so no request reaches the application", accepted)
+    if found["exact"] and found["strip"]:
+        raise Problem("", value, "has no path left after strip", "one of exact and strip")
     if found["redirect"] and leads_to_itself(found):
         raise Problem("", value, "redirects to itself", "a target outside the route")
     return {**found, "strip": found["strip"] and found["path"] != "/"}
@@ -90,7 +102,32 @@ def is_below(path: str, prefix: str) -> bool:
 
 def served(routes: t.Iterable[Route]) -> list[Route]:
     """The routes whose requests reach the application."""
-    return [each for each in routes if not each["redirect"]]
+    return [each for each in routes if not (each["redirect"] or each["hidden"])]
+
+
+def takes(given: Route, path: str) -> bool:
+    return path.partition("?")[0] == given["path"] if given["exact"] else is_below(path, given["path"])
+
+
+def precedence(given: Route) -> tuple[int, bool]:
+    """Of the routes that take a path, the edge chooses the greatest."""
+    return len(given["path"]), given["exact"]
+
+
+def is_hidden(routes: t.Iterable[Route], serving: Route, path: str) -> bool:
+    """Whether a hidden route takes a path away from the one that would serve it."""
+    hiding = [each for each in routes if each["hidden"] and each["host"] == serving["host"] and takes(each, path)]
+    return any(precedence(each) > precedence(serving) for each in hiding)
+
+
+def askable(routes: t.Sequence[Route]) -> list[Route]:
+    """The routes whose own path reaches the application."""
+    return [each for each in served(routes) if not is_hidden(routes, each, each["path"])]
+
+
+def is_open(given: Route) -> bool:
+    """Whether the probe can ask it through the edge: without a password, and without using up the rate of logins."""
+    return not (given["login"] or given["passwords"])
 
 
 def to_own_port(routes: t.Iterable[Route]) -> list[Route]:
@@ -98,10 +135,10 @@ def to_own_port(routes: t.Iterable[Route]) -> list[Route]:
     return [each for each in routes if not each["port"]]
 
 
-def route_of(routes: t.Iterable[Route], path: str) -> Route | None:
+def route_of(routes: t.Sequence[Route], path: str) -> Route | None:
     """The route that takes a path, on the first host name that has one for it."""
-    found = [each for each in served(routes) if is_below(path, each["path"])]
-    return max((each for each in found if each["host"] == found[0]["host"]), key=lambda each: len(each["path"]), default=None)
+    found = [each for each in served(routes) if takes(each, path) and not is_hidden(routes, each, path)]
+    return max((each for each in found if each["host"] == found[0]["host"]), key=precedence, default=None)
 
 
 def asked_host(given: Route | None) -> str:
@@ -120,7 +157,7 @@ def requests_of(routes: t.Sequence[Route], paths: t.Sequence[dict[str, str]] | N
     """The requests of the probe through the edge, and those of the smoke test beside the container. ``paths`` is the key `probe`."""
     if paths is None:
         # Nobody said that a route's own path is a page, so any answer but a server error will do.
-        first = sorted(served(routes), key=lambda each: each["login"])[:1]
+        first = sorted(askable(routes), key=lambda each: not is_open(each))[:1]
         asked: list[tuple[Route | None, dict[str, str]]] = [(each, {"path": each["path"]}) for each in first]
     else:
         asked = [(route_of(routes, entry["path"]), entry) for entry in paths]
@@ -129,6 +166,6 @@ def requests_of(routes: t.Sequence[Route], paths: t.Sequence[dict[str, str]] | N
     for taken, entry in asked:
         request = t.cast(Request, {"host": asked_host(taken), **entry, "below": 500 if paths is None else 400})
         smoke.append({**request, "path": inner_path(taken, entry["path"])})
-        if not (taken and taken["login"]):
+        if not taken or is_open(taken):
             public.append(request)
     return public, smoke

@@ -57,8 +57,9 @@ def faults(app: t.Mapping[str, t.Any], stated: t.Container[str]) -> t.Iterator[F
     for key in ("ports", "health_port", "aliases", "stateful", "once", "allow_root"):
         if app["kubernetes"] and app[key]:
             yield key, None, "is for applications on hosts", f"an application without {key}, or one that runs on hosts"
-    for route in app["routes"]:
-        shared = any(each["host"] == route["host"] and each["port"] != route["port"] for each in app["routes"])
+    shown = [route for route in app["routes"] if not route["hidden"]]
+    for route in shown:
+        shared = any(each["host"] == route["host"] and each["port"] != route["port"] for each in shown)
         if route["port"] and (shared or not route["host"] or "*" in route["host"] or app["kubernetes"]):
             accepted = "a host name without * for each port, in an application that runs on hosts"
             yield "routes", route["host"] + route["path"], "has a port that its requests cannot be told by", accepted

@@ -17,7 +17,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
     build,
     copy_keys,
     external,
+    monitoring_keys,
     probe,
+    probe_session,
     routes,
     service_keys,
     target,
@@ -103,7 +105,12 @@ KEYS: dict[str, Key] = {
     "retry": Key(v.boolean, True, shapes=True, web=True),
     "assets": Key(v.boolean, True, shapes=True, web=True),
     "probe": Key(v.list_of(probe.entry), shapes=True, web=True),
+    "probe_session": Key(probe_session.read, web=True, secret=True),
+    "security_headers": Key(v.one_of("own", "api"), "own", shapes=True, web=True),
     "metrics": Key(v.request_path, "", shapes=True, web=True),
+    "metrics_port": Key(v.port, 0, shapes=True),
+    "alerts": Key(v.list_of(monitoring_keys.rule), [], shapes=True),
+    "dashboard": Key(monitoring_keys.DASHBOARD, shapes=True),
     "max_body_mib": Key(v.number(1, 102400), 0, shapes=True, web=True),
     "drain_seconds": Key(v.number(1, 3600), 30, web=True),
     "host_port": Key(v.number(1024, 65534, int), shapes=True, web=True),
@@ -193,6 +200,7 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
         problems += [AppProblem(name, *fault) for fault in copy_keys.faults(app)]
     problems += contradictions(app, intended)
     problems += [AppProblem(name, *fault) for fault in service_keys.faults(app, stated)]
+    problems += [AppProblem(name, *fault) for fault in (*monitoring_keys.faults(app), *probe_session.faults(app))]
     app.update(service_keys.implied(app, stated))
     app["follows_host"] = "memory_mib" not in stated and not app["kubernetes"]
     return {**app, **derived(app, stated)}, problems
@@ -250,6 +258,8 @@ def contradictions(app: App, stated: t.Sequence[str]) -> t.Iterator[AppProblem]:
     for path in [entry["path"] for entry in app["probe"] or ()]:
         if app["routes"] and routes.route_of(routes.to_own_port(app["routes"]), path) is None:
             yield AppProblem(name, "probe", path, "is below none of its routes", "a path that the edge passes to this application")
+    if app["routes"] and all(route["hidden"] for route in app["routes"]):
+        yield AppProblem(name, "routes", None, "has only hidden routes", "at least one route that is not hidden")
     guarded = any(route["login"] for route in app["routes"])
     if guarded and "logins" not in stated:
         yield AppProblem(name, "logins", None, "is missing, and a route has login", "a dictionary of user names and passwords")
@@ -272,6 +282,7 @@ def derived(app: App, stated: t.Sequence[str]) -> App:
         "starts_first": kind != "job" and app["strategy"] == "start_first",
         "requests": requests,
         "smoke": smoke,
+        "has_session": "probe_session" in stated,
         "host_name": routes.asked_host(served[0] if served else None),
         "assets": bool(app["assets"] and served and app["protocol"] == "http" and not app["kubernetes"]),
         # Until the catalog knows of another application that uses it.

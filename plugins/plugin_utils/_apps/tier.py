@@ -11,7 +11,14 @@ from __future__ import annotations
 import os
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import calls, exposure, services, target, volume_backup
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import (
+    calls,
+    exposure,
+    monitoring_keys,
+    services,
+    target,
+    volume_backup,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.misfits import Clusters, cluster_misfits, misfits
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import KEYS, SHAPING, App, AppProblem, parse
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import OWN_PATH
@@ -85,7 +92,8 @@ def remote_source(app: App, path: str, groups: Groups, others: Catalog, provider
     hosted, (addresses, port) = descriptor_of(app, providers), target.entrance(app, cluster)
     routed = {key: hosted[key] for key in ("routes", "backend", "probe", "alerts") if app["routes"] and not cluster["gateway"]}
     descriptor = {
-        **{key: hosted[key] for key in ("kind", "order", "images", "backup")},
+        **{key: hosted[key] for key in ("kind", "order", "images", "backup", "dashboard")},
+        "alerts": monitoring_keys.rules_of(app),
         **routed,
         "group": "ops",
         # The nodes pull from the platform's registry.
@@ -173,6 +181,8 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
             "after": [each["name"] for each in used if acts_after_restore(app, each)],
         },
         "alerts": job_alerts(app["name"]) if app["kind"] == "job" else [],
+        "dashboard": app["dashboard"],
+        "collector": monitoring_keys.collector_of(app),
     }
     if app["kind"] == "web":
         allowed = ["self", "edge", "ops", "prometheus", "containers", *["clients"] * app["called"]]
@@ -187,7 +197,9 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
     if app["routes"] or app["tcp_ports"]:
         descriptor["backend"] = exposure.backend_of(app, prefix_of(app["name"]))
     if app["routes"]:
-        descriptor.update(routes=exposure.routes_of(app), probe={"requests": app["requests"]}, alerts=[failing_alert(app["name"])])
+        probe = {"requests": app["requests"], "session": app["has_session"]}
+        descriptor.update(routes=exposure.routes_of(app), probe=probe, alerts=[failing_alert(app["name"])])
+    descriptor["alerts"] += monitoring_keys.rules_of(app)
     return descriptor
 
 

@@ -195,6 +195,7 @@ COLLECTOR: Spec = {
     },
     "ports": {**required("dict", "Ports by the name of their server, which becomes the label `server` where there are several.")},
     "service": text("For `relay`: the Compose service whose own address is asked. By default 127.0.0.1 is."),
+    "replicas": whole("For `relay`: how many such services there are. The second of `app` is `app2`.", 1),
     "keep": text("For `relay`: a regular expression for the names of the metrics that are passed on.", ".*"),
 }
 
@@ -227,8 +228,9 @@ VALIDATION: Spec = {
 
 PROBE_KIND: Spec = {
     "name": required("str", "A kind of request that the probe's client has. Its settings come from the role's templates/probe.yml.j2."),
-    "through": names("Other tiers that the request needs. Without one of them it is not sent."),
+    "through": names("Other tiers or applications that the request needs. Without one of them it is not sent."),
     "also_through": names("Tiers that the request goes through where the inventory has them."),
+    "writes_through": text("An application whose `probe_session` must have a `write`, with which the request begins."),
     "budget": table("What a rollout may cost: `failed` requests, and the longest `gap` in seconds."),
 }
 
@@ -390,6 +392,7 @@ DESCRIPTOR: Spec = {
     "backend": optional("How the edge reaches its members.", BACKEND),
     "metrics": optional("Prometheus scrapes its members, over TLS where the tier has a certificate.", METRICS),
     "alerts": {"type": "list", "elements": "dict", "default": [], "description": "Alerting rules, as Prometheus takes them."},
+    "dashboard": {"type": "dict", "description": "For an application: what a role has in meta/dashboard.yml."},
     "extras": rows("What it has only while a variable is true.", EXTRA),
     "collector": optional("With platform_service_metrics, each member's host reads its metrics and gives them to the host's exporter.", COLLECTOR),
     "healing": section("How platform_self_healing treats it.", HEALING),
@@ -398,6 +401,7 @@ DESCRIPTOR: Spec = {
         "What the probe asks during a rollout.",
         {
             "kinds": rows("Requests in the tier's own protocol.", PROBE_KIND),
+            "session": flag("For an application: it has the key `probe_session`."),
             "requests": rows(
                 "GET requests through the edge.",
                 {

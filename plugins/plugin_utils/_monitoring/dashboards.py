@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Grafana's dashboards, from the short definitions in the role prometheus and in each tier's meta/dashboard.yml.
+"""Grafana's dashboards, from the short definitions in the role prometheus and of each tier and application.
 
 Private to this collection.
 """
@@ -33,6 +33,12 @@ def read(path: str, needs: t.Sequence[str]) -> Json:
     panels = given.get("panels") if isinstance(given, dict) and given.get("title") else None
     if not isinstance(panels, list) or not all(isinstance(panel, dict) and {"title", "query"} <= panel.keys() <= PANEL_KEYS for panel in panels):
         raise ValueError(f"{path} is no dashboard. Accepted are a title and panels, each with title and query, and any of {', '.join(sorted(PANEL_KEYS))}.")
+    return with_needs(given, needs)
+
+
+def with_needs(given: Json, needs: t.Sequence[str]) -> Json:
+    """Each panel gets all that it needs."""
+    panels = given["panels"]
     return {**given, "panels": [{**panel, "needs": [*needs, *given.get("needs", ()), *panel.get("needs", ())]} for panel in panels]}
 
 
@@ -40,10 +46,14 @@ def definitions(catalog: t.Mapping[str, Entry], switches: t.Collection[str]) -> 
     """By name, with the panels that this platform has data for. `switches` are those that are on."""
     shared = sorted(glob.glob(os.path.join(glob.escape(ROLES), "prometheus", "files", "dashboards", "*.yml")))
     found = {os.path.basename(path).removesuffix(".yml"): read(path, ()) for path in shared}
-    for name, entry in described(catalog).items():
-        if os.path.isfile(path := os.path.join(entry["path"], "meta", "dashboard.yml")):
-            found[f"tier-{name}"] = read(path, ["platform_service_metrics"] if entry["collector"] else [])
-    present = {*switches, *described(catalog)}
+    with_roles = described(catalog)
+    for name, entry in catalog.items():
+        needs = ["platform_service_metrics"] if entry["collector"] else []
+        if entry["dashboard"]:
+            found[f"tier-{name}"] = with_needs(entry["dashboard"], needs)
+        elif name in with_roles and os.path.isfile(path := os.path.join(entry["path"], "meta", "dashboard.yml")):
+            found[f"tier-{name}"] = read(path, needs)
+    present = {*switches, *catalog}
     kept = {name: {**each, "panels": [panel for panel in each["panels"] if present.issuperset(panel["needs"])]} for name, each in found.items()}
     return {name: each for name, each in kept.items() if each["panels"]}
 

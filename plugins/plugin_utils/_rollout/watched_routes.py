@@ -68,6 +68,9 @@ def extended(given: Values, running: Running, wanted: Wanted, held: t.Container[
     for name in [name for name in old if name not in wanted]:
         if successor := successor_of(records[name], running, wanted):
             old.setdefault(successor, []).extend(old.pop(name))
+    for kind in [kind for kind, asked in plan["session_kinds"].items() if asked["app"] in held]:
+        for table in ("session_kinds", "rates", "budget", "limits", "through"):
+            del plan[table][kind]
     for name in dict.fromkeys([*kinds, *old, *plan["new"]]) if plan["edges"] else ():
         if name in held:
             for table in ("http", "rates", "budget", "limits", "through"):

@@ -40,6 +40,9 @@ offers:
   proxy: {listen: 7687}
 update: {downgrade: never, renewal: restart}
 collector: {driver: neo4j, ports: {neo4j: 7473}}
+probe:
+  kinds:
+    - {name: neo4j, through: [edge, mongodb, applier], writes_through: api, budget: {gap: 5}}
 gate:
   start_time: true
   findings:

@@ -1,5 +1,12 @@
 ---
-__probe_plan: "{{ __platform_catalog | novacorrente.platform.probe_plan(rates=probe_rates, budget=probe_budget, planned=rollout.plan.tiers | default({})) }}"
+__probe_plan: >-
+  {{ __platform_catalog | novacorrente.platform.probe_plan(
+       rates=probe_rates, budget=probe_budget, planned=rollout.plan.tiers | default({}), sessions=__probe_sessions) }}
+__probe_with_session: "{{ __platform_catalog.values() | selectattr('probe.session') | map(attribute='name') }}"
+# They have passwords.
+__probe_sessions: >-
+  {{ dict(__probe_with_session | zip(query('novacorrente.platform.app', *__probe_with_session, part='probe_session')))
+     if __probe_with_session else {} }}
 
 # Where the client writes. On another machine than the controller that is a directory of the user's own, from which the samples are fetched.
 __probe_directory: "{{ probe_reports if probe_host == 'localhost' else '.novacorrente-probe/' ~ rollout.run }}"
@@ -10,9 +17,10 @@ __probe_client:
   ca: "{{ platform_ca_certificate }}"
   patience: "{{ probe_patience | int }}"
   max_seconds: "{{ probe_max_seconds | int }}"
+  sessions: "{{ __probe_sessions }}"
   maintenance_tokens: >-
     {{ dict(__probe_routed | zip(query('novacorrente.platform.app', *__probe_routed, part='maintenance_token'))) }}
-__probe_routed: "{{ __probe_plan.http.values() | flatten | map(attribute='tier') | unique }}"
+__probe_routed: "{{ __probe_plan.http.values() | flatten | map(attribute='tier') | union(__probe_with_session) }}"
 
 # How the client reaches each system. The role of a tier says so in templates/probe.yml.j2.
 __probe_systems: "{{ query('ansible.builtin.template', *(__probe_plan.roles | map('regex_replace', '$', '/templates/probe.yml.j2')))

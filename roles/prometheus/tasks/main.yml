@@ -33,6 +33,9 @@
 - name: Write the configuration
   novacorrente.platform.files:
     absent: "{{ [] if __prometheus_has_more_rules else [__prometheus_settings ~ '/rules/observability.yml'] }}"
+    # It has the alerts of applications, and Prometheus does not start with a rule that it cannot read.
+    validate:
+      etc/prometheus/platform/rules/tiers.yml: [promtool, check, rules, --lint=none, "%s"]
     reactions:
       # The cluster reads its authorities at the start only.
       - paths: [/platform/cluster\.yml$]

@@ -21,7 +21,18 @@ from aiohttp.test_utils import TestServer
 from authority import Authority
 from probe_program import FILES, load, measures, samples
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import probe_session
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import probes
 from ansible_collections.novacorrente.platform.programs.probe import assets
+
+SESSION = {
+    "login": {"path": "/api/v1/auth/token", "json": {"password": "secret of the tests"}, "token": "access_token"},
+    "reads": ["/api/v1/tables/weather", "/api/v1/runs"],
+    "write": {"path": "/api/v1/insights/{name}", "json": {"title": "Rollout probe"}},
+    "websocket": "/ws/runs",
+}
+SESSION = probe_session.for_client({"probe_session": SESSION, "routes": []})
+KINDS = probes.session_kinds({"api": SESSION})
 
 
 class Server:
@@ -44,7 +55,6 @@ class Server:
         application = web.Application()
         application.router.add_post("/api/v1/auth/token", self.token)
         application.router.add_get("/ws/runs", self.listen)
-        application.router.add_get("/api/v1/tables", self.tables)
         application.router.add_get("/api/v1/tables/weather", self.insight)
         application.router.add_get("/api/v1/runs", self.insight)
         application.router.add_route("*", "/api/v1/insights/{name}", self.insight)
@@ -72,9 +82,6 @@ class Server:
         """The edge knows the application under one host name only."""
         is_routed = request.host == self.name
         return web.Response(headers={"X-Platform-App": "shop"}) if is_routed else web.Response(status=404)
-
-    async def tables(self, _request: web.Request) -> web.Response:
-        return web.json_response({"tables": [{"name": "weather"}]})
 
     async def insight(self, request: web.Request) -> web.Response:
         if request.headers.get("Authorization") != "Bearer a-token":
@@ -119,7 +126,7 @@ def platform(tmp_path: pathlib.Path) -> tuple[Server, dict[str, t.Any]]:
     config = {
         "directory": str(tmp_path / "run"), "rates": {"api_read": 10, "api_write": 10, "websocket": 5, "s3": 2}, "address": "127.0.0.1", "patience": 20,
         "max_seconds": 60, "ca": authority.file.read_text(),
-        "api": {"url": f"https://platform.test:{server.port}", "username": "admin", "password": "secret of the tests", "insights": True, "runs": True},
+        "url": f"https://platform.test:{server.port}", "sessions": {"api": SESSION}, "session_kinds": KINDS,
         "s3": {"endpoint": f"127.0.0.1:{server.port}", "bucket": "probe", "region": "us-east-1", "access_key": "pipeline", "secret_key": "secret of the tests"},
     }  # fmt: skip
     return server, config
@@ -212,7 +219,7 @@ def test_each_application_has_a_row_also_with_a_name_that_the_certificate_lacks(
         "web-shop": [{"host": "new.example.org", "path": "/status/302", "below": 400}, {"host": "", "path": "/status/404", "below": 500}],
         "blog": [{"host": "", "path": f"/status/{status}", "below": 400} for status in (200, 400)],
     }
-    config = {**config, "url": config.pop("api")["url"], "http": asked, "rates": dict.fromkeys(asked, 50), "patience": 2}
+    config = {**config, "http": asked, "rates": dict.fromkeys(asked, 50), "patience": 2}
     assert json.loads(client("start", config=config))["waiting"] == {}
     report = report_of(config)
     assert [(kind["title"], list(kind["classes"])) for kind in report["kinds"]] == [("web-shop", []), ("blog", ["HTTP 400"])]
@@ -224,7 +231,7 @@ def test_each_application_has_a_row_also_with_a_name_that_the_certificate_lacks(
 def test_the_answers_of_another_application_are_not_counted_and_it_gets_no_load(platform):
     server, config = platform
     asked = {"blog": [{"host": "", "path": "/status/200", "below": 400, "tier": "blog"}]}
-    config = {**config, "url": config.pop("api")["url"], "http": asked, "rates": {"blog": 5}, "patience": 3}
+    config = {**config, "http": asked, "rates": {"blog": 5}, "patience": 3}
     assert json.loads(client("start", config=config))["waiting"] == {"blog": "answered by another application"}
     (kind,) = report_of(config)["kinds"]
     assert (kind["requests"], kind["unmeasured"]) == (0, "answered by another application")
@@ -236,7 +243,7 @@ def test_a_route_is_followed_when_it_moves_leaves_or_arrives(platform):
     server, config = platform
     old, new = ({"host": host, "path": "/moving", "below": 400, "tier": "shop", "strict": True} for host in "ab")
     asked = {"shop": [{**new, "before": old}], "old": [{**old, "leaving": True}]}
-    config = {**config, "url": config.pop("api")["url"], "http": asked, "rates": dict.fromkeys(asked, 20)}
+    config = {**config, "http": asked, "rates": dict.fromkeys(asked, 20)}
     # The certificate lacks this name.
     config.update(url=config["url"].replace("platform.test", "new.test"), any_name=True)
     config["afterwards"] = [new, {**new, "host": "c"}]
@@ -277,10 +284,10 @@ def test_with_nothing_to_probe_the_report_says_so(tmp_path):
 
 
 @pytest.mark.servers
-def test_without_mongodb_the_api_is_asked_for_tables_and_runs(platform: tuple[Server, dict[str, t.Any]]) -> None:
+def test_a_session_without_a_write_only_reads(platform: tuple[Server, dict[str, t.Any]]) -> None:
     server, config = platform
     server.mode = "no insights"
-    config = {**config, "patience": 5, "rates": {"api_read": 10, "websocket": 5}, "api": {**config["api"], "insights": False}}
+    config = {**config, "patience": 5, "rates": {"api_read": 10, "websocket": 5}, "sessions": {"api": {**SESSION, "write": None}}}
     assert json.loads(client("start", config=config))["waiting"] == {}
     client("stop", config["directory"])
     assert server.answered["GET"] and server.sockets

@@ -38,7 +38,7 @@ def outcome(method, trouble):
         application = web.Application()
         application.router.add_get("/fill", fill_pool)
         application.router.add_route("*", "/object", answer)
-        visitor = client.Web({"directory": "probe", "ca_file": "", "address": "127.0.0.1", "rates": {}}, print, print)
+        visitor = client.Web({"directory": "probe", "ca_file": "", "address": "127.0.0.1", "rates": {}}, print)
         async with TestServer(application) as server, visitor.session, visitor.store, visitor.store_without_pool:
             url = server.make_url("/")
             await asyncio.gather(*(visitor.ask_store("GET", url / "fill") for _ in range(POOLED)))

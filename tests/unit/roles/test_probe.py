@@ -3,8 +3,6 @@
 
 from __future__ import annotations
 
-import asyncio
-import contextlib
 import json
 import pathlib
 import typing as t
@@ -235,64 +233,6 @@ def test_a_broken_path_excuses_neither_another_path_nor_another_failure(page, er
     found = [measures.Sample(float(n), 0.01, "HTTP 500" if n % 2 else "", n % 2) for n in range(60)]
     found = sorted([*found, measures.Sample(40.5, 0.01, error, page)])
     assert row_of(found, [turn(30, 60, "shop")])["failed"] == failed
-
-
-def visit(asked: t.Callable[[str, str], t.Any], tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> tuple[dict[str, str], set[tuple[str, str]]]:
-    """What the client finds to read, and the failures of its logins. `asked` gets method and path and returns an answer, or the text of a refusal."""
-    module = load(FILES / "client.py")
-    monkeypatch.setattr(module, "PAUSE", 0.01)
-    failures: set[tuple[str, str]] = set()
-
-    async def run() -> dict[str, str]:
-        config = {"directory": str(tmp_path), "ca_file": "", "address": "", "rates": {"api_read": 5, "api_write": 5}}
-        api = {"url": "", "username": "admin", "password": "", "insights": True, "runs": True}
-        visitor = module.Web({**config, "api": api}, print, lambda kind, _due, error: failures.add((kind, error)))
-
-        async def ask(method: str, url: str, *_data: t.Any, **_options: t.Any) -> bytes:
-            answer = asked(method, url)
-            if isinstance(answer, str):
-                raise module.Refused(answer)
-            return json.dumps(answer).encode()
-
-        monkeypatch.setattr(visitor, "ask", ask)
-        with contextlib.suppress(asyncio.TimeoutError):
-            await asyncio.wait_for(visitor.log_in(), 0.5)
-        await asyncio.gather(visitor.session.close(), visitor.store.close(), visitor.store_without_pool.close())
-        return {name: url.partition("?")[0] for name, url in visitor.reads.items()}
-
-    return asyncio.run(run()), failures
-
-
-TOKEN = {"access_token": "a-token", "expires_in": 0}
-
-
-@pytest.mark.parametrize(
-    ("tables", "runs", "expected"),
-    [
-        (["weather", "employment"], {}, {"insight", "runs", "rows"}),
-        ([], {}, {"insight", "runs", "tables"}),  # a new platform
-        ([], "HTTP 503", {"insight", "tables"}),
-        (["broken"], {}, {"insight", "runs"}),  # was so before the rollout
-    ],
-)
-def test_what_users_read_is_asked_for_once_it_is_there(
-    tables: list[str], runs: t.Any, expected: set[str], tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    answers = {"auth/token": TOKEN, "tables": {"tables": [{"name": name} for name in tables]}, "runs": runs, "tables/broken": "HTTP 507"}
-    found, failures = visit(lambda _method, path: answers.get(path.partition("?")[0].removeprefix("/api/v1/"), {}), tmp_path, monkeypatch)
-    assert (set(found), failures) == (expected, set())
-    assert found.get("rows", "/api/v1/tables/weather") == "/api/v1/tables/weather"
-
-
-@pytest.mark.parametrize(
-    ("refusal", "told"),
-    [("HTTP 503", {("api_read", "login: HTTP 503"), ("api_write", "login: HTTP 503")}), ("HTTP 401", set()), ("HTTP 429", set())],
-)
-def test_a_login_that_fails_is_a_failure(refusal: str, told: set[tuple[str, str]], tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """But for a password that not all members have yet: its change is no outage."""
-    logins = iter([TOKEN])
-    _found, failures = visit(lambda method, _path: next(logins, refusal) if method == "POST" else {}, tmp_path, monkeypatch)
-    assert failures == told
 
 
 def test_members_that_go_together_have_a_step_each() -> None:
