@@ -217,7 +217,7 @@ def app_service(member: Member, words: list[str]) -> Service:
     app = member.app
     plain, secret = environment_of(member)
     user = member.user
-    scratch = f"size={app.get('scratch_mib') or max(4, app['memory_mib'] // 2)}m,mode=1777,exec"
+    scratch = f"size={app['scratch_mib'] or max(4, app['memory_mib'] // 2)}m,mode=1777,exec"
     # Compose polls twice a second, so it waits for the proxy only if the application connects through it.
     awaited = "service_healthy" if member.proxied else "service_started"
     # In a slot both start at the same time, and the module release stops them in order.
