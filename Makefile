@@ -22,9 +22,6 @@ step = $(env); $(harness) python -m harness
 ifneq ($(filter-out 3 9,$(HOSTS)),)
 $(error HOSTS is '$(HOSTS)'. Accepted is 3 or 9)
 endif
-ifeq ($(HOSTS)$(if $(EXAMPLE),+),3+)
-$(error EXAMPLE is '$(EXAMPLE)', which is for nine hosts. Leave out HOSTS=3 or EXAMPLE)
-endif
 unit_tests = pytest -q -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true
 areas = $(filter-out vm,$(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py)))))
 
@@ -47,10 +44,9 @@ setup-test: ## The same, with what only tests need
 programs: setup-test
 	@tools/programs.sh
 
-lab: setup ## Make the nine hosts; EXAMPLE=roles or EXAMPLE=apps replaces them to run the example the other way
+lab: setup ## Make the nine hosts
 	@$(call heading,Make the lab: nine hosts)
 	@$(step) nine
-	@tools/lab-example.sh $(EXAMPLE)
 	@$(env); tools/images.py host
 	@$(env); ANSIBLE_DISPLAY_OK_HOSTS=no ansible-playbook -i localhost, playbooks/lab.yml
 
@@ -73,16 +69,11 @@ show: ## Show where the lab's platform answers
 push: setup ## Copy a local image into the lab's registry: IMAGE=NAME:TAG
 	@$(env); tools/push_image.py "$$IMAGE"
 
-demo: ## From a fresh machine to the example on three hosts, and a release under load; HOSTS=9 for nine hosts
-	@$(MAKE) --no-print-directory $(if $(filter 9,$(HOSTS))$(EXAMPLE),converge pipeline show,demo-three)
-	@$(call heading,Done)
+demo: ## From a fresh machine to inventories/prod on three hosts, and a release under load; HOSTS=9 for nine hosts
+	@$(MAKE) --no-print-directory $(if $(filter 9,$(HOSTS)),converge pipeline show,demo-three)
 
 demo-three: setup
-	@$(call heading,Deploy the example on three hosts)
 	@$(step) demo
-	@$(MAKE) --no-print-directory pipeline show
-	@$(call heading,Release the API under load)
-	@$(step) release
 
 demo-kubernetes: setup ## Run an application on a real Kubernetes cluster, on five hosts of their own
 	@$(call heading,Kubernetes)
@@ -149,7 +140,7 @@ test-vm: setup-test ## Run a platform on a virtual machine with 1 processor and 
 	@$(env); pytest -v -x -rP --durations=12 tests/e2e/vm
 
 machines:
-	@$(MAKE) --no-print-directory TOGETHER= EXAMPLE=apps lab images apps
+	@$(MAKE) --no-print-directory TOGETHER= lab images apps
 
 # The journey waits for gates and canaries much of its time, so the rest runs beside it.
 test: setup-test ## What CI runs: the journey, lint, the unit tests and Molecule with a replica set

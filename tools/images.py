@@ -369,24 +369,23 @@ def make(wanted: list[Image]) -> dict[str, dict[str, str]]:
 
     for image in wanted:
         add(image)
-    found = inspect([image.tag for image in IMAGES.values()])
-    ids = {tag: image_id for tag, (image_id, _) in found.items()}
-    labels = {tag: label for tag, (_, label) in found.items()}
+    ids: dict[str, str] = {}
     published: dict[str, dict[str, str]] = {}
     running: dict[concurrent.futures.Future[None], Image] = {}
     ready: set[str] = set()
 
     def one(image: Image) -> None:
-        if image.pulled:
-            current = image.tag in ids
-        else:
-            image.inputs = plan(image, ids)
-            current = labels.get(image.tag) == image.inputs
-        if not current:
-            build(image, image.inputs)
-            ids[image.tag] = inspect([image.tag])[image.tag][0]
-        if image.published:
-            published[image.name] = publish(image, ids[image.tag])
+        # Two processes may ask for the same image.
+        with (CACHE / f"{image.name}.lock").open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            image_id, label = inspect([image.tag]).get(image.tag, ("", ""))
+            image.inputs = "" if image.pulled else plan(image, ids)
+            if not image_id or (label != image.inputs and not image.pulled):
+                build(image, image.inputs)
+                image_id = inspect([image.tag])[image.tag][0]
+            ids[image.tag] = image_id
+            if image.published:
+                published[image.name] = publish(image, image_id)
 
     with concurrent.futures.ThreadPoolExecutor(max_workers=2) as pool:
         waiting = dict(todo)
@@ -435,8 +434,8 @@ def main(arguments: list[str]) -> int:
         return 2
     try:
         CACHE.mkdir(parents=True, exist_ok=True)
-        # Two suites may ask for the same image. The lock ends with the process.
-        fcntl.flock(os.open(CACHE, os.O_RDONLY), fcntl.LOCK_EX)
+        # The lock ends with the process.
+        fcntl.flock(os.open(CACHE, os.O_RDONLY), fcntl.LOCK_EX if arguments == ["remove"] else fcntl.LOCK_SH)
         if arguments == ["remove"]:
             remove()
         elif arguments[:1] == ["--json"]:

@@ -11,6 +11,8 @@ all:
       hosts:
         app1: {platform_zone: a}
         app2: {platform_zone: b}
+    frontend:
+      hosts: {app1: {}, app2: {}}
     worker:
       hosts: {app1: {}, app2: {}}
     scheduler:
@@ -26,7 +28,7 @@ all:
     mongodb:
       hosts: {data1: {}, data2: {}, data3: {}}
     neo4j:
-      hosts: {data3: {}}
+      hosts: {data3: {}, data4: {}}
     registry:
       hosts:
         ops1: {platform_zone: c}

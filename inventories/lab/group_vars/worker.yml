@@ -1,6 +1,5 @@
 ---
-# For the deprecated role (EXAMPLE=roles).
-# The demo's tables: three files of the vega_datasets package, as a user would write down his own.
+# The sample tables.
 worker_memory_mib: 768
 worker_scratch_mib: 128
 worker_query_memory_mib: 256

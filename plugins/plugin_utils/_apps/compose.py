@@ -213,11 +213,15 @@ def health_check(member: Member, words: list[str], may_be_rare: bool) -> dict[st
     return {"test": ["CMD", BUSYBOX, *words], **times, "retries": 3}
 
 
+def scratch_mib(app: App) -> int:
+    return int(app["scratch_mib"] or max(4, app["memory_mib"] // 2))
+
+
 def app_service(member: Member, words: list[str]) -> Service:
     app = member.app
     plain, secret = environment_of(member)
     user = member.user
-    scratch = f"size={app['scratch_mib'] or max(4, app['memory_mib'] // 2)}m,mode=1777,exec"
+    scratch = f"size={scratch_mib(app)}m,mode=1777,exec"
     # Compose polls twice a second, so it waits for the proxy only if the application connects through it.
     awaited = "service_healthy" if member.proxied else "service_started"
     # In a slot both start at the same time, and the module release stops them in order.

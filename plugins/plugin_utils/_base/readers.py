@@ -10,8 +10,8 @@ from __future__ import annotations
 
 import datetime
 import difflib
-import posixpath
 import os
+import posixpath
 import re
 import typing as t
 

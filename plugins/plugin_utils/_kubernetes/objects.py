@@ -44,7 +44,7 @@ def digest(value: t.Any) -> str:
 
 
 def encoded(texts: t.Mapping[str, str]) -> dict[str, str]:
-    return {key: base64.b64encode(text.encode()).decode() for key, text in texts.items()}
+    return {key: base64.b64encode(text.encode("utf-8", "surrogateescape")).decode() for key, text in texts.items()}
 
 
 def live_objects(cluster: Cluster, app: str, tls: t.Mapping[str, str], logins: t.Mapping[str, tuple[str, str]]) -> list[Object]:
@@ -194,7 +194,7 @@ class Builder:
         if mounted := compose.mounted_files(self.member):
             items = [{"key": f"mounted.{name}", "path": name, "mode": 0o555 if name.endswith(".sh") else 0o444} for name in sorted(mounted)]
             volumes.append({"name": "mounted", "secret": {"secretName": config, "items": items}})
-        size = f"{max(4, app['memory_mib'] // 2)}Mi"
+        size = f"{compose.scratch_mib(app)}Mi"
         spread = {"maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway", "labelSelector": {"matchLabels": self.selector}, "matchLabelKeys": ["pod-template-hash"]}
         spec = {
             "initContainers": sidecars,

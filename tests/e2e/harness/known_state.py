@@ -16,9 +16,9 @@ from harness import bare, demo, lab_hosts, support
 from harness.snapshots import Snapshot
 
 # What a converged platform is made of.
-SOURCES = ("examples/pipeline", "images", "inventories/lab", "playbooks", "plugins", "programs", "roles")
+SOURCES = ("examples/pipeline", "images", "inventories/lab", "inventories/prod", "playbooks", "plugins", "programs", "roles")
 SOURCES += ("tests/images",)
-SOURCES += ("tests/e2e/apps/images/notes", *(f"tests/e2e/harness/{name}*" for name in ("bare", "demo", "from_init")))
+SOURCES += ("tests/e2e/apps/images/notes", *(f"tests/e2e/harness/{name}*" for name in ("bare", "demo", "from_init", "prod_copy")))
 EXAMPLE_PAGE = "/api/v1/tables"
 
 
@@ -40,12 +40,12 @@ def run_pipeline() -> None:
 
 
 def converge_demo() -> None:
-    demo.converge()
+    demo.converge(demo.for_tests())
     run_pipeline()
 
 
 def converge_nine() -> None:
-    subprocess.run(["make", "--no-print-directory", "EXAMPLE=apps", "converge"], cwd=support.REPO, check=True)
+    subprocess.run(["make", "--no-print-directory", "converge"], cwd=support.REPO, check=True)
     run_pipeline()
 
 

@@ -13,9 +13,6 @@ import uuid
 
 from harness import support
 
-# What readers ask while Neo4j is away. The example has one member of it, whose restart is an announced outage.
-WITHOUT_GRAPH = "/api/v1/insights/{middle}"
-
 
 def token() -> str:
     """A token of the API's administrator."""
@@ -105,7 +102,7 @@ class Load:
 
 @contextlib.contextmanager
 def without_failure(**options: t.Any) -> t.Iterator[None]:
-    """Writes and reads insights meanwhile. A rollout's own probe sends only GET to an entry of platform_apps."""
+    """Writes and reads insights meanwhile."""
     with Load(token(), pause=0.5, **options) as traffic:
         yield
     assert traffic.failures == [], traffic.failures[:5]

@@ -143,11 +143,6 @@ def using(folder: pathlib.Path) -> t.Iterator[None]:
         inventory.cache_clear()
 
 
-def on_roles() -> bool:
-    """Whether the example runs on the deprecated roles, and not as entries of platform_apps."""
-    return "api" not in hostvars(hosts()[0]).get("platform_apps", {})
-
-
 def hostvars(host: str) -> dict[str, t.Any]:
     return dict(inventory()["_meta"]["hostvars"][host])
 

@@ -1,0 +1,86 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What `make demo` shows: the first deployment, the pipeline, a release under load, and one screen at the end."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import sys
+import time
+import typing as t
+
+from plays import write_files
+
+from harness import demo, lab_hosts, listener, load, support
+
+PLACES = """\
+  Dashboard   https://{vip}/          log in as admin, with the secret api_admin_password
+  Monitoring  https://{ops}:9096/     log in as platform, with the secret prometheus_password
+  CA          {inventory}/pki/ca.crt
+
+  First       . .cache/env; export PLATFORM_VAULT_PASSWORD_FILE=$PWD/.lab/vault-password
+  Secrets     ansible-vault view {inventory}/group_vars/all/vault.yml
+  Deploy      ansible-playbook site.yml -i {inventory}
+  Status      tools/corrente -e {name} status
+  A shell     docker exec -it {lab}-{host} bash
+  Remove      make clean"""
+
+
+class Phases:
+    """The seconds of each phase. The first is what make has done before."""
+
+    def __init__(self) -> None:
+        self.started = float(os.environ.get("MAKE_STARTED") or time.time())
+        self.seconds = {"set-up": time.time() - self.started}
+
+    @contextlib.contextmanager
+    def phase(self, name: str, heading: str) -> t.Iterator[None]:
+        began = time.time()
+        print(f"\n==== {began - self.started:4.0f} s  {heading}", flush=True)
+        yield
+        self.seconds[name] = time.time() - began
+
+    def __str__(self) -> str:
+        return ", ".join(f"{name} {seconds:.0f} s" for name, seconds in self.seconds.items())
+
+
+def show() -> None:
+    """Says where the platform answers, after asking it."""
+    name = support.INVENTORY.name
+    if not ((support.INVENTORY / "pki/ca.crt").exists() and lab_hosts.ids(support.hosts(), every=False)):
+        sys.exit("The lab does not run. Start it with `make demo`.")
+    support.wait_for(f"an answer on {support.vip()}", lambda: support.fetch("/health")[0] == 200, 60)
+    places = {"vip": support.vip(), "ops": support.address(support.group("prometheus")[0]), "host": support.hosts()[0]}
+    print(PLACES.format(**places, name=name, inventory=f"inventories/{name}", lab=support.LAB))
+
+
+def release() -> tuple[list[str], list[str]]:
+    """Releases the API while clients use it. Returns what they saw, and their failures."""
+    version, token = time.strftime("demo-%H%M%S"), load.token()
+    write_files(demo.DEMO.inventory, {"group_vars/all/release.yml": {"api_version": version}})
+    with listener.Listener(token) as socket, load.Load(token, pause=0.5) as clients:
+        demo.type_command("tools/corrente", "-e", demo.DEMO.inventory.name, "deploy", "api")
+    lost = clients.lost()
+    seen = [
+        f"While the API changed to {version}, clients wrote {clients.written} insights and read their links.",
+        f"Failed requests: {len(clients.failures)} of {clients.requests}. Lost writes: {len(lost)}. The slowest answer took {clients.slowest:.1f} s.",
+        f"An open WebSocket was moved {socket.moves} times, and failed {len(socket.failures)} times.",
+    ]
+    return seen, [*clients.failures[:10], *lost[:10], *socket.failures[:10]]
+
+
+def run() -> None:
+    phases = Phases()
+    with phases.phase("images and hosts", "Build the images, and start three hosts"):
+        demo.create(demo.own_settings())
+    with phases.phase("site.yml", "Deploy inventories/demo: inventories/prod with the lab's addresses and images"):
+        demo.play("site.yml")
+    with phases.phase("pipeline", "Run the pipeline"):
+        demo.play("playbooks/run_pipeline.yml")
+    with phases.phase("release", "Release the API under load"):
+        seen, failures = release()
+    print(f"\n==== {time.time() - phases.started:4.0f} s  Where to look\n")
+    show()
+    print("", *(f"  {line}" for line in seen), "", f"  Times: {phases}.", sep="\n")
+    if failures:
+        sys.exit("\n".join(failures))
