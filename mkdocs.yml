@@ -23,6 +23,7 @@ nav:
       - Overview: index.md
       - tutorial.md
       - concepts.md
+      - guides/inventories.md
       - Install, and add staging: guides/install.md
       - guides/move-from-compose.md
       - guides/commands-compared.md
@@ -93,6 +94,7 @@ nav:
       - reference/corrente.md
       - reference/applications.md
       - reference/http.md
+      - reference/presets.md
       - reference/restores.md
       - reference/sizes.md
       - reference/versions.md
@@ -107,7 +109,6 @@ nav:
   - Development:
       - contributing.md
       - guides/lab.md
-      - guides/inventories.md
       - guides/add-a-tier.md
       - reference/tier-descriptor.md
       - reference/hooks.md

@@ -26,7 +26,7 @@ TEST_TIMING = {"group_by": ["alertname", "run"], "group_wait": "0s", "group_inte
 # An alert without a known severity counts as a warning, so that none is dropped.
 SEVERITIES = {"critical": 'severity="critical"', "warning": 'severity!~"critical|info"', "info": 'severity="info"'}
 # What users of a tier notice when one that it uses is down.
-SYMPTOMS = "ApiFailing|ApplicationFailing|ErrorBudgetBurning|HealingBlocked"
+SYMPTOMS = "ApplicationFailing|ErrorBudgetBurning|HealingBlocked"
 
 
 def rota_of(oncall: Values) -> rota.Rota:
