@@ -133,7 +133,14 @@ def postgresql_config(
     return config(parameters, members, size_in_bytes(memory), cpus, connections, size_in_bytes(wal_limit), ttl, backed_up)
 
 
-def probe_plan(catalog: t.Any, *, rates: t.Any = None, budget: t.Any = None, planned: t.Any = None, sessions: t.Any = None) -> dict[str, t.Any]:
+def probe_plan(
+    catalog: t.Any,
+    *,
+    rates: t.Any = None,
+    budget: t.Any = None,
+    planned: t.Any = None,
+    sessions: t.Any = None,
+) -> dict[str, t.Any]:
     return probes.probe_plan(catalog, rates or {}, budget or {}, planned or {}, sessions)
 
 

@@ -33,7 +33,13 @@ def filled(value: t.Any, name: str, number: int) -> t.Any:
 class Session:
     """``failed_login`` gets the time at which a login was due, and the class of its failure."""
 
-    def __init__(self, app: str, config: Config, http: aiohttp.ClientSession, failed_login: t.Callable[[float, str], None]) -> None:
+    def __init__(
+        self,
+        app: str,
+        config: Config,
+        http: aiohttp.ClientSession,
+        failed_login: t.Callable[[float, str], None],
+    ) -> None:
         self.app, self.http, self.failed_login = app, http, failed_login
         self.url, self.given = config["url"], config["sessions"][app]
         # Names of its own: the probe of a run that was killed lives a minute longer, and then removes what it wrote.

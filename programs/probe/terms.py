@@ -43,7 +43,8 @@ def failure(exc: BaseException) -> str:
         return "no connection"
     if isinstance(exc, (aiohttp.ClientConnectionError, aiohttp.ClientPayloadError, ConnectionError)):
         return "connection lost"
-    return {"ConnectionError": "connection lost"}.get(type(exc).__name__, type(exc).__name__)  # redis-py has one of its own
+    # redis-py has one of its own.
+    return {"ConnectionError": "connection lost"}.get(type(exc).__name__, type(exc).__name__)
 
 
 # What a request through the edge raises that was not answered as it should be.

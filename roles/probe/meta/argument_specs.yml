@@ -26,9 +26,10 @@ argument_specs:
         default: {}
         description:
           - Requests a second by kind, V(5) by default, V(0) for none. With more than four applications, these share 20 by default.
-          - Each application with routes is a kind with its name. The tiers add C(s3), C(mongodb) and C(redis), and C(neo4j) for the example.
-          - A C(probe_session) adds C(NAME_read), C(NAME_write) and C(NAME_websocket), which share 15 with those of others.
-            The last is C(websocket) for the application C(api).
+          - Each application with routes is a kind with its name. The tiers add C(s3), C(mongodb) and C(redis),
+            and C(neo4j) for the example.
+          - A C(probe_session) adds C(NAME_read), C(NAME_write) and C(NAME_websocket).
+            Those of all applications share 15. The last is C(websocket) for the application C(api).
           - An application named C(s3) or C(websocket) is the kind C(s3_http) or C(websocket_http).
           - The edge lets an address send C(edge_request_rate) requests a second. For more, the probe's address belongs in C(edge_unlimited_networks).
       probe_budget:
@@ -37,7 +38,8 @@ argument_specs:
         description:
           - What a rollout may cost, by kind, as C(failed) (requests) and C(gap) (longest time without an answer, in seconds). What is given here is merged
             with the defaults.
-          - Defaults are 0 failed and no gap for a session's reads, 0 failed and 2 s for its writes and WebSocket, 60 s for C(s3), 5 s for C(mongodb), C(redis)
+          - Defaults are 0 failed and no gap for a session's reads, 0 failed and 2 s for its writes and WebSocket,
+            60 s for C(s3), 5 s for C(mongodb), C(redis)
             and C(neo4j); the last four may fail any number of requests while one of their tiers is being updated, and C(unrelated)
             (default 0) at other times.
           - The default for an application is 0 failed.

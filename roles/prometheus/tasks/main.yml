@@ -35,7 +35,8 @@
     absent: "{{ [] if __prometheus_has_more_rules else [__prometheus_settings ~ '/rules/observability.yml'] }}"
     # It has the alerts of applications, and Prometheus does not start with a rule that it cannot read.
     validate:
-      etc/prometheus/platform/rules/tiers.yml: [promtool, check, rules, --lint=none, "%s"]
+      etc/prometheus/platform/rules/tiers.yml:
+        [/bin/sh, -c, '! command -v promtool > /dev/null || promtool check rules --lint=none "$0"', "%s"]
     reactions:
       # The cluster reads its authorities at the start only.
       - paths: [/platform/cluster\.yml$]

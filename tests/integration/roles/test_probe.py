@@ -287,7 +287,8 @@ def test_with_nothing_to_probe_the_report_says_so(tmp_path):
 def test_a_session_without_a_write_only_reads(platform: tuple[Server, dict[str, t.Any]]) -> None:
     server, config = platform
     server.mode = "no insights"
-    config = {**config, "patience": 5, "rates": {"api_read": 10, "websocket": 5}, "sessions": {"api": {**SESSION, "write": None}}}
+    config = {**config, "patience": 5, "rates": {"api_read": 10, "websocket": 5}}
+    config["sessions"] = {"api": {**SESSION, "write": None}}
     assert json.loads(client("start", config=config))["waiting"] == {}
     client("stop", config["directory"])
     assert server.answered["GET"] and server.sockets

@@ -16,6 +16,7 @@ from templates import evaluate, render
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import load, misfits, records, spec, tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import descriptor, probes, routing, sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import dashboards
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import watched_routes
 
 PASSWORD = "password of the probe"
 SESSION = {
@@ -167,6 +168,11 @@ def test_a_session_depends_on_what_its_application_uses(starts_first, limits):
     plan = probes.probe_plan(found, {}, {}, {"shop": {"starts_first": starts_first}}, {"shop": SESSION})
     assert (plan["through"]["shop_read"], plan["limits"]["shop_read"]) == (["shop", "edge", "mongodb"], limits)
     assert "shop_read_http" in plan["http"]
+
+
+def test_an_application_that_has_to_stay_stopped_is_not_asked():
+    plan = probes.probe_plan(catalog(api=API, applier={}), {}, {}, {}, {"api": SESSION})
+    assert set(watched_routes.extended(plan, {}, {}, ["api"])["rates"]) == {"mongodb", "redis", "s3"}
 
 
 def variables_with(**apps):
