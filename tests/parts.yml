@@ -65,6 +65,7 @@ interrupted-each: pytest tests/e2e/interrupted -k a_run_after_each
 releases: pytest tests/e2e/releases
 
 # On hosts of their own.
+owner: pytest tests/e2e/owner
 deprecated: pytest tests/e2e/deprecated -k "not (neo4j or graph or contract or passwords)"
 deprecated-data: pytest tests/e2e/deprecated -k "neo4j or graph or contract"
 deprecated-passwords: pytest tests/e2e/deprecated -k passwords
@@ -131,6 +132,8 @@ kubernetes: pytest tests/e2e/kubernetes/test_{deploy,objects,verbs}.py
 kubernetes-access: pytest tests/e2e/kubernetes/test_{access,gateway,situations,scaling}.py
 kubernetes-services: pytest tests/e2e/kubernetes/test_{services,example}.py
 upgrade-monitoring: pytest tests/e2e/upgrade/test_monitoring_history.py
+upgrade-owner-roles: pytest tests/e2e/upgrade/test_owners_system.py -k roles
+upgrade-owner-entries: pytest tests/e2e/upgrade/test_owners_system.py -k entries
 upgrade-project: pytest tests/e2e/upgrade/test_released_project.py
 
 # On nine hosts.

@@ -12,6 +12,7 @@ argument_specs:
     options:
       edge_nginx_image:
         type: str
+        default: "{{ __platform_nginx_image }}"
         description:
           - Image reference with digest of nginx 1.25 or newer, with curl. By default C(platform_images.nginx).
           - Without the group C(frontend), C(platform_images.frontend) comes first, and the edge serves its files.

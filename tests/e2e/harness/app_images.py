@@ -73,7 +73,19 @@ def build(image: str) -> str:
 
 def layout(image: str) -> pathlib.Path:
     """The image as an OCI layout, kept by its id: compressing it takes longer than all else."""
-    tag = build(image)
+    return layout_of(build(image))
+
+
+def changed(name: str, instruction: str) -> str:
+    """One of the platform's images after one more instruction, as a source for registry_sources."""
+    tag = f"{support.LAB}/changed-{name}:latest"
+    with tempfile.TemporaryDirectory() as folder:
+        pathlib.Path(folder, "Dockerfile").write_text(f"FROM {support.LAB}/{name}:latest\n{instruction}\n")
+        run("docker", "build", "--network=none", f"--tag={tag}", folder)
+    return f"oci:{layout_of(tag)}:image"
+
+
+def layout_of(tag: str) -> pathlib.Path:
     found = support.REPO / ".lab" / "e2e-images" / run("docker", "inspect", "--format", "{{.Id}}", tag).strip().removeprefix("sha256:")[:16]
     if not found.exists():
         found.parent.mkdir(parents=True, exist_ok=True)

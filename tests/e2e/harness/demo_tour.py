@@ -63,7 +63,8 @@ def release() -> tuple[list[str], list[str]]:
     lost = clients.lost()
     seen = [
         f"While the API changed to {version}, clients wrote {clients.written} insights and read their links.",
-        f"Failed requests: {len(clients.failures)} of {clients.requests}. Lost writes: {len(lost)}. The slowest answer took {clients.slowest:.1f} s.",
+        f"Failed requests: {len(clients.failures)} of {clients.requests}. Lost writes: {len(lost)}.",
+        f"The slowest answer took {clients.slowest:.1f} s.",
         f"An open WebSocket was moved {socket.moves} times, and failed {len(socket.failures)} times.",
     ]
     return seen, [*clients.failures[:10], *lost[:10], *socket.failures[:10]]
