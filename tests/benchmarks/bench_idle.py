@@ -111,7 +111,10 @@ def main():
     parser.add_argument("--hosts", nargs="+", choices=HOSTS, default=list(HOSTS))
     parser.add_argument("--seconds", type=int, default=900, help="by default one whole cycle of the backups")
     parser.add_argument("--measure-only", action="store_true")
+    parser.add_argument("--demo", action="store_true", help="measure the running hosts of `make demo` instead")
     given = parser.parse_args()
+    if given.demo:
+        return measure(list(lab_hosts.DEMO), given.seconds)
     with contextlib.ExitStack() as stack:
         if not given.measure_only:
             for name in given.hosts:
