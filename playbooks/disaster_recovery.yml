@@ -103,6 +103,7 @@
 - name: Build the platform, empty
   import_playbook: site.yml
   vars:
+    __site_makes_nothing: true
     # On empty hosts every image is new.
     image_scan_gate: false
     backup_paused: true
@@ -186,6 +187,7 @@
 - name: Start the applications and the backups
   import_playbook: site.yml
   vars:
+    __site_makes_nothing: true
     image_scan_gate: false
     # No release runs that a test could compare with.
     test_release_skip: true

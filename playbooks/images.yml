@@ -1,18 +1,19 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Records the digests of the platform's images in `group_vars/all/images.lock.yml`, and builds those that have no official image.
-# It also builds each application that has `build`, if its files have changed.
+# It also builds each application that has `build`, and each dictionary in `registry_sources`, if its files have changed.
 # A host builds them if the controller cannot (`registry_build_on`), and gets Docker if it has none.
 #   ansible-playbook playbooks/images.yml -i inventories/prod
 #   ansible-playbook playbooks/images.yml -i inventories/prod -e images_update=all
 # Run it after you add a tier or change `registry_sources`. Then commit the lock file and run `site.yml`.
+# With `platform_make_missing`, `site.yml` does this itself.
 #
 # Options:
 # - `images_update`: the images to resolve or build again, separated by commas, or `all`. Default: only those that are new or have another source.
 #   Such a build pulls its base images again, and uses no cache.
 # - `deploy_app`: build no other application for its changed files.
 - name: Lock the images
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'all') }}"
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'none') }},{{ __images_hosts | default('all') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:

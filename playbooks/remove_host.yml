@@ -74,6 +74,7 @@
 
 - name: Converge the other hosts
   import_playbook: site.yml
+  vars: {__site_makes_nothing: true}
 
 - name: End the run after a failed converge
   import_playbook: internal/go_on.yml

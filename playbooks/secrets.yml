@@ -5,6 +5,7 @@
 #   export PLATFORM_VAULT_PASSWORD_FILE=~/.prod-vault-password
 #   ansible-playbook playbooks/secrets.yml -i inventories/prod
 # An existing vault is never changed, except to convert it with `secrets_singly`.
+# With `platform_make_missing`, `site.yml` creates the vault itself, and adds the secrets of a new tier.
 #
 # After the loss of the controller, restore the secrets and the CA from the escrow:
 #   ansible-playbook playbooks/secrets.yml -i inventories/prod -e secrets_escrow=escrow-0123456789abcdef.age -e secrets_identity=~/age-key.txt
@@ -66,44 +67,13 @@
         __secrets_pki: "{{ platform_pki_dir | default(lookup('novacorrente.platform.state', 'pki')) }}"
       when: secrets_escrow is defined
 
-    - name: Read what there is
-      ansible.builtin.include_vars:
-        file: "{{ __secrets_file }}"
-        name: __secrets_there
-      no_log: true
-      when: __secrets_rewritten
-
     - name: Write the vaulted secrets
-      ansible.builtin.copy:
-        content: "{{ __secrets_content }}"
-        dest: "{{ __secrets_file }}"
-        mode: "0600"
-        force: "{{ __secrets_rewritten }}"
-        decrypt: false
-      vars:
-        __secrets_singly: "{{ secrets_singly | default(false) | bool }}"
-        __secrets_content: "{{ __secrets_text if __secrets_singly else __secrets_text | ansible.builtin.vault(__secrets_password, vault_id='platform') }}"
-        # Lists and mappings are written as in JSON, with what is encrypted in place of each text.
-        __secrets_text: |
-          {% macro written(value) %}
-          {% if value is mapping %}
-          { {%- for key in value %}{{ key | to_json }}: {{ written(value[key]) }}, {% endfor -%} }
-          {%- elif value is sequence and value is not string %}
-          [{% for item in value %}{{ written(item) }}, {% endfor %}]
-          {%- elif value is string and __secrets_singly %}
-          !vault {{ value | ansible.builtin.vault(__secrets_password, vault_id='platform') | to_json }}
-          {%- else %}
-          {{ value | to_json }}
-          {%- endif %}
-          {% endmacro %}
-          # Made by playbooks/secrets.yml. How each is changed: inventories/README.md, "Change a secret".
-          {% for name in __secrets_names %}
-          {{ name }}: {{ written(__secrets_old[name] | default(lookup('ansible.builtin.password', '/dev/null', length=40, chars=__secrets_chars))) }}
-          {% endfor %}
-        # What a file leaves out may stand in another one.
-        __secrets_names: "{{ __secrets_old | list if __secrets_rewritten else query('novacorrente.platform.secret_names') | union(__secrets_old | list) }}"
-        __secrets_chars: [ascii_letters, digits]
-        __secrets_old: "{{ (__secrets_opened.stdout | from_json).secrets if secrets_escrow is defined else __secrets_there | default({}) }}"
+      novacorrente.platform.vault_file:
+        path: "{{ __secrets_file }}"
+        password_file: "{{ __secrets_password_file }}"
+        names: "{{ query('novacorrente.platform.secret_names') }}"
+        restored: "{{ (__secrets_opened.stdout | from_json).secrets if secrets_escrow is defined else {} }}"
+        singly: "{{ secrets_singly | default(false) }}"
       no_log: true
 
     - name: Say where the secrets are

@@ -1,5 +1,8 @@
 ---
 # Converge the whole platform. Safe to run at any time: what is as it should be is left alone.
+# With `platform_make_missing` it first creates the secrets that the inventory lacks, and does what `images.yml` does.
+# It never replaces a secret, and creates none that deployed hosts may depend on. Commit the vault and the lock file.
+# A job of CI or AWX cannot keep these files, and stops if it would have to write one.
 # Options:
 # - `deploy_app`: other applications keep their releases. The plan says why if one cannot.
 # - `deploy_overwrite`: `true` deploys this checkout although it lacks what was deployed last.
@@ -7,6 +10,9 @@
 # - `forget_data`: former applications whose data you have removed. They leave `status.yml` and the backups.
 # - `resume_apps`: applications to start although a restore of their data has not ended, or `all`.
 # - `test_release_skip`: `true` deploys a release without the test that its application requires.
+- name: Create the missing secrets and images
+  import_playbook: internal/make_missing.yml
+
 - name: Validate the inventory and the hosts
   import_playbook: validate.yml
 

@@ -83,3 +83,4 @@
 
 - name: Roll it out
   import_playbook: site.yml
+  vars: {__site_makes_nothing: true}

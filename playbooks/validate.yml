@@ -1,14 +1,15 @@
 ---
 # Says everything that is wrong at once, before anything is changed. The first step of site.yml.
+# While a `change-me` is left in the inventory, it reports only that, and connects to no host.
 #   ansible-playbook playbooks/validate.yml -i inventories/prod                              with the hosts
 #   ansible-playbook playbooks/validate.yml -i inventories/prod -e validate_online=false     without them
 # All hosts and not the groups, so that an inventory without one of them is reported and not skipped.
 - name: Begin the run
   import_playbook: internal/begin.yml
-  vars: {begin_offline: "{{ not validate_online | default(true) | bool }}"}
+  vars: {begin_offline: "{{ not validate_online | default(true) | bool }}", begin_validates: true}
 
 - name: Validate the inventory and the hosts
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'all') }}"
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'none') }},{{ __validate_hosts | default('all') }}"
   gather_facts: false
   any_errors_fatal: true
   tags: [always]

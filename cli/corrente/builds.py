@@ -7,14 +7,19 @@ import functools
 import shlex
 
 import click
+from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import (
     LOCK_FILE,
     STORE,
     is_local,
     layout_name,
 )
-from corrente import images, summary
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.missing import missing_secrets
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import placeholder_report
+from corrente import images, playbooks, summary
 from corrente.direct import lock
 from corrente.direct.children import Children
 from corrente.errors import Unsuited
@@ -42,6 +47,20 @@ def lost_images(children: Children) -> list[str]:
         return []
 
 
+def make_missing(inventory: Inventory, app: str | None) -> Inventory:
+    """Runs the first plays of site.yml if secrets are missing. Returns the inventory as it is then."""
+    if not boolean(inventory.value("platform_make_missing", False), strict=False):
+        return inventory
+    try:
+        if not placeholder_report(inventory.view().variables) and not missing_secrets(inventory.view()):
+            return inventory
+    except (AnsibleError, Problem):
+        # Validation names the wrong value.
+        return inventory
+    playbooks.play(inventory.project, "internal.make_missing", deploy_app=app or "")
+    return Inventory(inventory.project)
+
+
 def lock_images(inventory: Inventory, app: str | None, rebuild: bool, overwrite: bool = False) -> Inventory:
     """Builds and locks the images that have changed. Returns the inventory as it is then."""
     project = inventory.project
@@ -56,6 +75,9 @@ def lock_images(inventory: Inventory, app: str | None, rebuild: bool, overwrite:
         elif str(inventory.value("registry_sources", {}).get(name)).startswith("build:"):
             # As earlier releases of `init` wrote it. The lock file does not tell whether its files have changed.
             (update if rebuild else again).append(name)
+        elif source := images.described_source(inventory, name):
+            built[name] = inventory.application(name, "image")["image"]
+            update += [source] if rebuild else []
     with Children(inventory) as children:
         lost = lost_images(children)
 

@@ -17,10 +17,11 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.loc
     arguments_of,
     build_in,
     destination_of,
+    source_builds,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import revision_of
 from corrente.errors import Failure
-from corrente.images import locked_name, with_docker, with_tag
+from corrente.images import described_source, locked_name, with_docker, with_tag
 from corrente.inventory import Inventory
 
 
@@ -66,6 +67,8 @@ def build_of(inventory: Inventory, app: str) -> tuple[str, Build | None]:
     try:
         if given := build_in(inventory.view(), app):
             return image_name(app), given
+        if name := described_source(inventory, app):
+            return name, source_builds(inventory.value("registry_sources"))[name]
     except ImageError as error:
         raise Failure(str(error), "Nothing was changed.") from None
     # As earlier releases of `init` wrote it.

@@ -50,6 +50,19 @@ def locked_name(inventory: Inventory, app: str) -> str:
     return next((name for name in inventory.value("registry_locked", {}) if references.get(name) == image), "")
 
 
+def described_source(inventory: Inventory, app: str) -> str:
+    """The name of the application's locked image, if a dictionary in registry_sources says how it is built."""
+    sources, references = inventory.value("registry_sources", {}), inventory.value("platform_images", {})
+    if not isinstance(sources, dict) or not isinstance(references, dict):
+        return ""
+    for name, source in sources.items():
+        if isinstance(source, dict) and name in references:
+            entry = inventory.view().application(app, ["image"])
+            if isinstance(entry, dict) and entry.get("image") == references[name]:
+                return str(name)
+    return ""
+
+
 def lock_image(inventory: Inventory, name: str, image: str) -> None:
     """The hash of the files stays, so that `deploy` does not build the same files again."""
     path, wanted = inventory.project.directory / images.LOCK_FILE, image_of(image)

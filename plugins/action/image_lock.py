@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 import typing as t
 
 from ansible.errors import AnsibleActionFail
@@ -13,9 +14,12 @@ from ansible.utils.display import Display
 from ansible_collections.novacorrente.platform.plugins.module_utils._images.building import WARNING
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.places import LOCK_FILE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.builders import NeedsDocker
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.locking import lock_images
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.written_files import note_written
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import placeholder_report
 
 ARGUMENTS = {
     "inventory": {"type": "path", "required": True},
@@ -30,8 +34,10 @@ ARGUMENTS = {
 }
 
 
-def show(_work: str, line: str) -> None:
-    if line.startswith(WARNING):
+def show(work: str, line: str) -> None:
+    if not line:
+        Display().display(work)
+    elif line.startswith(WARNING):
         Display().warning(line.removeprefix(WARNING))
 
 
@@ -43,10 +49,14 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result = super().run(tmp, task_vars)
         args = plain(self.validate_argument_spec(argument_spec=ARGUMENTS)[1])
+        if text := placeholder_report(task_vars or {}, "ansible_host"):
+            return {**result, "failed": True, "msg": text}
         try:
             locked = lock_images(Inventory(task_vars or {}, self._templar), args, self._task.check_mode, show)
         except NeedsDocker as error:
             return {**result, "failed": True, "msg": str(error), "needs_docker": error.host}
         except (ImageError, OSError) as error:
             raise AnsibleActionFail(str(error)) from None
+        if locked["changed"] and not self._task.check_mode:
+            note_written(os.path.join(args["inventory"], LOCK_FILE))
         return {**result, **locked}

@@ -13,6 +13,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import placeholders
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import check_preflight_result, wanted_of
 
@@ -33,6 +34,9 @@ class ActionModule(CachedModuleAction):
         result = super().run(tmp, task_vars)
         args = dict(self._task.args)
         if args.pop("from_inventory", False):
+            findings_so_far = task_vars["validate_checked"].get("findings", ())
+            if any(each["code"] == placeholders.CODE and not each["accepted_risk"] for each in findings_so_far):
+                return {**result, "skipped": True, "msg": "The inventory still has placeholders."}
             args = wanted_of(task_vars, Inventory(task_vars, self._templar).value) | args
         host = str(task_vars.get("inventory_hostname", ""))
         connection = dict(args.get("connection") or {})

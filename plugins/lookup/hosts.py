@@ -64,6 +64,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.cat
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.tunnel_routes import environment_of, routes_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.preload import preload, preload_cluster_client
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.written_files import read_again
 
 TERMS = (
     "names",
@@ -102,6 +103,7 @@ class LookupModule(LookupBase):
         # Every playbook begins with this lookup in a pattern of hosts, which the main process evaluates.
         if multiprocessing.parent_process() is None:
             normalize_run(self._loader)
+            read_again(variables, self._loader)
             align_with_project(manager_of(variables), self._loader)
         preload(self._loader)
         if terms[0] == "end without update":

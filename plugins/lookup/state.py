@@ -20,6 +20,9 @@ options:
       - V(pki), V(reports) and V(verified_backup) give the default of a path. V(inventory) gives the directory with the inventory's files.
       - V(begin) gives the pattern of the play that begins a run. It matches no host where that play has run, or has nothing to do.
       - V(kept) gives the pattern of the plays that load and save the state. It matches no host without C(platform_state_hosts).
+      - V(missing) gives the pattern of the play that finds what the inventory lacks. It needs C(platform_make_missing).
+      - V(missing secrets) and V(missing images) match no host unless that play has found work for them.
+      - V(missing end) matches no host. In a dry run that lacks secrets or images, neither does any later play.
       - V(fact cache) says whether facts can be left from an earlier run.
       - V(archives) gives the directories C(pki) and C(inventory) for the escrow, each as a tar file in base64. They are secret.
     type: list
@@ -45,15 +48,17 @@ import typing as t
 
 from ansible import constants
 from ansible.errors import AnsibleLookupError
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import with_hostvars
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import manager_of, with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import escrow
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import run
 
-TERMS = (*places.NAMES, "inventory", "archives", "begin", "kept", "fact cache")
+MISSING = ("missing", "missing secrets", "missing images", "missing end")
+TERMS = (*places.NAMES, "inventory", "archives", "begin", "kept", "fact cache", *MISSING)
 
 
 def has_fact_cache() -> bool:
@@ -76,6 +81,8 @@ class LookupModule(LookupBase):
         term, variables = terms[0], variables or {}
         if term == "fact cache":
             return [has_fact_cache()]
+        if term in MISSING:
+            return ["all" if self.has_work(term, variables) else "nobody"]
         if term in ("begin", "kept"):
             return ["all" if self.is_needed(term, variables) else "nobody"]
         value = Inventory(variables, self._templar).value
@@ -89,6 +96,20 @@ class LookupModule(LookupBase):
         if not directory:
             raise AnsibleLookupError("The inventory has no directory. Give a file or a directory after -i.")
         return [places.place(directory, term, vars(constants)["INVENTORY_IGNORE_PATTERNS"])]
+
+    def has_work(self, term: str, variables: t.Mapping[str, t.Any]) -> bool:
+        """For the plays of internal/make_missing.yml."""
+        if not variables.get("groups", {}).get("all") or variables.get("__site_makes_nothing"):
+            return False
+        if term == "missing":
+            inventory = Inventory(with_hostvars(variables, self._loader), self._templar)
+            return bool(boolean(inventory.value("platform_make_missing", False), strict=False))
+        is_due = bool((run.recall("missing") or {}).get(term.removeprefix("missing ")))
+        if term == "missing end" and is_due:
+            # Ansible has no task that ends a playbook with success.
+            manager_of(variables).subset("nobody")
+            return False
+        return is_due
 
     def is_needed(self, term: str, variables: t.Mapping[str, t.Any]) -> bool:
         # There are no hosts yet while a playbook is read.

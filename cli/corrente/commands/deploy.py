@@ -51,7 +51,7 @@ def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: 
     options = {name: value for name, value in given.items() if value}
     if tag is None:
         advice = f"Fix it, and run {project.command('deploy')} again."
-        inventory = builds.lock_images(inventory, app, rebuild, overwrite)
+        inventory = builds.lock_images(builds.make_missing(inventory, app), app, rebuild, overwrite)
         deployment = changes.Deployment(inventory, advice, deploy_app=app or "", **options)
         if full or not deployment.directly():
             deployment.by_playbook()

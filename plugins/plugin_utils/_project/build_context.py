@@ -84,10 +84,15 @@ def entry_of(name: str, path: pathlib.Path) -> Json:
     return entry
 
 
+def rules_for(context: str, dockerfile: str) -> list[Rule]:
+    """A Dockerfile's own .dockerignore replaces that of the context. Raises ImageError."""
+    own = f"{dockerfile}.dockerignore"
+    return [*rules_of(text_of(own if os.path.isfile(own) else f"{context}/.dockerignore")), rule_of(f"**/{STATE}")]
+
+
 def listed(context: str, dockerfile: str) -> tuple[list[Json], dict[str, pathlib.Path]]:
     """The entries below `context/` and `recipe/`, and a file for each digest. Raises ImageError."""
-    root, own = pathlib.Path(context).resolve(), f"{dockerfile}.dockerignore"
-    rules = [*rules_of(text_of(own if os.path.isfile(own) else f"{root}/.dockerignore")), rule_of(f"**/{STATE}")]
+    root, rules = pathlib.Path(context).resolve(), rules_for(context, dockerfile)
     paths = {"recipe/Dockerfile": pathlib.Path(dockerfile).resolve(), "context": root}
     try:
         paths.update({f"context/{name}": root / name for name in names_in(root, rules)})

@@ -44,7 +44,7 @@ PUSH_TO = re.compile(r"[a-z0-9-]+[.:][a-z0-9.:-]+(/[a-z0-9][a-z0-9._-]*)*")
 # In the lock file, so that only hosts.yml has the address.
 OWN_REGISTRY = '{{ lookup("novacorrente.platform.hosts", "registry") }}'
 HEADER = "# Written by the playbook novacorrente.platform.images. Commit it, and do not edit it.\n"
-# The keys of a locked image that are no input. Only an application's `build` has a tag and a content.
+# The keys of a locked image that are no input. Only a `build` and a dictionary have a tag and a content.
 # PostgreSQL's image has the extensions that were `added` to its source.
 RESULTS = ("digest", "tag", "content", "added")
 Entry = t.Mapping[str, t.Any]

@@ -195,7 +195,8 @@ def lock(
 ) -> dict[str, t.Any]:
     """Brings the lock file of the directory ``inventory`` up to date. Paths are relative to ``base``. ``in_use`` is the inventory's platform_images.
 
-    ``builds`` are those of the sources that belong to applications. Each is built if its files have changed, or ``only`` some.
+    ``builds`` are those of the sources that belong to applications, or are dictionaries.
+    Each is built if its files have changed, or ``only`` some.
     ``update`` builds with new base images and packages, and ``again`` with the cache.
     Unless it ``stores`` them, it returns the `entries` and leaves the file alone.
     """

@@ -33,6 +33,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.cat
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql import extensions
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.postgresql_image import Extender
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import SourceBuild
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
 
 # It overrides registry_build_on for one person.
@@ -54,6 +55,30 @@ def builds_of(inventory: Inventory) -> dict[str, Build]:
     for name in inventory.applications():
         if build := build_in(inventory, name):
             found[image_name(name)] = build
+    return found
+
+
+def source_builds(sources: t.Any) -> dict[str, Build]:
+    """Those of registry_sources that are dictionaries. Raises ImageError."""
+    found: dict[str, Build] = {}
+    for name, source in sources.items() if isinstance(sources, t.Mapping) else ():
+        if not isinstance(source, t.Mapping):
+            continue
+        try:
+            found[name] = SourceBuild(**vars(build_of(source)))
+        except Problem as refused:
+            raise ImageError("\n".join(f"registry_sources.{name}{each}" for each in refused.each())) from None
+    return found
+
+
+def images_run_by(inventory: Inventory, catalog: Catalog, name: str, in_use: t.Any) -> list[str]:
+    """The names in platform_images of what an application or a tier runs."""
+    found = [image_name(name)]
+    for choice in catalog[name]["images"] if name in catalog else ():
+        found += choice.split("|")
+    if name in inventory.applications() and isinstance(in_use, t.Mapping):
+        image = inventory.application(name, ["image"]).get("image")
+        found += [each for each, reference in in_use.items() if reference == image]
     return found
 
 
@@ -104,7 +129,9 @@ def lock_images(
     show: images_fetch.Show = images_fetch.hide,
 ) -> dict[str, t.Any]:
     """``args`` and the result are those of the module image_lock. Raises ImageError and OSError."""
-    if problems := images.source_problems(args["sources"], "registry_sources"):
+    described = source_builds(args["sources"])
+    stated = {**args["sources"], **images.sources_of(described)} if described else args["sources"]
+    if problems := images.source_problems(stated, "registry_sources"):
         raise ImageError("\n".join(problems))
     if args["push_to"] and not images.PUSH_TO.fullmatch(args["push_to"]):
         accepted = "Accepted is a registry and a path, such as ghcr.io/team."
@@ -113,19 +140,19 @@ def lock_images(
     catalog, _problems = survey(inventory, all_images=True)
     destination, access = destination_of(inventory, catalog, args), access_in(inventory)
     in_use = plain(inventory.value("platform_images", {}))
-    builds, only = builds_of(inventory), words(args["application"])
+    builds, only = {**described, **builds_of(inventory)}, words(args["application"])
     if only:
         apps = {name: outline_of(inventory, name) for name in records.data_names_of(catalog)}
         only += relatives.companions(only[0], apps)
-    only = [image_name(name) for name in only]
+    only = [image for name in only for image in images_run_by(inventory, catalog, name, in_use)]
     update = [image_name(name) if image_name(name) in builds else name for name in words(args["update"])]
-    choices = images.choices_of(catalog, in_use, [*update, *args["sources"]])
-    sources = images.wanted(choices, {**args["sources"], **images.sources_of(builds)}, destination)
+    choices = images.choices_of(catalog, in_use, [*update, *stated])
+    sources = images.wanted(choices, {**stated, **images.sources_of(builds)}, destination)
     again = [name for name in args.get("again", ()) if name in sources]
     extenders, members = {}, catalog.get("postgresql", {}).get("hosts")
     # An image from a registry is taken as it is.
     if members and images.is_local(sources.get("postgresql", "")):
-        asked, stated = extensions_of(inventory, members[0])
-        extenders["postgresql"] = Extender(asked, stated, args["inventory"], destination, show, access)
+        asked, additions = extensions_of(inventory, members[0])
+        extenders["postgresql"] = Extender(asked, additions, args["inventory"], destination, show, access)
     given = (sources, destination, access, update, in_use, dry, builds, only, show, extenders, again)
     return images_fetch.lock(args["inventory"], os.getcwd(), *given, args.get("stores", True))

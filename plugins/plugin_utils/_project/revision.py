@@ -13,6 +13,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.git import git
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import build_context
 
 # The lock file is there, so each build would change its own input.
 INVENTORIES = "inventories"
@@ -24,6 +25,10 @@ class Revision(t.NamedTuple):
 
     tag: str
     content: str
+
+
+class SourceBuild(Build):
+    """A dictionary in registry_sources. Several may share a context, so only the files that Docker gets count."""
 
 
 def files_in(folder: str) -> list[str]:
@@ -47,18 +52,32 @@ def content_of(path: str) -> str:
         return f"{os.stat(path).st_mode & 0o100} {hashlib.file_digest(stream, 'sha256').hexdigest()}"
 
 
+def source_revision(build: Build, contents: t.Mapping[str, str], context: str, dockerfile: str) -> Revision:
+    """It does not depend on Git's state, so a commit builds nothing."""
+    rules, sent = build_context.rules_for(context, dockerfile), {}
+    for name, content in contents.items():
+        if content and not build_context.is_ignored(name, rules):
+            sent[name] = content
+    inputs = json.dumps([build.inputs(), content_of(dockerfile), sent], sort_keys=True)
+    content = hashlib.sha256(inputs.encode()).hexdigest()[:16]
+    return Revision(content[:12], content)
+
+
 def revision_of(build: Build, base: str) -> Revision:
     """``base`` is the project's directory. Raises ImageError."""
     context = os.path.realpath(os.path.join(base, build.context))
     dockerfile = os.path.realpath(os.path.join(context, build.dockerfile))
     if not os.path.isfile(dockerfile):
-        raise ImageError(f"There is no {build.dockerfile} in {context}. Correct the application's key build.")
+        place = "registry_sources" if isinstance(build, SourceBuild) else "the application's key build"
+        raise ImageError(f"There is no {build.dockerfile} in {context}. Correct {place}.")
     inventories = os.path.relpath(os.path.realpath(os.path.join(base, INVENTORIES)), context)
     contents = {}
     for path in [dockerfile, *files_in(context)]:
         name = os.path.relpath(path, context)
         if not name.startswith(f"{inventories}/"):
             contents[name] = content_of(path)
+    if isinstance(build, SourceBuild):
+        return source_revision(build, contents, context, dockerfile)
     commit = git(context, "rev-parse", "--verify", "HEAD")[:12]
     excluded = [] if inventories.startswith("..") else [f":(exclude){inventories}"]
     changes = git(context, "status", "--porcelain", "--untracked-files=normal", "--", ".", *excluded)

@@ -8,6 +8,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import fcntl
 import json
 import os
 import secrets
@@ -25,6 +26,7 @@ from .._base.values import plain, yaml_quoted
 
 VAULT_FILE, SOPS_FILE = "group_vars/all/vault.yml", "group_vars/all/secrets.sops.yml"
 VAULT_ID = "platform"
+HEADER = '# How each secret is changed: inventories/README.md, "Change a secret".\n'
 
 
 def random_secret() -> str:
@@ -44,6 +46,29 @@ def sops(*arguments: str, text: str = "") -> str:
 
 def new_vault(values: t.Mapping[str, str], password: bytes) -> bytes:
     return bytes(VaultLib().encrypt(yaml.safe_dump(dict(values)), VaultSecret(password), vault_id=VAULT_ID))
+
+
+def yaml_of(value: t.Any, encrypt: t.Callable[[str], bytes] | None) -> str:
+    """On one line. Each text is encrypted by itself, or else marked if Ansible would take it for a template."""
+    if isinstance(value, dict):
+        return "{" + ", ".join(f"{json.dumps(key)}: {yaml_of(item, encrypt)}" for key, item in value.items()) + "}"
+    if isinstance(value, list):
+        return "[" + ", ".join(yaml_of(item, encrypt) for item in value) + "]"
+    if not isinstance(value, str):
+        return json.dumps(value)
+    if encrypt:
+        return f"!vault {json.dumps(encrypt(value).decode())}"
+    return f"!unsafe {yaml_quoted(value)}" if "{" in value or value.startswith("#jinja2:") else yaml_quoted(value)
+
+
+def vault_of(values: t.Mapping[str, t.Any], password: bytes, singly: bool = False) -> bytes:
+    def encrypt(text: str) -> bytes:
+        return bytes(VaultLib().encrypt(text, VaultSecret(password), vault_id=VAULT_ID))
+
+    text = HEADER
+    for name, value in values.items():
+        text += f"{name}: {yaml_of(value, encrypt if singly else None)}\n"
+    return text.encode() if singly else encrypt(text)
 
 
 def new_sops(values: t.Mapping[str, str], recipient: str) -> bytes:
@@ -84,27 +109,50 @@ class VaultFile:
     def read(self) -> dict[str, t.Any]:
         return dict(plain(self.loader.load_from_file(self.path, cache="none")) or {})
 
-    def update(self, changes: t.Mapping[str, t.Any]) -> None:
-        vault, content = self.loader._vault, read_file(self.path) or b""
+    def opened(self, content: bytes) -> tuple[bytes, str, t.Any]:
+        """The plain text of the file or of its first encrypted value, its label, and the secret that opens it."""
         whole = is_encrypted(content)
         events = () if whole else yaml.parse(content, Loader=yaml.SafeLoader)
-        sample = content if whole else next((event.value for event in events if isinstance(event, yaml.ScalarEvent) and event.tag == "!vault"), None)
+        values = (event.value for event in events if isinstance(event, yaml.ScalarEvent) and event.tag == "!vault")
+        sample = content if whole else next(values, None)
         if sample is None:
             raise AnsibleError(f"{self.path} is not encrypted. Encrypt it with ansible-vault first.")
-        opened, label, secret = vault.decrypt_and_get_vault_id(sample)
+        return t.cast(tuple[bytes, str, t.Any], self.loader._vault.decrypt_and_get_vault_id(sample))
 
-        def written(value: t.Any) -> str:
-            if isinstance(value, dict):
-                return "{" + ", ".join(f"{json.dumps(key)}: {written(item)}" for key, item in value.items()) + "}"
-            if isinstance(value, list):
-                return "[" + ", ".join(map(written, value)) + "]"
-            if whole:
-                quoted = yaml_quoted(value)
-                return f"!unsafe {quoted}" if "{" in value or value.startswith("#jinja2:") else quoted
-            return f"!vault {json.dumps(vault.encrypt(value, secret, label).decode())}"
+    def password(self) -> bytes:
+        return bytes(self.opened(read_file(self.path) or b"")[2].bytes)
 
-        text = spliced((opened if whole else content).decode(), {name: None if value is None else written(value) for name, value in changes.items()})
-        replace(self.path, vault.encrypt(text, secret, label) if whole else text.encode())
+    def update(self, changes: t.Mapping[str, t.Any]) -> None:
+        content = read_file(self.path) or b""
+        whole = is_encrypted(content)
+        opened, label, secret = self.opened(content)
+
+        def encrypt(text: str) -> bytes:
+            return bytes(self.loader._vault.encrypt(text, secret, label))
+
+        written = {}
+        for name, value in changes.items():
+            written[name] = None if value is None else yaml_of(value, None if whole else encrypt)
+        text = spliced((opened if whole else content).decode(), written)
+        replace(self.path, encrypt(text) if whole else text.encode())
+
+
+def add_random(path: str, names: t.Iterable[str], loader: t.Any, new_password: t.Callable[[], bytes]) -> list[str]:
+    """Creates or extends a vault, and returns the names that it lacked. Of two runs at once, the first one decides."""
+    os.makedirs(os.path.dirname(path), exist_ok=True)
+    folder = os.open(os.path.dirname(path), os.O_RDONLY)
+    try:
+        fcntl.flock(folder, fcntl.LOCK_EX)
+        vault = VaultFile(path, loader) if os.path.lexists(path) else None
+        present = vault.read() if vault else {}
+        added = {name: random_secret() for name in names if name not in present}
+        if vault is None:
+            replace(path, vault_of(added, new_password()))
+        elif added:
+            vault.update(added)
+        return list(added)
+    finally:
+        os.close(folder)
 
 
 class SopsFile:

@@ -51,6 +51,7 @@ def code_of(code: str) -> Code | None:
 CODES: dict[str, Code] = {
     "INVENTORY_UNPARSED": Code(ERROR, True, "An inventory source is missing or cannot be parsed, while another one has hosts."),
     "HOST_NAME_INVALID": Code(ERROR, False, "A host's name has characters that certificates and configuration files cannot hold."),
+    "VARIABLE_PLACEHOLDER": Code(ERROR, True, "A variable still has the value `change-me`."),
     "VARIABLE_MISSING": Code(ERROR, False, "A required variable is not defined."),
     "VARIABLE_TYPE": Code(ERROR, False, "A value does not have the type that the role accepts."),
     "VARIABLE_VALUE": Code(ERROR, False, "A value is not among those that the role accepts."),

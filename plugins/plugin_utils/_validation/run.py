@@ -52,6 +52,7 @@ from .names import check_names
 from .needs import all_roles, all_secrets, required_variables
 from .notices import check_missing_images, check_protections
 from .people import check_people
+from .placeholders import check_placeholders
 from .postgresql_extensions import check_extensions
 from .preflight import with_preflight
 from .prometheus import check_monitored_names
@@ -129,6 +130,8 @@ class Validation:
         given = self._templar.template(task_vars.get("platform_extra_tiers"))
         extra = check_extra_tiers(findings, {} if given is None else plain(given))
         self._known = unplaced([*own_sources(), *extra_sources(extra)])
+        if check_placeholders(findings, raw):
+            return findings, {}, set()
         if not check_same_apps(findings, {name: values.get("platform_apps") for name, values in raw.items()}):
             return findings, {}, set()
         inventory = Inventory({**task_vars, "platform_extra_tiers": extra}, self._templar)

@@ -22,6 +22,7 @@ platform_pki_dir: "{{ lookup('novacorrente.platform.state', 'pki') }}"
 platform_verified_backup: "{{ lookup('novacorrente.platform.state', 'verified_backup') }}"
 platform_state_hosts: []
 platform_inventory_source: ""
+platform_make_missing: false
 # Empty until the role tls has made them.
 platform_ca_certificate: "{{ lookup('ansible.builtin.file', platform_pki_dir ~ '/ca.crt') if (platform_pki_dir ~ '/ca.crt') is file else '' }}"
 # Who is trusted, whichever of them issues: in the second phase of a CA's replacement they change places only.

@@ -191,6 +191,12 @@ argument_specs:
         elements: str
         default: []
         description: Hosts that keep an encrypted copy of the CA and of the record of verified backups, so that a job needs no lasting directory. One or three.
+      platform_make_missing:
+        type: bool
+        default: false
+        description:
+          - Whether C(site.yml) first adds the missing secrets to C(group_vars/all/vault.yml), and builds and locks the images.
+          - It never replaces a secret. It leaves the images alone if the inventory sets C(platform_images) itself.
       platform_inventory_source:
         type: str
         default: ""

@@ -59,7 +59,8 @@ argument_specs:
         default: {}
         description: >-
           For C(playbooks/images.yml), sources by image name, in place of the defaults or beside them. Each is an image in a registry,
-          C(build:<directory>), or C(oci:<directory>:<tag>).
+          C(build:<directory>), C(oci:<directory>:<tag>), or a dictionary with the keys of an application's C(build).
+          The image of a dictionary is built again when a file changes that its C(.dockerignore) does not exclude.
       registry_push_to:
         type: str
         default: ""

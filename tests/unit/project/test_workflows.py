@@ -14,6 +14,8 @@ from plays import REPOSITORY, write_files
 from projects import Machine
 from workflow_steps import DIGEST, EXAMPLE, FILES, RECORD, WORKFLOWS, recording_machine
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images
+
 
 @pytest.fixture
 def machine(tmp_path: pathlib.Path) -> Machine:
@@ -88,20 +90,25 @@ def test_the_example_deploys_its_three_images_by_digest(machine: Machine, enviro
     write_files(machine.home, {"bin/docker": RECORD, "bin/git": RECORD})
     machine.environment["IMAGE_NAME"] = "ghcr.io/Team/platform"
     file, calls = machine.project / inventory / "group_vars/all/images.yml", machine.home / "calls"
-    before = file.read_text()
+    code, shown = machine.run(EXAMPLE, "pin", environment)
+    assert code == 2 and "Run site.yml once on your own machine" in shown
+    entry = {"source": "build:.", "tag": "0123456789ab", "digest": "sha256:" + "0" * 64}
+    locked = dict.fromkeys(("api", "frontend", "minio", "pipeline"), entry)
+    before = images.text_of(locked, images.Destination())
+    file.with_name("images.lock.yml").write_text(before)
 
     def pinned() -> list[str]:
         values = yaml.safe_load(file.read_text())
         changed = [each for each in values["registry_images"] if each not in yaml.safe_load(before)["registry_images"]]
         for each in changed:
             end = f"/{each['name']}@{each['digest']}"
-            assert values["platform_images"][each["name"]].endswith(f":5000{end}") and each["source"].endswith(end)
+            assert values["platform_images"][each["name"]] == images.OWN_REGISTRY + end and each["source"].endswith(end)
         return [each["source"].removeprefix("docker://") for each in changed]
 
     (built,) = machine.succeed(EXAMPLE, "build").splitlines()
     assert "platform/api:candidate --file examples/pipeline/source/api/Dockerfile examples/pipeline/source\n" in calls.read_text()
     code, shown = machine.run(EXAMPLE, "deploy", environment, IMAGE=built.split()[0])
-    assert code == 2 and "for each of: api pipeline frontend" in shown and file.read_text() == before
+    assert code == 2 and "for each of: api pipeline frontend" in shown and not file.exists()
     assert machine.run(EXAMPLE, "deploy", environment, IMAGE=built, CODE="4")[0] == 4
     machine.succeed(EXAMPLE, "deploy", environment, IMAGE=built)
     assert pinned() == built.split() and calls.read_text().count(f":{environment}\n") == 3

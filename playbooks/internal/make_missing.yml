@@ -1,0 +1,50 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# With platform_make_missing: creates the secrets that the inventory lacks, and builds and locks its images.
+# A play has hosts only if there is work for it. The plays after it read the files that it has written.
+# In: __site_makes_nothing, from a playbook that must deploy the secrets and images as they are.
+- name: Find what the inventory lacks
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'none') }},{{ lookup('novacorrente.platform.state', 'missing') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tags: [always]
+  tasks:
+    - name: Find the missing secrets and images
+      novacorrente.platform.make_missing: {step: find}
+      register: __missing
+      run_once: true
+
+- name: Create the missing secrets
+  hosts: "{{ lookup('novacorrente.platform.state', 'missing secrets') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tags: [always]
+  tasks:
+    # By delegation, so that --limit hides no deployment.
+    - name: Ask the hosts what is deployed
+      novacorrente.platform.make_missing: {step: ask}
+      loop: "{{ __missing.hosts }}"
+      delegate_to: "{{ item }}"
+      become: true
+      run_once: true
+
+    - name: Add the secrets to the vault
+      novacorrente.platform.make_missing: {step: secrets}
+      run_once: true
+
+- name: End a dry run that lacks secrets or images
+  hosts: "{{ lookup('novacorrente.platform.state', 'missing end') }}"
+  gather_facts: false
+  tasks: []
+
+- name: Validate all but the images
+  import_playbook: ../validate.yml
+  vars:
+    __validate_before_images: true
+    __validate_hosts: "{{ lookup('novacorrente.platform.state', 'missing images') }}"
+
+- name: Build and lock the images
+  import_playbook: ../images.yml
+  tags: [always]
+  vars:
+    __images_hosts: "{{ lookup('novacorrente.platform.state', 'missing images') }}"
