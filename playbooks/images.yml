@@ -1,7 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Records the digests of the platform's images in `group_vars/all/images.lock.yml`, and builds those that have no official image.
-# It also builds each application that has `build`, and each dictionary in `registry_sources`, if its files have changed.
+# It also builds each application that has `build`, if its files have changed.
+# The same holds for each dictionary in `registry_sources`.
 # A host builds them if the controller cannot (`registry_build_on`), and gets Docker if it has none.
 #   ansible-playbook playbooks/images.yml -i inventories/prod
 #   ansible-playbook playbooks/images.yml -i inventories/prod -e images_update=all

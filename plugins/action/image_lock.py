@@ -19,7 +19,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.builders import NeedsDocker
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.locking import lock_images
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.written_files import note_written
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import placeholder_report
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import refuse_placeholders
 
 ARGUMENTS = {
     "inventory": {"type": "path", "required": True},
@@ -49,8 +49,8 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result = super().run(tmp, task_vars)
         args = plain(self.validate_argument_spec(argument_spec=ARGUMENTS)[1])
-        if text := placeholder_report(task_vars or {}, "ansible_host"):
-            return {**result, "failed": True, "msg": text}
+        if refused := refuse_placeholders(task_vars or {}, "ansible_host"):
+            return {**result, **refused}
         try:
             locked = lock_images(Inventory(task_vars or {}, self._templar), args, self._task.check_mode, show)
         except NeedsDocker as error:

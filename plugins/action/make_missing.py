@@ -21,7 +21,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets.password import Passwords
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import run, written_files
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import placeholder_report
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import refuse_placeholders
 
 ARGUMENTS = {"step": {"type": "str", "choices": ["find", "ask", "secrets"], "required": True}}
 Result = dict[str, t.Any]
@@ -48,8 +48,8 @@ class ActionModule(ActionBase):
             return {**result, "failed": True, "msg": f"{error}\nNothing was changed."}
 
     def _find(self) -> Result:
-        if text := placeholder_report(self._inventory.variables):
-            return {"failed": True, "msg": text}
+        if refused := refuse_placeholders(self._inventory.variables):
+            return refused
         found, is_dry = missing.find_missing(self._inventory), self._task.check_mode
         if not found.work():
             run.note("missing", {})

@@ -15,7 +15,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies, run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import Local, report_files
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import placeholder_report
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import refuse_placeholders
 
 ARGUMENTS = {
     "step": {"type": "str", "choices": ["begin", "fetch", "load", "seal", "store", "confirm", "report"], "required": True},
@@ -55,8 +55,8 @@ class ActionModule(CachedModuleAction):
     def _begin(self) -> Result:
         # The next task connects to the hosts. A playbook that does not validate needs only their addresses.
         only = "" if self._variables.get("begin_validates") else "ansible_host"
-        if text := placeholder_report(self._variables, only):
-            raise copies.StateError(text)
+        if refused := refuse_placeholders(self._variables, only):
+            return refused
         hosts, present = self._args["hosts"], self._variables["groups"]["all"]
         if not isinstance(hosts, list) or not all(host in present and hosts.count(host) == 1 for host in hosts):
             raise copies.StateError(f"Nothing was changed. platform_state_hosts is {hosts!r}. Accepted is a list of different hosts of the inventory.")

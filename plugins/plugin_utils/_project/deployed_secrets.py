@@ -65,7 +65,13 @@ def state_in(stdout: str, stderr: str) -> HostState:
     return HostState(True, [word.removeprefix("tier:") for word in words if word.startswith("tier:")])
 
 
-def refusal(missing: t.Collection[str], catalog: Catalog, hosts: t.Mapping[str, HostState], inventory: str, has_vault: bool) -> str:
+def refusal(
+    missing: t.Collection[str],
+    catalog: Catalog,
+    hosts: t.Mapping[str, HostState],
+    inventory: str,
+    has_vault: bool,
+) -> str:
     """Why the ``missing`` secrets must not get new values. Empty if they may."""
     deployed = [host for host, state in hosts.items() if state.is_deployed]
     vault = f"{inventory}/group_vars/all/vault.yml"

@@ -143,14 +143,15 @@ def add_random(path: str, names: t.Iterable[str], loader: t.Any, new_password: t
     folder = os.open(os.path.dirname(path), os.O_RDONLY)
     try:
         fcntl.flock(folder, fcntl.LOCK_EX)
-        vault = VaultFile(path, loader) if os.path.lexists(path) else None
-        present = vault.read() if vault else {}
-        added = {name: random_secret() for name in names if name not in present}
-        if vault is None:
-            replace(path, vault_of(added, new_password()))
-        elif added:
-            vault.update(added)
-        return list(added)
+        values = {name: random_secret() for name in names}
+        if not os.path.lexists(path):
+            replace(path, vault_of(values, new_password()))
+            return list(values)
+        for name in loader.load_from_file(path, cache="none", unsafe=True) or ():
+            values.pop(name, None)
+        if values:
+            VaultFile(path, loader).update(values)
+        return list(values)
     finally:
         os.close(folder)
 

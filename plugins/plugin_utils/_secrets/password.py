@@ -57,9 +57,8 @@ class Passwords:
             raise AnsibleError(f"{VARIABLE} is {self.file!r}. Accepted is a readable file with a password. {ADVICE}")
         own = {password for password in self.known if self.is_own(password)}
         if self.file and self.named != FALLBACK and self.named not in own:
-            raise AnsibleError(
-                f"Ansible has not read {VARIABLE}. Run it in the directory that has the project's ansible.cfg, or add --vault-password-file {self.file}."
-            )
+            advice = f"Run it beside the project's ansible.cfg, or add --vault-password-file {self.file}."
+            raise AnsibleError(f"Ansible has not read {VARIABLE}. {advice}")
         if not own:
             raise AnsibleError(f"The new vault needs a password, and {VARIABLE} is not set. {ADVICE}")
         if len(own) > 1:

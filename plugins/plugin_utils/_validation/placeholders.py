@@ -5,7 +5,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible import constants
 from ansible._internal._datatag._tags import Origin
+from ansible.utils.display import Display
 
 from .._base.local_files import is_vaulted
 from .._base.written import origin_of
@@ -94,4 +96,13 @@ def placeholder_report(variables: Variables, only: str = "") -> str:
         return ""
     if not check_placeholders(findings, hosts):
         return ""
-    return f"{report(findings.sorted(), hosts)}\n\nNothing was changed."
+    return report(findings.sorted(), hosts)
+
+
+def refuse_placeholders(variables: Variables, only: str = "") -> dict[str, t.Any]:
+    """Shows the report, and returns the result of a task that has failed. Empty if there is nothing to report."""
+    text = placeholder_report(variables, only)
+    if not text:
+        return {}
+    Display().display(f"\n{text}\n", color=constants.config.get_config_value("COLOR_ERROR"))
+    return {"failed": True, "msg": f"Replace each {PLACEHOLDER} that is listed above. Nothing was changed."}

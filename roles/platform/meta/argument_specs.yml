@@ -195,7 +195,7 @@ argument_specs:
         type: bool
         default: false
         description:
-          - Whether C(site.yml) first adds the missing secrets to C(group_vars/all/vault.yml), and builds and locks the images.
+          - Whether C(site.yml) first adds the missing secrets to the vault, and builds and locks the images.
           - It never replaces a secret. It leaves the images alone if the inventory sets C(platform_images) itself.
       platform_inventory_source:
         type: str

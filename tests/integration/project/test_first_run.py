@@ -1,14 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The first site.yml on a copy of inventories/prod.
 
-The stand-in of ssh answers only the question what is deployed, from a directory for each host. So each run ends at
-the first task that would change a host, after validation has read what the run has created.
+The stand-in of ssh says only what is deployed, from a directory for each host, and that a host has no Docker.
+So each run ends at the first task that would change a host, after validation has read what it has created.
 """
 
 from __future__ import annotations
 
 import json
 import pathlib
+import re
 import shutil
 import typing as t
 
@@ -26,6 +27,7 @@ SSH = """#!/bin/sh
 echo "$*" >> "$HOME/ssh.log"
 for last; do :; done
 case $last in *found:end*) [ -e "$HOME/off" ] || exec sh -c "$last" ;; esac
+case $last in *"docker version"*) exit 3 ;; esac
 echo "The stand-in of ssh reaches no host." >&2
 exit 255
 """
@@ -35,6 +37,7 @@ echo "$*" >> "$HOME/docker.log"
 """
 SHARED = "inventories/prod/group_vars/all"
 VAULT, LOCK = f"{SHARED}/vault.yml", f"{SHARED}/images.lock.yml"
+STORE = "inventories/prod/.platform/images"
 VALID = "Validation: 0 errors"
 WRITTEN = ("group_vars", "images")
 
@@ -114,7 +117,7 @@ def later(owner: Owner, first: tuple[Owner, str]) -> Owner:
     """A checkout with the files of the first run."""
     for name in (VAULT, LOCK):
         shutil.copy(first[0].project / name, owner.project / name)
-    shutil.copytree(first[0].project / "inventories/prod/.platform/images", owner.project / "inventories/prod/.platform/images")
+    shutil.copytree(first[0].project / STORE, owner.project / STORE)
     return owner
 
 
@@ -216,6 +219,19 @@ def test_other_bad_input_is_reported_before_a_build(owner: Owner) -> None:
     code, shown = owner.play("--vault-password-file", f"{owner.home}/password", "-e", "platform_time_zone=Mars/Base")
     assert code == 2 and "platform_time_zone" in shown and not owner.builds(), shown
     assert "platform_ca_passphrase" in owner.secrets()
+
+
+def test_the_hosts_are_checked_before_a_build(later: Owner) -> None:
+    (later.project / LOCK).unlink()
+    code, shown = later.play("-e", json.dumps({"validate_online": True, "platform_state_hosts": []}))
+    assert code == 2 and set(re.findall(r"ERROR (\w+)", shown)) == {"HOST_UNREACHABLE"} and not later.builds(), shown
+
+
+def test_a_controller_without_docker_prepares_a_host(later: Owner) -> None:
+    write_files(later.home, {"bin/docker": "#!/bin/sh\nexit 1\n"})
+    write_files(later.project, {"examples/pipeline/source/api/app/new.py": ""})
+    shown = later.play("-v")[1]
+    assert "build_host.yml for node3" in shown and "ERROR HOST_UNREACHABLE on node3" in shown, shown
 
 
 def test_a_dry_run_says_what_it_would_create(owner: Owner) -> None:

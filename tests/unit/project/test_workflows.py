@@ -92,8 +92,9 @@ def test_the_example_deploys_its_three_images_by_digest(machine: Machine, enviro
     file, calls = machine.project / inventory / "group_vars/all/images.yml", machine.home / "calls"
     code, shown = machine.run(EXAMPLE, "pin", environment)
     assert code == 2 and "Run site.yml once on your own machine" in shown
+    calls.write_text("")
     entry = {"source": "build:.", "tag": "0123456789ab", "digest": "sha256:" + "0" * 64}
-    locked = dict.fromkeys(("api", "frontend", "minio", "pipeline"), entry)
+    locked = dict.fromkeys(("api", "minio", "pipeline", "frontend"), entry)
     before = images.text_of(locked, images.Destination())
     file.with_name("images.lock.yml").write_text(before)
 
