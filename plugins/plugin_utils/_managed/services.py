@@ -105,10 +105,10 @@ def mongodb(options: Options, ca_file: str) -> Connection:
 def redis(options: Options, _ca_file: str) -> Connection:
     url = completed(options)
     url.database = v.part(".database", v.matching(r"[0-9]+", "the number of a database"), url.database or "0")
-    username = url.username or "default"
+    username, port = url.username or "default", url.port or "6379"
     return Connection(
-        {"host": url.host, "port": url.port or "6379", "database": url.database, "username": username},
-        {"url": url.whole(), "password": url.password},
+        {"host": url.host, "port": port, "cache_port": port, "database": url.database, "username": username},
+        {"url": url.whole(), "cache_url": url.whole(), "password": url.password},
         "" if url.scheme == "rediss" else "Use rediss://.",
     )
 
