@@ -65,9 +65,9 @@ interrupted-each: pytest tests/e2e/interrupted -k a_run_after_each
 releases: pytest tests/e2e/releases
 
 # On hosts of their own.
-deprecated: pytest tests/e2e/deprecated -k "not (neo4j or graph or contract or passwords)"
-deprecated-data: pytest tests/e2e/deprecated -k "neo4j or graph or contract"
-deprecated-passwords: pytest tests/e2e/deprecated -k passwords
+old-logins: pytest tests/e2e/presets -k "not (neo4j or graph or contract or passwords)"
+old-logins-data: pytest tests/e2e/presets -k "neo4j or graph or contract"
+old-logins-passwords: pytest tests/e2e/presets -k passwords
 one-host: pytest tests/e2e/rollout/test_one_host.py
 drivers: pytest tests/e2e/rollout/test_drivers.py -k one_host
 drivers-three-hosts: pytest tests/e2e/rollout/test_drivers.py -k three_hosts

@@ -17,7 +17,7 @@ def converged_lab(request):
     elif "bare" in marks:
         shared = known_state.BARE
     elif "long" not in marks and support.INVENTORY == support.LAB_INVENTORY and known_state.NINE.is_up():
-        # Quick tests change nothing, so they also run on nine hosts with the deprecated roles.
+        # Quick tests change nothing, so they also run on nine hosts.
         known_state.run_pipeline()
         yield
         return

@@ -16,19 +16,21 @@ import yaml
 from plays import REPOSITORY
 
 PLAYBOOKS = pathlib.Path(sys.executable).with_name("ansible-playbook")
+# prod and staging of c6f5911d. Users have copies of them, with or without apps.yml, which must keep working.
+RELEASED = REPOSITORY / "tests/standins/released_inventories"
 SECOND_NEO4J = {"prod": "data6", "staging": "data4"}
 
 
 def hosts_on_roles(example: str) -> t.Any:
     """Its hosts.yml for the deprecated roles, which keep two members of Neo4j equal."""
-    hosts = yaml.safe_load((REPOSITORY / "inventories" / example / "hosts.yml").read_text(encoding="utf-8"))
+    hosts = yaml.safe_load((RELEASED / example / "hosts.yml").read_text(encoding="utf-8"))
     hosts["all"]["children"]["neo4j"]["hosts"][SECOND_NEO4J[example]] = {}
     del hosts["all"]["vars"]
     return hosts
 
 
 def copy_example(example: str, path: pathlib.Path, on_roles: bool) -> None:
-    shutil.copytree(REPOSITORY / "inventories" / example, path, ignore=shutil.ignore_patterns("pki", "vault.yml"))
+    shutil.copytree(RELEASED / example, path, ignore=shutil.ignore_patterns("pki", "vault.yml"))
     if on_roles:
         (path / "group_vars/all/apps.yml").unlink()
         (path / "hosts.yml").write_text(yaml.safe_dump(hosts_on_roles(example), sort_keys=False), encoding="utf-8")

@@ -170,6 +170,8 @@ class World:
         # The hosts that missed a call. An edge finds out by its own checks, and a run goes on without its lock host.
         self.unreached = set()
         self.migrated, self.holder, self.runs = {"old", "older"}, "", 2
+        # Keys of an application, such as smoke_test.
+        self.failing_commands = set()
         # The checks of the lock that no switch has used yet.
         self.checks = 0
 
@@ -248,11 +250,12 @@ class World:
         self.drained.get(host, set()).clear()
         return {}
 
-    def on_app_command(self, _host, _dry, release, **_):
-        promise(release != "older", "A rollback has run a migration.")
-        if release == UNMIGRATED:
-            return {"failed": True, "msg": "before_deploy ended with code 1."}
-        self.migrated.add(release)
+    def on_app_command(self, _host, _dry, release, key, **_):
+        promise(release != "older" or key == "before_rollback", "A rollback has run a migration.")
+        if key in self.failing_commands or (key, release) == ("before_deploy", UNMIGRATED):
+            return {"failed": True, "msg": f"{key} ended with code 1."}
+        if key == "before_deploy":
+            self.migrated.add(release)
         return {}
 
     def on_rollout_lock(self, _host, _dry, state, run="", checkout=None, **_):

@@ -39,11 +39,13 @@ VARIABLES = {
 UNCHANGED = {"state": "current", "release": "r", "current": "r", "proven": [{"set": "run-0001", "release": "r"}]}
 WEB = {"image": "example.org/web:1", "hosts": "app", "port": 80, "routes": ["/"]}
 MIGRATES = {"before_deploy": "migrate"}
+COMMANDS = {"smoke_test": "try", "after_deploy": "fill", "before_rollback": "check", "after_restore": "fill"}
 # The applications, their hosts, and those of the edge.
 PLATFORMS = {
     "one host": ({"web": {**WEB, **MIGRATES}}, "a", "a"),
     "three hosts": ({"web": {**WEB, **MIGRATES}}, "abc", "ab"),
     "two applications": ({"web": WEB, "api": {**WEB, "routes": ["/api/"]}}, "ab", "e"),
+    "all commands": ({"web": {**WEB, **MIGRATES, **COMMANDS}}, "ab", "e"),
     "stop first": ({"web": {**WEB, "strategy": "stop_first"}}, "a", "a"),
 }
 
@@ -52,7 +54,7 @@ PLATFORMS = {
 def catalog_of(name):
     apps, hosts, edges = PLATFORMS[name]
     groups = {"app": list(hosts), "edge": list(edges), "mongodb": list(edges)}
-    catalog, problems = with_applications(own_sources(), apps, "roles/app", groups, ["haproxy"], "example.org")
+    catalog, problems = with_applications(own_sources(), apps, "roles/app", groups, {}, "example.org")
     assert not problems
     return selected(catalog)
 

@@ -15,12 +15,12 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
-from plays import REPOSITORY, write_files
+from plays import write_files
 
-from inventories import Inventory, hosts_on_roles
+from inventories import RELEASED, Inventory, hosts_on_roles
 
 STAGING = hosts_on_roles("staging")["all"]
-DOMAIN = yaml.safe_load((REPOSITORY / "inventories/staging/group_vars/all/main.yml").read_text())["platform_domain"]
+DOMAIN = yaml.safe_load((RELEASED / "staging/group_vars/all/main.yml").read_text())["platform_domain"]
 OUTSIDERS = ["localhost ansible_connection=local", "bastion ansible_host=bastion.example.org"]
 BRACES = "Zq7{{uW2Kd9vBtRm4Lp}}Xse5"
 

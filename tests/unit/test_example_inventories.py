@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""inventories/prod and staging run the entries that the demo tests, and older inventories keep working."""
+"""inventories/prod and staging are alike, and older inventories keep working."""
 
 import pytest
-import yaml
 from plays import REPOSITORY, write_files
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import applications
@@ -10,17 +9,17 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 
 
-def without_settings(file):
-    entries = yaml.safe_load((REPOSITORY / file).read_text())["platform_apps"]
-    del entries["api"]["memory_mib"], entries["worker"]["memory_mib"], entries["worker"]["files"]
-    entries["scheduler"]["env"].update(PIPELINE_SCHEDULE="", PIPELINE_TIMEZONE="")
-    return entries
+def lines_of(name):
+    folder = REPOSITORY / "inventories" / name
+    files = [folder / "hosts.yml", *folder.glob("group_vars/**/*.yml")]
+    return {(str(file.relative_to(folder)), line) for file in files for line in file.read_text().splitlines()}
 
 
-@pytest.mark.parametrize("name", ["prod", "staging"])
-def test_the_entries_are_the_examples(name):
-    own = without_settings(f"inventories/{name}/group_vars/all/apps.yml")
-    assert own == without_settings("examples/pipeline/apps.yml")
+def test_staging_differs_from_prod_in_its_name_and_its_router():
+    prod, staging = lines_of("prod"), lines_of("staging")
+    for differing in (prod - staging, staging - prod):
+        settings = sorted(line.partition(":")[0] for _file, line in differing if not line.startswith("#"))
+        assert settings == ["edge_virtual_router_id", "platform_name"]
 
 
 @pytest.mark.parametrize("path", ["pipeline/sources.example.yml", "api/Dockerfile", "api/common", "frontend"])
@@ -41,3 +40,10 @@ def test_an_entry_does_not_replace_a_deployed_role(tmp_path, stored, codes):
     findings = Findings()
     check_data(findings, {"api": {}}, {"app1": {"applications": applications.report(str(tmp_path))}}, [])
     assert [finding.code for finding in findings.sorted()] == codes
+
+
+def test_a_preset_replaces_its_role(tmp_path):
+    write_files(tmp_path, {"api/current": "{}"})
+    findings = Findings()
+    check_data(findings, {"api": {"is_preset": True}}, {"app1": {"applications": applications.report(str(tmp_path))}}, [])
+    assert findings.sorted() == []

@@ -6,6 +6,7 @@ from __future__ import annotations
 import pytest
 import templates
 import yaml
+from owner_system import System
 from plays import REPOSITORY
 from written_inventories import BRACES, ordinary_inventory
 
@@ -21,6 +22,11 @@ def rendered(ordinary):
         return templates.render(role, path, tree, of=templates.inventory(ordinary.path), **changes)
 
     return render
+
+
+@pytest.fixture(scope="module")
+def system(ordinary):
+    return System(ordinary.path, templates.LOADER)
 
 
 def service(rendered, role, name=None, **changes):
@@ -45,8 +51,8 @@ def test_sizes_arrive_as_each_program_spells_them(rendered):
 
 
 @pytest.mark.parametrize("role", ["api", "applier"])
-def test_clients_get_the_settings_of_mongodb(rendered, role):
-    environment = service(rendered, role)["environment"]
+def test_clients_get_the_settings_of_mongodb(system, role):
+    environment = system.environment(role)
     assert environment["MONGODB_URI"].endswith("replicaSet=rs0") and environment["MONGODB_DATABASE"] == "app"
 
 
@@ -57,12 +63,12 @@ def test_the_api_gets_the_edition_of_neo4j():
 
 
 @pytest.mark.parametrize("role", ["worker", "scheduler"])
-def test_a_backslash_and_a_dollar_sign_stay_text(rendered, role):
-    assert service(rendered, role)["environment"]["ALERT_SMTP_USERNAME"] == "CORP\\nagios$$1"
+def test_a_backslash_and_a_dollar_sign_stay_text(system, role):
+    assert system.container(role)["environment"]["ALERT_SMTP_USERNAME"] == "CORP\\nagios$$1"
 
 
-def test_a_secret_marked_unsafe_arrives_whole(rendered):
-    assert rendered("api", "secrets/admin_password").strip() == BRACES
+def test_a_secret_marked_unsafe_arrives_whole(system):
+    assert system.environment("api")["API_ADMIN_PASSWORD"] == BRACES
 
 
 def test_glued_certificates_are_separated(rendered):

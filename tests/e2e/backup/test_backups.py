@@ -21,7 +21,7 @@ import minio
 import minio.versioningconfig
 import pytest
 
-from harness import demo, load, observed, replica_set, stores, support
+from harness import demo, lab_hosts, load, observed, replica_set, stores, support
 from harness.stores import Store, backed_up, keeper, own_store, platform_name, program, queue, recovery_point
 
 SETTINGS = "/etc/platform-backup/settings.json"
@@ -67,7 +67,7 @@ def test_a_restore_is_rehearsed_and_the_released_api_answers_on_it() -> None:
     assert report["wrong"] == []
     assert report["time"] - report["shared"] < 900
     assert report["systems"]["minio"]["tables"] > 0
-    assert ("graph" in report["systems"]["mongodb"]["phases"]) == support.on_roles()
+    assert "graph" in report["systems"]["mongodb"]["phases"]
     assert time.time() - json.loads(verified.read_text())["mongodb"]["time"] < 900
 
 
@@ -456,7 +456,7 @@ def test_all_hosts_are_lost_under_write_traffic_and_the_platform_comes_back(tmp_
     password = str(PRIVATE / "vault-password")
     done = support.playbook("from-escrow", "-e", json.dumps(escrow), playbook="playbooks/secrets.yml", PLATFORM_VAULT_PASSWORD_FILE=password)
     assert done.code == 0, done.text[-3000:]
-    demo.DEMO.start_hosts()
+    lab_hosts.add(demo.DEMO.hosts, demo.DEMO.access_folder)
     with saved.open("rb") as stream:
         command = support.ssh_command(keeper(), "mkdir -p /srv/platform/backup && tar x -C /srv/platform/backup")
         subprocess.run(command, cwd=support.REPO, stdin=stream, check=True, timeout=600)

@@ -13,7 +13,7 @@ from playwright.sync_api import sync_playwright
 
 from harness import load, support
 
-SOURCES = support.REPO / ".lab" / "sources"
+SOURCES = support.REPO / "examples/pipeline/tables"
 CHROMIUM = [path for path in ("/usr/bin/chromium", "/usr/bin/chromium-browser", "/snap/bin/chromium") if pathlib.Path(path).exists()]
 
 

@@ -27,7 +27,7 @@ def test_a_dead_primary_fails_no_request_and_loses_no_write():
     (leader,) = {*members} - {*support.group("edge"), *support.group("api")}
     replica_set.elect(leader)
     others = [host for host in members if host != leader]
-    with load.Load(token, read_path=load.WITHOUT_GRAPH) as traffic:
+    with load.Load(token, read_path="/api/v1/insights/{middle}") as traffic:
         time.sleep(3)
         before = traffic.written
         support.cut_power(leader)
@@ -62,7 +62,7 @@ def test_a_graph_that_is_down_fails_its_own_endpoints_only():
         for member in members:
             support.ssh(member, "docker kill neo4j-neo4j-1")
         headers = {"Authorization": f"Bearer {token}"}
-        # The proxy holds the API's connection. The API gives up after 14 s, and the edge repeats the read twice.
+        # The API gives up after 14 s at the latest, and the edge repeats the read twice.
         code, answered, body = support.fetch(f"{name}/neighbours?depth=1", headers, timeout=3 * 14 + 5)
         waits = {name.lower(): value for name, value in answered.items()}.get("retry-after", "0")
         assert (code, int(waits) > 0) == (503, True), body

@@ -11,7 +11,6 @@ from harness import rollouts, support
 
 Apps = dict[str, dict[str, t.Any]]
 WANTED = support.REPO / ".lab" / "e2e-apps-wanted.json"
-WITH_EXAMPLE = support.REPO / ".lab" / "e2e-apps-with-example.json"
 # A release that does not start is not worth the lab's usual wait.
 IMPATIENT = ("-e", rollouts.extra(rollout_start_deadline=40, rollout_gate_deadline=40))
 
@@ -35,11 +34,6 @@ def attempt(log: str, apps: Apps, *args: str, tier: str = "") -> support.Run:
     """site.yml with these applications, or the rollout of one."""
     WANTED.write_text(json.dumps({"all": {"vars": {"platform_apps": apps}}}, indent=2))
     which = ("-e", f"tier={tier}") if tier else ()
-    if not support.on_roles():
-        # The example's entries are in group_vars, which an inventory file does not override.
-        example = rollouts.entries()["platform_apps"]
-        WITH_EXAMPLE.write_text(json.dumps({"platform_apps": {**example, **apps}}))
-        args = ("-e", f"@{WITH_EXAMPLE}", *args)
     run = support.playbook(f"apps-{log}", "-i", str(WANTED), *which, *args, playbook="playbooks/tier.yml" if tier else "site.yml", timeout=rollouts.ALL_TIERS)
     if run.code == 0:
         record().write_text(WANTED.read_text())

@@ -19,7 +19,14 @@ from harness import support
 Member = tuple[str, str]
 """Tier and host."""
 Found = t.TypeVar("Found")
-EXAMPLE = ("api", "graph", "worker", "scheduler")
+# A variable of each preset that nobody notices, and a value of it.
+PRESETS = {
+    "api": ("api_cache_ttl", 300),
+    "frontend": ("frontend_memory_mib", 128),
+    "applier": ("neo4j_applier_memory_mib", 192),
+    "worker": ("worker_max_source_mib", 40),
+    "scheduler": ("scheduler_misfire_seconds", 21600),
+}
 ALL_TIERS = 2400  # seconds that a rollout of all of them may take on a busy machine
 
 
@@ -32,7 +39,7 @@ class Running:
 
 
 def entries(**changes: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """The variable platform_apps, with other keys for some of the example's entries. `env` is added to."""
+    """The variable platform_apps, with other keys for some of the entries of bare.py. `env` is added to."""
     # From the file, since ansible-inventory sorts keys, and another order is another release.
     apps = yaml.safe_load((support.INVENTORY / "group_vars/all/apps.yml").read_text())["platform_apps"]
     for name, keys in changes.items():
@@ -43,6 +50,11 @@ def entries(**changes: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 def new_release(number: int, *names: str) -> dict[str, t.Any]:
     """Another release of these entries for each number."""
     return entries(**dict.fromkeys(names, {"env": {"E2E_RELEASE": str(number)}}))
+
+
+def new_preset_release(number: int, *names: str) -> dict[str, int]:
+    """Another release of these presets for each number above 0."""
+    return {variable: value + number for variable, value in map(PRESETS.__getitem__, names)}
 
 
 def harmless(number: int = 0) -> dict[str, t.Any]:

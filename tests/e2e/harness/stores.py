@@ -25,8 +25,8 @@ def platform_name() -> str:
 
 
 def backed_up() -> set[str]:
-    """With the role applier, the graph is rebuilt from MongoDB and has no backup of its own."""
-    return {"minio", "mongodb", "redis"} | (set() if support.on_roles() else {"neo4j", "volumes"})
+    """The graph is rebuilt from MongoDB and has no backup of its own."""
+    return {"minio", "mongodb", "redis", "volumes"}
 
 
 def program(*arguments: str, before: str = "", timeout: int = 300) -> tuple[int, str]:

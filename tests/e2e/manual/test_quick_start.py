@@ -18,9 +18,7 @@ def test_an_image_is_deployed_upgraded_and_rolled_back():
     demo, site, rollback = "make demo", "corrente deploy", "corrente rollback backend"
     assert {demo, site, rollback} <= {*pages.commands(text)}
     (example,) = re.findall(r"(?s)```yaml\n(.*?)```", text)
-    # Ansible reads this file after apps.yml, which has the example's entries unless the lab runs the roles.
-    entries, file = (support.INVENTORY / "group_vars/all" / name for name in ("apps.yml", "quick_start.yml"))
-    others = yaml.safe_load(entries.read_text())["platform_apps"] if entries.exists() else {}
+    file = support.INVENTORY / "group_vars/all/quick_start.yml"
 
     def succeed(command: str) -> str:
         done = pages.run(command)
@@ -38,7 +36,7 @@ def test_an_image_is_deployed_upgraded_and_rolled_back():
             # This image has to be told the example's port and path.
             settings = "    env: {PORT: '8000', PREFIX: /backend}\n"
             added = yaml.safe_load(re.sub(r"image: \S+", image, example) + settings)["platform_apps"]
-            file.write_text(yaml.safe_dump({"platform_apps": {**others, **added}}, sort_keys=False))
+            file.write_text(yaml.safe_dump({"platform_apps": added}, sort_keys=False))
             succeed(site)
             assert version() == wanted
         shown = succeed(rollback)

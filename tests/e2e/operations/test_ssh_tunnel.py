@@ -19,5 +19,4 @@ def test_a_rollout_needs_only_ssh():
         run = rollouts.converge("ssh-tunnel", platform_ssh_tunnel=True, platform_restart="api")
     assert run.code == 0 and "did not make a silence" not in run.text, run.text[-4000:]
     rollouts.assert_unnoticed()
-    # The kind neo4j belongs to the deprecated roles.
     assert {"api", "s3", "mongodb", "redis"} <= {kind["kind"] for kind in rollouts.report()["kinds"]}

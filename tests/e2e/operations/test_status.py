@@ -8,7 +8,7 @@ import pathlib
 
 import pytest
 
-from harness import observed, support
+from harness import observed, rollouts, support
 from harness.stores import backed_up
 
 pytestmark = pytest.mark.tidy
@@ -28,12 +28,11 @@ def test_a_healthy_platform_is_well_and_told(tmp_path):
     run, report = status(tmp_path)
     assert (run.code, report["ok"]) == (0, True), report["text"]
     assert run.changed() == {}
-    applier = "applier" if support.on_roles() else "graph"
     members = {(member["tier"], member["host"]) for member in report["members"]}
-    assert members == {(tier, host) for tier in report["tiers"] for host in support.group("neo4j" if tier == applier else tier)}
-    assert {"edge", "api", "worker", "scheduler", "minio", "redis", "mongodb", applier, "neo4j"} == set(report["tiers"])
+    assert members == {(tier, host) for tier in report["tiers"] for host in support.group("neo4j" if tier == "applier" else tier)}
+    assert {"edge", "minio", "redis", "mongodb", "neo4j", *rollouts.PRESETS} == set(report["tiers"])
     assert all(member["release"] for member in report["members"])
-    assert all(member["certificate_days"] > 0 for member in report["members"] if member["tier"] not in ("worker", "scheduler", applier))
+    assert all(member["certificate_days"] > 0 for member in report["members"] if member["tier"] not in ("worker", "scheduler", "applier"))
     assert all(bool(member["last_backup"]) == (member["tier"] in backed_up()) for member in report["members"])
     # Every member's version, and the role of those that have one.
     assert all(member["version"] for member in report["members"])

@@ -13,6 +13,7 @@ from harness import load, rollouts, support
 pytestmark = pytest.mark.long
 
 STORES = {"minio": {"minio_stale_upload_hours": 170}, "neo4j": {"neo4j_tx_log_retention": "3 days 1G"}}
+PRESETS = ("applier", "worker", "frontend")
 
 
 def test_a_new_image_of_the_api_restarts_no_database(tmp_path: pathlib.Path):
@@ -27,17 +28,17 @@ def test_a_new_image_of_the_api_restarts_no_database(tmp_path: pathlib.Path):
 
 def test_they_are_rolled_out_and_back_and_no_request_fails():
     before = rollouts.running()
-    changes = {**STORES["minio"], **STORES["neo4j"], **rollouts.new_release(1, "graph", "worker")}
-    with load.without_failure(read_path=load.WITHOUT_GRAPH):
+    changes = {**STORES["minio"], **STORES["neo4j"], **rollouts.new_preset_release(1, *PRESETS)}
+    with load.without_failure():
         run = rollouts.converge("example-forward", **changes)
-        tiers = {*STORES, "graph", "worker"}
+        tiers = {*STORES, *PRESETS}
         rollouts.assert_forward_and_back(tiers, run, before, lambda: rollouts.back("example-back"))
 
 
 @pytest.mark.parametrize("tier", STORES)
 def test_a_rollout_that_was_killed_after_a_switch_is_finished_by_the_next(tier):
     before = rollouts.releases()
-    with load.without_failure(read_path=load.WITHOUT_GRAPH):
+    with load.without_failure():
         with rollouts.rolling(f"killed-{tier}", tier, rollout_probe=False, **STORES[tier]) as rollout:
             rollout.reach("gate after")
         rollouts.finish(f"killed-{tier}-next", tier, **STORES[tier])

@@ -74,7 +74,7 @@ def test_all_certificates_are_renewed_and_no_request_fails():
     old, before = issued(), support.started_at()
     for file in PKI.glob("hosts/*/*.pem"):
         file.unlink()
-    with load.Load(load.token(), pause=0.3, read_path=load.WITHOUT_GRAPH) as traffic:
+    with load.Load(load.token(), pause=0.3) as traffic:
         run = support.playbook("certificates", playbook="playbooks/certificates.yml", timeout=rollouts.ALL_TIERS)
         assert run.code == 0, run.text[-3000:]
     new = issued()
@@ -90,7 +90,7 @@ def test_all_certificates_are_renewed_and_no_request_fails():
 @pytest.mark.long
 def test_the_ca_is_replaced_in_three_phases_and_no_request_fails():
     (old,) = trusted()
-    with load.Load(load.token(), pause=0.3, read_path=load.WITHOUT_GRAPH) as traffic:
+    with load.Load(load.token(), pause=0.3) as traffic:
         killed = support.start_playbook("ca-rotation-killed", playbook=PLAYBOOK)
         support.wait_for("phase 2", lambda: len(trusted()) == 2 and trusted()[1] == old, rollouts.ALL_TIERS)
         time.sleep(45)

@@ -30,7 +30,7 @@ def test_the_image_is_refused_before_any_change(case, tmp_path, monkeypatch):
     before, scanned = rollouts.running(), {"image": app_images.reference(f"{case}:1"), "hosts": "api"}
     run = rollouts.converge(
         f"image-{case}",
-        platform_apps={**rollouts.entries()["platform_apps"], "scanned": scanned},
+        platform_apps={"scanned": scanned},
         image_scan_gate=True,
         image_scan_database=str(advisories.write_database(tmp_path / "database")),
         image_scan_update_database=False,
@@ -44,6 +44,6 @@ def test_the_image_is_refused_before_any_change(case, tmp_path, monkeypatch):
 
 def test_a_rollback_does_not_ask_the_scanner(tmp_path):
     before = rollouts.releases()
-    assert rollouts.converge("image-forward", "scheduler", **rollouts.new_release(1, "scheduler")).code == 0
+    assert rollouts.converge("image-forward", "scheduler", **rollouts.new_preset_release(1, "scheduler")).code == 0
     run = rollouts.back("image-back", "scheduler", image_scan_gate=True, image_scan_database=str(tmp_path), image_scan_update_database=False)
     assert (run.code, rollouts.releases()) == (0, before), run.text[-4000:]

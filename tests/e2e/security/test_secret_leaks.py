@@ -75,16 +75,16 @@ def test_the_search_finds_a_planted_secret():
 
 
 # All tiers are staged, where their secrets are; one is changed, too, or every one.
-@pytest.fixture(scope="module", params=["scheduler", pytest.param(" ".join([*CHANGES, *rollouts.EXAMPLE]), id="every_tier")])
+@pytest.fixture(scope="module", params=["scheduler", pytest.param(" ".join([*CHANGES, *rollouts.PRESETS]), id="every_tier")])
 def converged_under_watch(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
     """A converge at -vvv that changes tiers, with the process lists of all hosts and of this one meanwhile."""
     folder = tmp_path_factory.mktemp("processes")
     tiers = request.param.split()
     before = support.releases()
-    assert {tier for _host, tier in before} <= {*CHANGES, *rollouts.EXAMPLE}, "CHANGES has to name a variable of each tier"
+    assert {tier for _host, tier in before} <= {*CHANGES, *rollouts.PRESETS}, "CHANGES has to name a variable of each tier"
     changes = {name: value for tier in tiers for name, value in CHANGES.get(tier, {}).items()}
     # Both cases change the scheduler, so each needs a number of its own.
-    changes.update(rollouts.new_release(len(tiers), *set(tiers).intersection(rollouts.EXAMPLE)))
+    changes.update(rollouts.new_preset_release(len(tiers), *set(tiers).intersection(rollouts.PRESETS)))
     changes["platform_fast_path"] = "false"
     commands = {"this machine": ["sh", "-c", WATCH], **{host: support.ssh_command(host, WATCH) for host in support.hosts()}}
     watchers = {}

@@ -149,29 +149,18 @@ def test_only_an_accepted_single_member_may_go(members: int, risks: list[str], r
     assert argument("neo4j", "gate.yml", "min_available", groups=groups, platform_accept_risks=risks, omit="default") == remain
 
 
-def test_a_new_image_of_the_api_changes_the_applier_and_not_neo4j() -> None:
-    def release(role: str, image: str) -> str:
-        return render(role, "compose.yml", platform_images={"neo4j": "neo4j@sha256:1", "api": image})
-
-    assert release("neo4j", "api@sha256:1") == release("neo4j", "api@sha256:2")
-    assert yaml.safe_load(release("applier", "api@sha256:2"))["services"]["applier"]["image"] == "api@sha256:2"
+def test_a_new_image_of_the_api_does_not_change_neo4j() -> None:
+    images = [{"neo4j": "neo4j@sha256:1", "api": f"api@sha256:{number}"} for number in (1, 2)]
+    assert len({render("neo4j", "compose.yml", platform_images=each) for each in images}) == 1
 
 
 @pytest.mark.parametrize(
-    ("states", "running", "remain"),
-    [
-        ((), 2, "default"),
-        (("current", "changed"), 2, "default"),
-        (("current", "drifted"), 2, 0),
-        (("current", "new"), 1, 0),
-        (("new", "new"), 0, 0),
-    ],
-    ids=["Neo4j is not in the rollout", "both run", "one is repaired", "one is added", "a first run"],
+    ("states", "waits"),
+    [((), True), (("current", "changed"), True), (("current", "new"), False), (("new", "new"), False)],
+    ids=["the appliers are not in the rollout", "both run", "one is added", "a first run"],
 )
-def test_appliers_wait_for_no_member_that_the_rollout_starts_later(states: tuple[str, ...], running: int, remain: t.Any) -> None:
+def test_the_gate_waits_for_no_applier_that_the_rollout_starts_later(states: tuple[str, ...], waits: bool) -> None:
     known = changed()
     for host, state in zip(known["groups"]["neo4j"], states, strict=False):
-        known["hostvars"][host]["neo4j_release"] = {"state": state}
-    (task,) = yaml.safe_load((REPOSITORY / "roles/applier/tasks/migrate.yml").read_text(encoding="utf-8"))
-    assert evaluate("applier", task["vars"]["__applier_running"], **known) == known["groups"]["neo4j"][:running]
-    assert argument("applier", "gate.yml", "min_available", omit="default", **known) == remain
+        known["hostvars"][host]["app_applier_release"] = {"state": state}
+    assert argument("neo4j", "gate.yml", "outbox", omit="none", __neo4j_gate_outbox="all", **known) == ("all" if waits else "none")

@@ -18,59 +18,21 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.cha
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import only_renewed
 
 
-def environment(role: str, **changes: t.Any) -> dict[str, str]:
-    return dict(yaml.safe_load(render(role, "compose.yml", **changes))["services"][role]["environment"])
-
-
-@pytest.mark.parametrize("role", ["api", "scheduler", "worker"])
-def test_all_that_ask_for_a_run_agree_on_its_limits(role: str) -> None:
-    limits = {name: value for name, value in environment(role, platform_job_timeout=600, platform_job_retries=5).items() if name.startswith("PIPELINE_")}
-    assert (limits["PIPELINE_JOB_TIMEOUT"], limits["PIPELINE_RETRIES"]) == ("600", "5")
-
-
-@pytest.mark.parametrize("role", ["scheduler", "worker"])
-def test_both_that_can_fail_know_how_to_tell(role: str) -> None:
-    """The scheduler tells of runs that were missed, a worker of those that failed."""
-    given = {
-        "platform_alert_smtp_host": "smtp.example.org", "platform_alert_smtp_port": 465, "platform_alert_smtp_security": "tls",
-        "platform_alert_smtp_username": "pipeline", "platform_alert_smtp_password": "smtp-password", "platform_alert_email_from": "from@example.org",
-        "platform_alert_email_to": ["a@example.org", "b@example.org"], "platform_alert_webhook_url": "https://hook.example.org/x",
-    }  # fmt: skip
-    alerts = {name: value for name, value in environment(role, **given).items() if name.startswith("ALERT_")}
-    assert alerts == {
-        "ALERT_PLATFORM": "novacorrente-prod", "ALERT_SMTP_HOST": "smtp.example.org", "ALERT_SMTP_PORT": "465", "ALERT_SMTP_SECURITY": "tls",
-        "ALERT_SMTP_USERNAME": "pipeline", "ALERT_SMTP_PASSWORD_FILE": "/run/secrets/smtp_password", "ALERT_EMAIL_FROM": "from@example.org",
-        "ALERT_EMAIL_TO": "a@example.org,b@example.org", "ALERT_WEBHOOK_URL_FILE": "/run/secrets/webhook_url",
-    }  # fmt: skip
-    assert render(role, "secrets/smtp_password", **given).strip() == "smtp-password"
-    assert render(role, "secrets/webhook_url", **given).strip() == "https://hook.example.org/x"
-    # Nothing is asked for: no channel, and no file (a blank one is left out of the release) that a channel would name.
-    assert [name for name in environment(role) if name.startswith("ALERT_")] == ["ALERT_PLATFORM"]
-    assert (render(role, "secrets/smtp_password").strip(), render(role, "secrets/webhook_url").strip()) == ("", "")
-
-
-def test_the_api_believes_the_haproxy_of_its_own_host() -> None:
-    """Docker gives its packets an address of the API's own network. All clients would be one to the limit of logins."""
-    edges = "192.0.2.11,192.0.2.12"
-    known = [environment("api", groups=inventory()[0], group_names=names)["FORWARDED_ALLOW_IPS"] for names in (["api"], ["api", "edge"])]
-    assert known == [edges, f"{edges},198.19.0.0/17"]
-
-
 def test_what_tells_why_a_member_failed_lies_with_the_reports_of_the_probe() -> None:
     """In AWX only a path that the inventory names outlives the job."""
     told = [evaluate("rollout", "{{ rollout_reports }}", rollout={"run": "7"}, inventory_dir="/i", **given) for given in ({}, {"probe_reports": "/srv/7"})]
     assert told == ["/i/reports/7", "/srv/7"]
 
 
-@pytest.mark.parametrize("role", ["api", "minio"])
-def test_another_authority_is_another_release_and_another_order_of_them_is_not(role: str) -> None:
+@pytest.mark.parametrize(("role", "path"), [("app", "config/ca.crt"), ("minio", "compose.yml")])
+def test_another_authority_is_another_release_and_another_order_of_them_is_not(role: str, path: str) -> None:
     """The second phase of a CA's replacement would restart all of MinIO for nothing."""
     old, new = (f"-----BEGIN CERTIFICATE-----\n{name}\n-----END CERTIFICATE-----" for name in ("old", "new"))
-    alone, trust, leaves = (render(role, "compose.yml", platform_ca_certificate=text) for text in (old, f"{old}\n{new}", f"{new}\n{old}"))
+    alone, trust, leaves = (render(role, path, platform_ca_certificate=text) for text in (old, f"{old}\n{new}", f"{new}\n{old}"))
     assert alone != trust == leaves
 
 
-@pytest.mark.parametrize(("role", "name"), [("api", "platform_ca_certificate"), ("minio", "platform_ca_certificate"), ("neo4j", "platform_leaf_certificate")])
+@pytest.mark.parametrize(("role", "name"), [("minio", "platform_ca_certificate"), ("neo4j", "platform_leaf_certificate")])
 def test_a_release_with_another_certificate_is_known_as_that(role: str, name: str) -> None:
     """A renewal may restart such a member, and is no release to go back from. The certificates themselves are live files: an older release has no old ones."""
     own = {"groups": inventory()[0], "platform_leaf_certificate": "a leaf"}
@@ -131,28 +93,6 @@ def test_a_user_of_redis_may_have_a_second_password_while_it_changes(server: str
     assert hashes(changed, user) == [own, other]
     assert "another-password" not in changed
     assert changed.replace(f" #{other}", "") == render("redis", path)
-
-
-def test_the_api_has_other_users_where_they_are_named() -> None:
-    users = {"ann": {"password_hash": "scrypt$16384$8$1$c2FsdA==$aGFzaA==", "roles": ["reader"]}}
-    assert environment("api", api_users=users)["API_USERS_FILE"] == "/run/secrets/users"
-    assert json.loads(render("api", "secrets/users", api_users=users)) == users
-    assert "API_USERS_FILE" not in environment("api") and render("api", "secrets/users").strip() == ""
-
-
-def test_the_api_accepts_as_many_logins_as_it_is_told_to() -> None:
-    given = [environment("api", **changes)["LOGIN_ATTEMPTS_PER_MINUTE"] for changes in ({}, {"api_login_attempts_per_minute": 60})]
-    assert given == ["10", "60"]
-
-
-def test_the_api_knows_the_databases_that_there_are() -> None:
-    found = environment("api", api_mongodb_members=["192.0.2.31:27017", "192.0.2.32:27017"], api_neo4j_members=["192.0.2.33:7687"])
-    assert found["MONGODB_URI"] == "mongodb://192.0.2.31:27017,192.0.2.32:27017/?replicaSet=platform"
-    assert found["NEO4J_URIS"] == "bolt+s://192.0.2.33:7687"
-    assert environment("api", api_neo4j_members=["192.0.2.33:7687"], api_neo4j_edition="enterprise")["NEO4J_URIS"] == "neo4j+s://192.0.2.33:7687"
-    without = environment("api", api_mongodb_members=[], api_neo4j_members=[])
-    assert [name for name in without if name.startswith(("MONGODB_", "NEO4J_"))] == []
-    assert render("api", "secrets/mongodb_password", api_mongodb_members=[]).strip() == ""
 
 
 def test_a_certificate_and_its_key_are_written_by_the_same_task() -> None:

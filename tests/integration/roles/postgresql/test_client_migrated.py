@@ -41,7 +41,7 @@ def test_a_failed_migration_reaches_the_poolers_that_answer_if_the_application_u
     def flag(_host, name):
         return variables.get(name)
 
-    catalog, _problems = with_applications(own_sources(), apps, "roles/app", hosts, [], "", flag)
+    catalog, _problems = with_applications(own_sources(), apps, "roles/app", hosts, {}, "", flag)
     tasks = []
     for name in apps:
         migration = release.hook(steps.Migrate, catalog[name], migrate="expand")

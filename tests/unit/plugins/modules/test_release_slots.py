@@ -456,3 +456,25 @@ def test_staging_tells_the_version_that_the_member_runs(host: Host):
     assert host.stage("one", images=["mongo@sha256:1"])["current_version"] == ""
     host.roll("one", images=["mongo@sha256:1"])
     assert [host.stage("two")[key] for key in ("version", "current_version")] == ["", "8.0.4"]
+
+
+FROM_IMAGE = {"image": "api", "volumes": [], "as_root": False, "open_volumes": False, "user": "", "assets": False}
+
+
+@pytest.mark.parametrize(
+    ("from_image", "has_data", "is_refused"),
+    [(FROM_IMAGE, False, False), (FROM_IMAGE, True, True), (None, False, True)],
+    ids=["an application", "an application where data are", "a role"],
+)
+def test_only_an_application_takes_over_from_another_user_and_only_without_data(host, from_image, has_data, is_refused):
+    host.roll("one")
+    if has_data:
+        (host.root / "api/data").mkdir()
+    host.params = {**host.params, "owner": "10100", "from_image": from_image}
+    member = Release(host)
+    try:
+        member.check_owner(member.seen([]))
+    except TreeError as error:
+        assert is_refused and "runs as '0'" in str(error)
+    else:
+        assert not is_refused

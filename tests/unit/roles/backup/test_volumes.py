@@ -22,7 +22,7 @@ from ansible_collections.novacorrente.platform.programs.volumes.sets import Plac
 
 def platform(name="shop", backup=("b1",)):
     groups = {"app": GROUPS["app"], "redis": ["d1"], "backup": backup}
-    catalog, problems = with_applications(own_sources(), {name: BASE}, "roles/app", groups, (), DOMAIN)
+    catalog, problems = with_applications(own_sources(), {name: BASE}, "roles/app", groups, {}, DOMAIN)
     assert not problems
     return catalog, stores.backups(catalog, bool, lambda _host, _name: None)
 

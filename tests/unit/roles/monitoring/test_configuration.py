@@ -34,7 +34,6 @@ def test_nothing_is_on_without_a_switch(tmp_path):
     assert not any(site.value("prometheus", "{{ __prometheus_on }}", "ops1").values())
     assert opened(site, "ops1") == ({9110}, {"prometheus": ["serverAuth"], "exporter": ["serverAuth"]})
     assert "/etc/systemd/system/platform-watch-healer.service" in site.value("prometheus", "{{ __prometheus_off_files }}", "app1")
-    assert "OTEL" not in render("api", "compose.yml", platform_observability=False)
 
 
 def test_one_variable_turns_all_parts_on(tmp_path):
@@ -70,15 +69,6 @@ def test_an_objective_must_name_an_application():
         evaluate("prometheus", "{{ __prometheus_uptime }}", platform_uptime=True, prometheus_uptime_objectives={"shop": 99})
 
 
-@pytest.mark.parametrize("role", ["api", "worker", "scheduler"])
-@pytest.mark.parametrize(("endpoint", "exporter"), [("", "console"), ("https://otel.example.org:4318", "otlp")])
-def test_applications_get_the_variables_of_opentelemetry(role, endpoint, exporter):
-    compose = render(role, "compose.yml", platform_traces=True, platform_traces_endpoint=endpoint, platform_traces_ratio="0.5", platform_name="a,b $c")
-    given = yaml.safe_load(compose)["services"][role]["environment"]
-    assert (given["OTEL_SERVICE_NAME"], given["OTEL_TRACES_EXPORTER"], given["OTEL_TRACES_SAMPLER_ARG"]) == (role, exporter, "0.5")
-    assert given.get("OTEL_EXPORTER_OTLP_ENDPOINT", "") == endpoint and given["OTEL_RESOURCE_ATTRIBUTES"].startswith("service.namespace=a%2Cb%20%24c,")
-
-
 @pytest.mark.parametrize(("on", "expected"), [(False, {}), (True, {"OTEL_SERVICE_NAME": "app", "OTEL_TRACES_EXPORTER": "none"})])
 def test_an_applications_own_variables_win(tmp_path, monkeypatch, on, expected):
     monkeypatch.setattr(apps.image, "resolve", lambda reference, *_access: apps.image.ImageConfig(reference, command=["run"]))
@@ -89,13 +79,6 @@ def test_an_applications_own_variables_win(tmp_path, monkeypatch, on, expected):
     given = yaml.safe_load(site.value("app", text, "app1"))["services"]["app"]["environment"]
     given = {name: value for name, value in given.items() if re.fullmatch(r"OTEL_(SERVICE_NAME|PROPAGATORS|(TRACES|LOGS)_EXPORTER)", name)}
     assert given == {"OTEL_PROPAGATORS": "b3", **expected}
-
-
-@pytest.mark.parametrize("path", ["", "/v1/traces", "/v1/traces/"])
-def test_the_path_that_exporters_append_is_not_doubled(path):
-    compose = render("api", "compose.yml", platform_traces=True, platform_traces_endpoint=f"https://a.test/otlp{path}")
-    given = yaml.safe_load(compose)["services"]["api"]["environment"]
-    assert given["OTEL_EXPORTER_OTLP_ENDPOINT"] == "https://a.test/otlp"
 
 
 @pytest.mark.parametrize(("key", "name"), [("env", "ENDPOINT"), ("secrets", "TRACES_ENDPOINT")])
@@ -164,6 +147,8 @@ def test_every_metric_of_our_own_in_a_panel_or_a_rule_has_a_source():
     boards = [
         dashboards.read(str(path), ()) for pattern in ("roles/*/meta/dashboard.yml", "roles/*/files/dashboards/*.yml") for path in REPOSITORY.glob(pattern)
     ]
+    for name in ("api", "worker"):
+        boards.append(yaml.safe_load(text(f"roles/{name}/vars/main.yml"))[f"__{name}_entry"]["dashboard"])
     extras = [extra for path in REPOSITORY.glob("roles/*/meta/tier.yml") for extra in yaml.safe_load(path.read_text(encoding="utf-8")).get("extras", ())]
     queries = [panel["query"] for board in boards for panel in board["panels"]] + [rule["expr"] for extra in extras for rule in extra.get("alerts", ())]
     names = set(re.findall(r"\b(?:api|applier|backup|mongodb|neo4j|pipeline|platform|redis|restore)_\w+", " ".join(queries)))

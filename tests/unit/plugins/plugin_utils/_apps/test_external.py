@@ -56,7 +56,7 @@ def test_it_has_the_same_values_as_the_platforms_own_service():
     assert {name: {*found.plain, *found.secret} for name, found in external.services_in(USES).items()} == own
 
 
-@pytest.mark.parametrize("without", [(), ("minio", "redis", "mongodb", "neo4j")])
+@pytest.mark.parametrize("without", [(), ("api", "minio", "redis", "mongodb", "neo4j")])
 def test_it_needs_no_tier_and_gets_no_access_to_one(without):
     catalog, problems = catalog_with({"shop": {"uses": USES}}, without)
     assert (problems, catalog["shop"]["uses"]) == ([], []) and "hunter2" not in repr(catalog)

@@ -6,15 +6,14 @@ from __future__ import annotations
 import json
 import re
 
-import applications
 import pytest
 import yaml
 from ansible.template import trust_as_template
 from applications import BASE, DOMAIN, GROUPS, catalog_with
 from templates import evaluate, render
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import load, misfits, records, spec, tier
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import descriptor, probes, routing, sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import misfits, records, spec, tier
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import descriptor, probes, routing
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import dashboards
 
 PASSWORD = "password of the probe"
@@ -37,14 +36,6 @@ API = {**WEB, "health": "/ready", "probe": ["/health"], "security_headers": "api
 RULE = {"alert": "QueueLong", "expr": 'queue{name="a)"} > 1', "annotations": {"summary": "On {{ $labels.member }}."}}
 DASHBOARD = {"title": "Mail", "panels": [{"title": "Queue", "query": "queue", "legend": "{member}"}]}
 WORKER = {"alerts": [RULE], "dashboard": DASHBOARD, "metrics_port": 9102, "replicas": 2}
-
-
-@pytest.fixture(autouse=True)
-def free_names(monkeypatch):
-    """No role has the name of an application of these tests."""
-    kept = [source for source in sources.own_sources() if source.name not in ("api", "applier")]
-    for module in (applications, load):
-        monkeypatch.setattr(module, "own_sources", lambda: kept)
 
 
 def parsed(keys):

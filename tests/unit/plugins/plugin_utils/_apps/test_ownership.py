@@ -29,7 +29,7 @@ def flags(_host, name):
 
 
 def catalog_of(apps):
-    catalog, problems = with_applications(own_sources(), apps, APP_ROLE, GROUPS, (), "", flags)
+    catalog, problems = with_applications(own_sources(), apps, APP_ROLE, GROUPS, {}, "", flags)
     assert problems == []
     return catalog
 
@@ -140,7 +140,7 @@ def test_two_releases_that_must_not_run_together_are_not_renamed_at_once():
 
 def test_a_data_name_that_another_application_has_is_refused():
     apps = {"web": WEB, "blog": {**BLOG, "data_name": "web"}}
-    (problem,) = with_applications(own_sources(), apps, APP_ROLE, GROUPS, (), "", flags)[1]
+    (problem,) = with_applications(own_sources(), apps, APP_ROLE, GROUPS, {}, "", flags)[1]
     assert (problem.variable, problem.problem) == ("platform_apps.blog.data_name", "is also that of web")
 
 

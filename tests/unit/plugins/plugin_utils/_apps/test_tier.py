@@ -21,7 +21,7 @@ def test_the_descriptor_of_an_application_is_valid(keys):
 def test_applications_come_between_the_data_and_the_edge():
     found, problems = catalog_with({"my-web": {**WEB, "uses": ["s3"], "before_deploy": "migrate"}, "nightly": {"schedule": "@daily"}})
     order = list(found)
-    assert (problems, order[order.index("neo4j") :]) == ([], ["neo4j", "my-web", "nightly", "edge", "api"])
+    assert (problems, order[order.index("neo4j") :]) == ([], ["neo4j", "api", "applier", "my-web", "nightly", "edge"])
     web, job = found["my-web"], found["nightly"]
     assert (web["prefix"], web["hosts"]) == ("app_my_web", ["a2", "a1"])
     assert web["hooks"] == ["main", "gate", "canary", "local_canary", "drain", "undrain", "migrate", "restored"]
@@ -30,13 +30,13 @@ def test_applications_come_between_the_data_and_the_edge():
 
 
 @pytest.mark.parametrize(
-    ("apps", "images", "role"),
-    [({"api": {}}, ["api"], "app"), ({"web": {"hosts": "api"}}, ["api"], "api"), ({"web": {"hosts": "api"}}, [], None)],
+    ("apps", "images", "is_preset"),
+    [({"api": {}}, ["api"], False), ({"web": {"hosts": "api"}}, ["api"], True), ({"web": {"hosts": "api"}}, [], None)],
     ids=["same name", "same hosts", "same hosts without the example's image"],
 )
-def test_the_example_gives_way(apps, images, role):
+def test_the_example_gives_way(apps, images, is_preset):
     found, problems = catalog_with(apps, images=images)
-    assert (problems, found["api"]["role"].rpartition(".")[2] if "api" in found else None) == ([], role)
+    assert (problems, found.get("api", {}).get("example")) == ([], is_preset)
 
 
 @pytest.mark.parametrize(
@@ -60,7 +60,8 @@ def test_what_collides_is_refused(apps, variable, said):
 
 def test_ports_collide_on_one_host_only_and_routes_need_an_edge():
     assert catalog_with({"a": {"port": 80, "host_port": 9000}, "b": {"port": 80, "host_port": 9000, "hosts": "other"}})[1] == []
-    assert [problem.code for problem in catalog_with({"a": WEB}, without=["edge"])[1]] == ["APP_ROUTE"]
+    assert [problem.code for problem in catalog_with({"a": WEB}, without=["edge", "api"])[1]] == ["APP_ROUTE"]
+    assert [problem.code for problem in catalog_with({}, without=["edge"])[1]] == ["APP_ROUTE"], "the preset api"
 
 
 def test_routes_become_locations():
@@ -69,18 +70,18 @@ def test_routes_become_locations():
         "v2": {"port": 80, "routes": ["/api/v2/", {"host": "v2.example.org"}]},
     }
     catalog, problems = catalog_with(apps)
-    found = routing.routing(catalog, DOMAIN, str.upper, {"api": {"timeout_seconds": "7"}})
+    found = routing.routing(catalog, DOMAIN, str.upper, {"app_api": {"timeout_seconds": "7"}})
     sites = {host: {match: None if route["hidden"] else route["backend"]["name"] for match, route in site.items()} for host, site in found["sites"].items()}
     assert (problems, sites["v2.example.org"]) == ([], {"/": "app_v2"})
     assert sites[""] == {
         **dict.fromkeys(["/", "= /docs", "/docs/", "= /ready", "/ready/"], "app_web"),
-        **dict.fromkeys(["/api/", "/api/v1/auth/", "/ws/", "= /health"], "api"),
+        **dict.fromkeys(["/api/", "/api/v1/auth/", "/ws/", "= /health"], "app_api"),
         **dict.fromkeys(["= /metrics", "= /stats"]),
         "/api/v2/": "app_v2",
     }
     backends = {backend["name"]: backend for backend in found["backends"]}
     assert [(each["name"], each["address"]) for each in backends["app_web"]["servers"]][:2] == [("a2-a", "A2:9100"), ("a2-b", "A2:9101")]
-    assert ([each["name"] for each in backends["s3"]["servers"]], backends["api"]["timeout_seconds"]) == (["d1", "d2"], 7)
+    assert ([each["name"] for each in backends["s3"]["servers"]], backends["app_api"]["timeout_seconds"]) == (["d1", "d2"], 7)
 
 
 def test_what_the_inventory_no_longer_has_is_left_over_and_keeps_its_firewall_rules():

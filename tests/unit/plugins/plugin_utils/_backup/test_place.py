@@ -14,7 +14,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sou
 
 def catalog(backup):
     groups = {"app": ["a1"], "redis": ["d1"], "backup": backup}
-    return with_applications(own_sources(), {"shop": BASE}, "roles/app", groups, (), DOMAIN)[0]
+    return with_applications(own_sources(), {"shop": BASE}, "roles/app", groups, {}, DOMAIN)[0]
 
 
 @pytest.mark.parametrize(

@@ -4,16 +4,15 @@
 from __future__ import annotations
 
 import pytest
+from applications import surveyed
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import stores
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 
 ALL = ("minio", "redis", "mongodb", "neo4j", "api")
 
 
 def platform(tiers=ALL, outbox=True, **variables):
-    catalog = build(own_sources(), {name: [f"{name}1"] for name in tiers})
+    catalog = surveyed({name: [f"{name}1"] for name in tiers}, neo4j_applier=outbox and "api" in tiers)[0]
     return catalog, stores.backups(catalog, lambda _name: outbox, lambda _host, name: variables.get(name))
 
 
@@ -62,7 +61,9 @@ def test_what_a_restore_may_be_asked_for(tiers, only, outbox, problem):
         (ALL, True, "mongodb", "", "neo4j api"),
         (ALL, True, "mongodb", "platform.insights,platform.outbox", "neo4j api"),
         (ALL, True, "mongodb", "platform.users", "api"),
-        (ALL, True, "minio redis", "", ""),
+        # The API has after_restore, which follows the restore of any service that it uses.
+        (ALL, True, "minio redis", "", "api"),
+        (ALL[:-1], True, "minio redis", "", ""),
         (ALL, False, "mongodb neo4j", "", "api"),
         (("mongodb", "neo4j"), False, "mongodb", "", ""),
     ],

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import pytest
+import role_tiers
 from plays import write_files
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
@@ -18,7 +19,7 @@ def test_the_descriptors_of_the_collection_are_valid(source):
 
 
 def test_tiers_with_hosts_are_listed_in_the_order_of_a_rollout():
-    found = catalog.build(sources.own_sources(), {"api": ["a"], "edge": ["e"], "redis": ["r1", "r2"], "mongodb": [], "registry": ["o"]})
+    found = catalog.build(role_tiers.SOURCES, {"api": ["a"], "edge": ["e"], "redis": ["r1", "r2"], "mongodb": [], "registry": ["o"]})
     assert list(found) == ["registry", "redis", "edge", "api"]
     assert list(catalog.rolled(found)) == ["redis", "edge", "api"]
     assert list(catalog.on_host(found, "r2")) == ["redis"]

@@ -4,10 +4,12 @@
 from __future__ import annotations
 
 import pytest
+from applications import surveyed
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, probes, sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, probes
 
 EXAMPLE = {name: ["h1", "h2"] for name in ("edge", "api", "minio", "redis", "mongodb", "neo4j")}
+OF_API = "api api_read api_write websocket neo4j"
 
 
 def application(name):
@@ -16,14 +18,17 @@ def application(name):
 
 
 def plan(groups, *names, rates=None, budget=None, planned=None):
-    return probes.probe_plan(catalog.build([*sources.own_sources(), *map(application, names)], groups), rates or {}, budget or {}, planned or {})
+    tiers = {**surveyed(groups)[0], **catalog.build(list(map(application, names)), groups)}
+    session = {"reads": ["/api/"], "websocket": "/ws/", "write": {"path": "/api/a"} if "mongodb" in groups else None}
+    sessions = {"api": session} if "api" in groups else {}
+    return probes.probe_plan(tiers, rates or {}, budget or {}, planned or {}, sessions)
 
 
 @pytest.mark.parametrize(
     ("absent", "kinds"),
     [
-        ([], "api_read api_write websocket neo4j mongodb redis s3"),
-        (["mongodb"], "api_read websocket redis s3"),
+        ([], "api api_read api_write websocket neo4j mongodb redis s3"),
+        (["mongodb"], "api api_read websocket redis s3"),
         (["api"], "mongodb redis s3"),
         (["api", "edge"], "mongodb redis"),
         (list(EXAMPLE), ""),
@@ -35,7 +40,7 @@ def test_kinds_follow_from_the_tiers(absent, kinds):
 
 @pytest.mark.parametrize(
     ("single", "free"),
-    [("api", ""), ("mongodb", "api_read api_write neo4j mongodb"), ("neo4j", "neo4j"), ("edge", "api_read api_write websocket neo4j s3")],
+    [("api", "api"), ("mongodb", f"{OF_API} mongodb"), ("neo4j", OF_API), ("edge", f"{OF_API} s3")],
 )
 def test_a_single_host_lifts_the_budget_for_announced_outages_only(single, free):
     found = plan({**EXAMPLE, "app": ["h1"], single: ["h1"]}, "shop")

@@ -126,5 +126,4 @@ def test_behind_a_load_balancer_the_firewall_opens_what_is_published(proxy):
 
 def test_s3_has_the_internal_address():
     given = {"groups": inventory()[0], "platform_s3_address": "198.51.100.5"}
-    assert evaluate("api", "{{ api_minio_endpoint }}", **given) == "198.51.100.5:9000"
     assert evaluate("tls", "{{ __tls_described.minio.addresses }}", **given) == ["192.0.2.10", "198.51.100.5"]

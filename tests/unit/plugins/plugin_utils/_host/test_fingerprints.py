@@ -30,7 +30,7 @@ SAME = {"inputs": "x", "staged": {"state": "current"}}
 
 
 def catalog(groups):
-    return with_applications(own_sources(), APPS, APP_ROLE, groups, (), "")[0]
+    return with_applications(own_sources(), APPS, APP_ROLE, groups, {}, "")[0]
 
 
 CATALOG = catalog(GROUPS)
@@ -91,6 +91,8 @@ def test_no_file_on_a_host_is_made_of_an_ignored_option():
         if role.name not in ("awx", "probe", "rollout", "image_scan", "app_kubernetes"):
             variables = "".join(path.read_text() for path in pathlib.Path(role.path).glob("vars/*.yml"))
             added = {"registry_locked"} if role.name in ("backup", "postgresql") else set()
+            # A drill asks the hosts for the image that runs.
+            added |= {"backup_example_image"} if role.name == "backup" else set()
             assert ignored & {*role.words, *IDENTIFIER.findall(variables)} <= certificates | added, role.name
 
 

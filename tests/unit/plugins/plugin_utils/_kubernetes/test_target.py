@@ -21,7 +21,7 @@ HOSTS = {**GROUPS, "ops": ["a1"], "all": ["e1", "a1", "a2", "o1", "d1", "d2"]}
 def survey(keys, cluster=None, **others):
     given = {"shop": {"image": BASE["image"], "kubernetes": "prod", **keys}, **others}
     clusters = {"prod": target.cluster_of("prod", {"addresses": NODES} if cluster is None else cluster, "My Platform")}
-    catalog, problems = with_applications(own_sources(), given, "roles/app", HOSTS, (), DOMAIN, clusters=clusters)
+    catalog, problems = with_applications(own_sources(), given, "roles/app", HOSTS, {}, DOMAIN, clusters=clusters)
     return catalog, {problem.variable for problem in [*problems, *spec.parse("shop", given["shop"])[1]]}
 
 

@@ -20,7 +20,7 @@ ENTRY = {"image": "shop", "hosts": "app", "port": 80}
 # pylint: disable-next=dangerous-default-value
 def run_of(web, worker=CHANGED, related=True):
     apps = {"blog": ENTRY, "worker": ENTRY, "web": {**ENTRY, "before_deploy": "migrate", **web}}
-    catalog = with_applications([], apps, APP_ROLE, {"app": ["a"]}, (), "")[0]
+    catalog = with_applications([], apps, APP_ROLE, {"app": ["a"]}, {}, "")[0]
     facts = {"a": {"app_blog_release": CHANGED, "app_worker_release": worker, "app_web_release": CHANGED}}
     gates = dict.fromkeys(apps, {"verdict": "pass", "margin": 1})
     record = Record({"plan": plan(catalog, members.collected(catalog, facts), gates, {}, {})})

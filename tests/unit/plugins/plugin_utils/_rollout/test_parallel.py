@@ -4,9 +4,9 @@
 from __future__ import annotations
 
 import pytest
+from applications import surveyed
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import members, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
@@ -53,4 +53,4 @@ def test_it_can_be_turned_off():
 @pytest.mark.parametrize(("tier", "hosts"), [("api", "ea"), ("worker", "w"), ("redis", "eawro"), ("", "eawro"), ("unknown", "eawro")])
 def test_a_run_of_one_application_needs_its_hosts_and_the_edge(tier, hosts):
     groups = {"all": list("eawrox"), "edge": ["e"], "api": ["a"], "worker": ["w"], "redis": ["r"], "ops": ["o"]}
-    assert "".join(concerned(build(own_sources(), groups), groups, tier)) == hosts
+    assert "".join(concerned(surveyed(groups)[0], groups, tier)) == hosts

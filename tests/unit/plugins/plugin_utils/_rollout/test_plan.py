@@ -7,12 +7,15 @@ from __future__ import annotations
 
 import pytest
 from ansible.errors import AnsibleFilterError
+from role_tiers import SOURCES
 
 from ansible_collections.novacorrente.platform.plugins.filter.rollout import rollback_set, rollout_members, rollout_plan
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Container, Seen, Wanted, compare, serving
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
 
 ZONES = {"data1": "a", "data2": "b", "data3": "c", "data4": "a"}
+WITH_API = unplaced(SOURCES)
 
 
 def staged(state="changed", *reasons, **more):
@@ -35,6 +38,7 @@ def replica_set(margin=1, reasons=(), elections=1, **members):
 
 
 def plan_of(tier, hosts, result=None, **more):
+    more = {"catalog": WITH_API, **more} if tier == "api" else more
     found = rollout_plan({tier: hosts}, {} if result is None else {tier: result}, more.pop("zones", ZONES), **more)
     return found, found["tiers"][tier]
 
@@ -90,7 +94,7 @@ def test_the_primary_goes_last_and_the_reasons_are_told():
     [("api", staged(), True, True), ("api", staged(), False, False)] + [("api", staged("drifted"), True, False), ("neo4j", staged(), True, False)],
 )
 def test_a_dry_run_says_that_migrations_were_not_checked(tier, member, dry, told):
-    found = rollout_plan({tier: {"app1": member}}, {tier: gate()}, dry=dry)
+    found = rollout_plan({tier: {"app1": member}}, {tier: gate()}, dry=dry, catalog=WITH_API)
     assert ("not checked: migrations" in found["text"]) == told
 
 

@@ -1,14 +1,14 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The steps and turns of a rollout, what follows from a failure, and what a run comes to. The tiers are the collection's, with their descriptors."""
+"""The steps and turns of a rollout, what follows from a failure, and what a run comes to. The tiers are the collection's, and those of role_tiers.py."""
 
 from __future__ import annotations
 
 import pytest
+from role_tiers import SOURCES
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import maintenance, members, model, outcome, release, rollback, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps as kinds
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Turn
@@ -37,7 +37,7 @@ SWITCHED = {"release": "new"}
 
 def run_of(tiers, facts=None, back_to="", **options):
     """`tiers` has what was staged by tier and host, `facts` more facts, and events of the record, by host."""
-    catalog = build([*own_sources(), SHOP, WEB], {SHOP.descriptor["group"] if tier == SHOP.name else tier: list(hosts) for tier, hosts in tiers.items()})
+    catalog = build([*SOURCES, SHOP, WEB], {SHOP.descriptor["group"] if tier == SHOP.name else tier: list(hosts) for tier, hosts in tiers.items()})
     catalog = {tier: entry for tier, entry in catalog.items() if tier in tiers}
     known = {host: dict((facts or {}).get(host, {})) for hosts in tiers.values() for host in hosts}
     for tier, hosts in tiers.items():
@@ -393,7 +393,7 @@ def test_a_rollback_without_an_older_set_says_so():
 
 @pytest.mark.parametrize(("name", "tiers"), [("", ["redis", "my-shop"]), ("my-shop", ["my-shop"]), ("registry", [])])
 def test_a_run_is_about_tiers_with_releases(name, tiers):
-    assert list(selected(build([*own_sources(), SHOP], dict.fromkeys(("redis", "app", "registry"), ["a"])), name)) == tiers
+    assert list(selected(build([*SOURCES, SHOP], dict.fromkeys(("redis", "app", "registry"), ["a"])), name)) == tiers
 
 
 @pytest.mark.parametrize(("states", "observer"), [(["new", "reload", "changed"], "b"), (["new", "reload"], ""), ([None, "drifted"], "b")])
@@ -403,7 +403,7 @@ def test_a_running_member_asks_the_gate_before_the_plan(states, observer):
 
 def limited(tier, hosts, left_out):
     """The run of one tier under --limit. Hosts outside it have staged nothing."""
-    catalog = build([*own_sources(), SHOP], {"app" if tier == SHOP.name else tier: list(hosts)})
+    catalog = build([*SOURCES, SHOP], {"app" if tier == SHOP.name else tier: list(hosts)})
     known = {host: {} if host in left_out else {f"{catalog[tier]['prefix']}_release": staged} for host, staged in hosts.items()}
     reported = members.within_limit(members.collected(catalog, known), left_out)
     planned = plan(catalog, reported, {tier: {"verdict": "pass", "margin": 1}}, {}, {})

@@ -4,19 +4,24 @@
 from __future__ import annotations
 
 import pytest
+from applications import surveyed
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.stores import backups
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import build, unplaced
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import teardown
 
 GROUPS = {"edge": ["a"], "api": ["a"], "ops": ["c"], **dict.fromkeys(["mongodb", "redis", "neo4j", "minio"], ["b"])}
-CATALOG = build(own_sources(), GROUPS)
+CATALOG = surveyed(GROUPS)[0]
 
 
 @pytest.mark.parametrize(
     ("asked", "tiers"),
-    [(["neo4j"], ["neo4j", "applier"]), (["minio", "edge"], ["edge", "minio"]), (["all"], ["api", "edge", "neo4j", "applier", "mongodb", "redis", "minio"])],
+    [
+        (["neo4j"], ["applier", "neo4j"]),
+        (["minio", "edge"], ["edge", "minio"]),
+        (["all"], ["edge", "applier", "api", "neo4j", "mongodb", "redis", "minio"]),
+    ],
 )
 def test_clients_stop_first(asked, tiers):
     assert teardown.stop(CATALOG, asked) == {"problems": [], "tiers": tiers}
@@ -53,6 +58,6 @@ def test_a_member_of_mongodb_runs_until_its_set_lets_it_go():
     assert {"docker-registry.service", "platform-exporter.service"} <= set(answer["units"])
 
 
-@pytest.mark.parametrize(("host", "present", "told"), [("a", [], "groups edge, api."), ("c", [], "groups ops."), ("d", ["minio"], "can be replaced")])
+@pytest.mark.parametrize(("host", "present", "told"), [("a", [], "groups api, edge."), ("c", [], "groups ops."), ("d", ["minio"], "can be replaced")])
 def test_a_host_that_cannot_go(host, present, told):
     assert told in removal(host, *present)["problems"][0]

@@ -71,7 +71,7 @@ def test_who_shares_data():
     entry = {"image": "same", "hosts": "app", "port": 80}
     apps = {**dict.fromkeys(("worker", "blog", "plain"), entry), "web": {**entry, "uses": ["db"]}}
     apps["db"] = {**entry, "stateful": True}
-    catalog = with_applications([], apps, "roles/app", {"app": ["a"]}, (), "")[0]
+    catalog = with_applications([], apps, "roles/app", {"app": ["a"]}, {}, "")[0]
     owned = {"web": ["web/a"], "worker": ["web/a"], "db": ["db/a"], "blog": ["blog/a"], "plain": []}
     found = sharing.groups(catalog, {app: [{"tier": "volumes", "name": one} for one in owned[app]] for app in owned})
     assert found["worker"] == {"apps": ["db", "web", "worker"], "data": {"volumes": ["db/a", "web/a"]}}

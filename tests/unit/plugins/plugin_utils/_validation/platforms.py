@@ -4,7 +4,11 @@
 from __future__ import annotations
 
 import copy
+import functools
+import json
 import typing as t
+
+from applications import surveyed
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build, unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.ports import with_agents
@@ -88,16 +92,24 @@ def shrink(**members: list[str]) -> Findings:
     return judge({name: values for name, values in hosts.items() if name in kept}, groups)
 
 
+@functools.cache
+def with_presets(groups: str):
+    return surveyed(json.loads(groups))[0]
+
+
+def catalog_of(groups, *more):
+    return {**with_presets(json.dumps(groups)), **build(more, groups)}
+
+
 def table(groups, *more):
     everyone = list(dict.fromkeys(host for hosts in groups.values() for host in hosts))
-    return tiers_of(with_agents(build([*own_sources(), *more], groups), everyone))
+    return tiers_of(with_agents(catalog_of(groups, *more), everyone))
 
 
 def judge(hosts: dict[str, dict[str, t.Any]], groups: dict[str, list[str]], *more: Source) -> Findings:
     """All rules that need no disk and no network, in the order of the action."""
     findings = Findings()
-    sources = [*own_sources(), *more]
-    check_groups(findings, groups, build(sources, groups), unplaced(sources))
+    check_groups(findings, groups, catalog_of(groups, *more), unplaced([*own_sources(), *more]))
     tiers = table(groups, *more)
     check_access_keys(findings, hosts)
     check_secrets(findings, hosts, GOOD_SECRETS)

@@ -28,7 +28,8 @@ def test_a_good_platform_has_no_findings() -> None:
         ({"scheduler": ["app1"]}, {"SCHEDULER_TOO_FEW_HOSTS"}),
         ({"api": ["app1", "data1"]}, {"API_ZONE_LOSS"}),
         ({"registry": []}, set()),
-        ({"edge": []}, {"GROUP_MISSING"}),
+        # The routes of the API need an edge: test_tier.py. The workers reach S3 through their own proxy.
+        ({"api": [], "edge": []}, set()),
         ({"minio": []}, {"GROUP_MISSING"}),
         ({"api": [], "worker": [], "edge": [], "minio": []}, set()),
         ({"api": [], "worker": [], "scheduler": [], "minio": [], "redis": []}, set()),

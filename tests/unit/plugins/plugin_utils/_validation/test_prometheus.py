@@ -4,9 +4,8 @@
 from __future__ import annotations
 
 import pytest
+from applications import surveyed
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.prometheus import check_monitored_names
 
@@ -22,5 +21,5 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 )
 def test_a_name_must_exist(values, accepted):
     findings = Findings()
-    check_monitored_names(findings, {"a": values}, build(own_sources(), {"redis": ["a"], "api": ["a"]}))
+    check_monitored_names(findings, {"a": values}, surveyed({"redis": ["a"], "api": ["a"]})[0])
     assert [finding.accepted for finding in findings.sorted()] == accepted

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import PROXY_MEMORY_MIB
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.resources import memory_of, ports_of
@@ -31,13 +32,12 @@ def test_memory_of_a_host() -> None:
     values = {
         "redis_cache_memory_limit": "384m",
         "redis_cache_maxmemory": "256mb",
-        "api_memory_mib": 1024,
-        "worker_memory_mib": "x",
+        "neo4j_memory_mib": "x",
         "edge_nginx_memory_mib": "1g",
     }
-    assert memory_of(values, table(dict.fromkeys(["redis", "api", "worker", "registry"], ["app1"]))) == {
+    assert memory_of(values, table(dict.fromkeys(["redis", "api", "neo4j", "registry"], ["app1"]))) == {
         "redis_cache_memory_limit": 384,
-        "api_memory_mib": 1024,
+        "api": 1024 + PROXY_MEMORY_MIB,
     }
 
 

@@ -19,7 +19,7 @@ def test_the_table_of_tiers_names_variables_and_images_that_there_are() -> None:
         said = known[name]["validation"]
         named = {*tier.memory, *(port.variable for port in tier.ports if port.variable), *(row["name"] for row in said["variables"])}
         assert named <= {option for role in roles.values() for option in role.options}
-        assert {image.partition("|")[0] for image in tier.images} <= {*NAMES, *IMAGES}
+        assert {image.partition("|")[0] for image in tier.images} <= {*NAMES, *IMAGES, "nginx"}
         assert (tier.rule is not None) == bool(said["rule"])
         assert {*said["requires"], *(other for row in said["variables"] for other in row["with"])} <= set(known)
     # Playbooks read these without a role, and site.yml would refuse what no role knows.

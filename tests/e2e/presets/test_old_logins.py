@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The deprecated roles api, worker, scheduler and applier keep working. They have three hosts of their own."""
+"""The presets with the logins that their roles had, and with the frontend in the edge. They have three hosts."""
 
+import re
 import secrets
 
 import pymongo
 import pytest
+from owner_system import OLD_LOGINS
 
 from harness import from_init, load, replica_set, rollouts, small_platform, stores, support, surveys
 
@@ -17,35 +19,51 @@ GROUPS = {
     **dict.fromkeys(("registry", "prometheus", "backup", "ops"), LAST),
     "neo4j": ["small2", "small3"],
 }
-PLATFORM = small_platform.Platform("roles", GROUPS, images={}, apps={}, more_images=("pipeline",))
-ROLES = {"api", "worker", "scheduler", "applier"}
+PLATFORM = small_platform.Platform("presets", GROUPS, images={}, apps={}, more_images=("pipeline",))
+PRESETS = {"api", "worker", "scheduler", "applier"}
+DURATION = 'api_request_duration_seconds_bucket{route!~"/health|/ready|/metrics"}'
+P95 = {
+    "name": "p95_seconds",
+    "query": f"histogram_quantile(0.95, sum by (instance, le) (rate({DURATION}[$window])))",
+    "samples": 'sum by (instance) (increase(api_requests_total{route!~"/health|/ready|/metrics"}[$window]))',
+    "success_when": "<= 0.05",
+    "fail_when": "> 5",
+    "factor": 1.5,
+    "fail_factor": 3,
+    "offset": 0.01,
+    "fail_after": 180,
+}
 
 
 @pytest.fixture(scope="module", autouse=True)
 def converged_lab():
-    with PLATFORM.running(platform_accept_risks=["MINIO_TOO_FEW_NODES"], platform_canary_seconds=20):
+    logins = {name: small_platform.secret(name) for name in OLD_LOGINS}
+    with PLATFORM.running(platform_accept_risks=["MINIO_TOO_FEW_NODES"], platform_canary_seconds=20, **logins):
         surveys.launch("run_pipeline")
         yield
 
 
 def test_the_pipeline_has_filled_the_tables_and_a_second_run_changes_nothing():
     assert load.ask(load.token(), "GET", "/api/v1/tables/weather?limit=3")[1]["total"] > 1000
-    assert support.succeed("roles-again").changed() == {}
+    assert support.succeed("presets-again").changed() == {}
 
 
-def test_each_role_is_released_and_rolled_back_and_no_request_fails():
+def test_each_preset_is_released_and_rolled_back_and_no_request_fails():
     before = rollouts.running()
     levels = dict.fromkeys(("api_log_level", "worker_log_level", "scheduler_log_level"), "warning")
-    run = rollouts.converge("roles-forward", neo4j_applier_memory_mib=200, **levels)
-    rollouts.assert_forward_and_back(ROLES, run, before, lambda: rollouts.back("roles-back"))
+    run = rollouts.converge("presets-forward", neo4j_applier_memory_mib=200, **levels)
+    rollouts.assert_forward_and_back(PRESETS, run, before, lambda: rollouts.back("presets-back"))
 
 
-def test_an_api_that_is_healthy_but_slow_is_rolled_back_by_its_canary():
+@pytest.mark.parametrize(
+    ("metrics", "words"), [({}, ["APP_CANARY_SLOW"]), ({"api": [P95]}, ["PROM_BAD", "p95_seconds"])], ids=["answers", "metrics"]
+)
+def test_an_api_that_is_healthy_but_slow_is_rolled_back_by_its_canary(metrics, words):
     before = rollouts.releases()
     rates = from_init.lab_settings("all/lab.yml")["probe_rates"] | {"api_read": 8, "api_write": 8}
     # Enough to be healthy and to answer all, each of them late.
-    run = rollouts.converge("roles-slow", tier="api", api_cpus=0.08, probe_rates=rates)
-    assert run.code != 0 and "PROM_BAD" in run.text and "p95_seconds" in run.text, run.text[-4000:]
+    run = rollouts.converge("presets-slow", tier="api", api_cpus=0.08, probe_rates=rates, platform_canary_metrics=metrics)
+    assert run.code != 0 and all(word in run.text for word in words), run.text[-4000:]
     assert rollouts.releases() == before
     rollouts.assert_nothing_left_open()
     rollouts.assert_no_request_failed()
@@ -54,13 +72,14 @@ def test_an_api_that_is_healthy_but_slow_is_rolled_back_by_its_canary():
 def test_a_restart_of_both_members_of_neo4j_fails_no_read():
     """Clients turn to the first member as soon as it has started, since the second one then stops."""
     with load.without_failure():
-        rollouts.finish("roles-neo4j", "neo4j", platform_restart="neo4j")
+        rollouts.finish("presets-neo4j", "neo4j", platform_restart="neo4j")
 
 
 def test_an_applier_that_cannot_apply_is_rolled_back_and_neo4j_keeps_running():
     before = rollouts.running()
-    run = rollouts.converge("bad-applier", tier="neo4j", neo4j_outbox_username="nobody", rollout_gate_deadline=45)
-    assert run.code != 0 and ("NEO_NOT_APPLIED" in run.text or "NEO_LAG" in run.text), run.text[-4000:]
+    deadlines = {"rollout_start_deadline": 45, "rollout_gate_deadline": 45}
+    run = rollouts.converge("bad-applier", tier="neo4j", neo4j_outbox_username="nobody", **deadlines)
+    assert run.code != 0 and re.search(r"applier on \w+ was rolled back", run.text), run.text[-4000:]
     assert [tier for tier, _host in rollouts.restarted_since(before)] == ["applier"]
     assert rollouts.releases() == rollouts.releases(before)
 

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The pipeline example, as `make demo` runs it. See examples/pipeline/README.md.
+# The pipeline example (examples/pipeline/README.md). Delete this file if the hosts run it on the deprecated roles.
 platform_apps:
   api:
     image: "{{ platform_images.api }}"
@@ -17,7 +17,7 @@ platform_apps:
     assets: false
     # The drill has a fuller check of this API.
     copies: {drill: false}
-    memory_mib: 768
+    memory_mib: "{{ api_memory_mib | default(768) }}"
     writable: [/data]
     uses:
       redis: {database: shared}
@@ -76,18 +76,16 @@ platform_apps:
     health_command: python3 -m pipeline health
     # As long as a job may take.
     stop_seconds: 1800
-    memory_mib: 768
+    memory_mib: "{{ worker_memory_mib | default(768) }}"
     uses:
       redis: {database: shared}
       s3: {buckets: [bronze, silver, gold]}
     env:
       <<: [*redis, *s3]
       DUCKDB_MEMORY_LIMIT: 256MiB
+    # Add the tables' source files here.
     files:
-      /etc/pipeline/sources.yml: "{{ lookup('file', example_tables) }}"
-      /sources/seattle-weather.csv: "{{ lookup('file', example_sources ~ '/seattle-weather.csv') }}"
-      /sources/iowa-electricity.csv: "{{ lookup('file', example_sources ~ '/iowa-electricity.csv') }}"
-      /sources/us-employment.csv: "{{ lookup('file', example_sources ~ '/us-employment.csv') }}"
+      /etc/pipeline/sources.yml: "{{ {'tables': worker_tables | default([])} | to_json }}"
 
   scheduler:
     image: "{{ scheduler_image | default(platform_images.pipeline) }}"
@@ -99,13 +97,8 @@ platform_apps:
       redis: {database: shared}
     env:
       <<: *redis
-      PIPELINE_SCHEDULE: 0 2 * * *
-
-example_tables: "{{ inventory_dir }}/../../examples/pipeline/source/pipeline/sources.example.yml"
-example_sources: "{{ inventory_dir }}/../../examples/pipeline/tables"
-
-# Links cannot be read while the one member of Neo4j restarts.
-platform_accept_risks: [NEO4J_SINGLE]
+      PIPELINE_SCHEDULE: "{{ scheduler_cron | default('0 2 * * *') }}"
+      PIPELINE_TIMEZONE: "{{ platform_time_zone }}"
 
 edge_limits:
   - {application: api, path: /api/v1/auth/, rate: 10, per: minute, burst: 5}

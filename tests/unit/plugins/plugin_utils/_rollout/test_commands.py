@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""When the engine runs each command of an application, and what a failure of it leaves."""
+
+import pytest
+import simulation
+from simulated_hosts import World
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import turns
+
+ROLLBACK = ""
+SHOWN = ("active", "retired", "reverted", "final")
+
+
+def attempt(release, failing=(), platform="all commands"):
+    """The commands, switches and final gate in their order, whether the run succeeded, and what then runs."""
+    world = World(simulation.catalog_of(platform), [])
+    world.failing_commands.update(failing)
+    made = simulation.Attempt(world, 0)
+    run = made.run(release)
+    assert world.is_tidy()
+    found = []
+    for call in made.made:
+        detail = call.arguments.get("state") or call.arguments.get("phase")
+        if call.module == "app_command":
+            assert call.arguments["release"] == (release or "older")
+            found.append(call.arguments["key"])
+        elif detail in SHOWN and found[-1:] != [detail]:
+            found.append(detail)
+    return found, run.succeeded(), world.running()
+
+
+MEMBER = ["active", "smoke_test", "retired"]
+DEPLOYED = ["before_deploy", *MEMBER, *MEMBER, "final", "after_deploy"]
+CASES = {
+    "a release": ("new", [], (DEPLOYED, True, {"new"})),
+    "smoke_test fails": ("new", ["smoke_test"], (["before_deploy", "active", "smoke_test", "reverted"], False, {"old"})),
+    "after_deploy fails": ("new", ["after_deploy"], (DEPLOYED, False, {"new"})),
+    "a rollback": (ROLLBACK, [], (["before_rollback", *["active", "retired"] * 2, "final"], True, {"older"})),
+    "before_rollback fails": (ROLLBACK, ["before_rollback"], (["before_rollback"], False, {"old"})),
+}
+
+
+@pytest.mark.parametrize(("release", "failing", "expected"), CASES.values(), ids=CASES)
+def test_the_order_and_the_outcome(release, failing, expected):
+    assert attempt(release, failing) == expected
+
+
+@pytest.mark.parametrize("release", ["new", ROLLBACK])
+def test_an_application_without_them_runs_none(release):
+    assert not set(attempt(release, platform="one host")[0]) & set(simulation.COMMANDS)
+
+
+def test_the_next_run_repeats_an_after_deploy_that_failed():
+    world = World(simulation.catalog_of("all commands"), [])
+    world.failing_commands.add("after_deploy")
+    assert not simulation.Attempt(world, 0).run("new").succeeded()
+    world.failing_commands.clear()
+    again = simulation.Attempt(world, 1)
+    assert again.run("new").succeeded()
+    assert [call.arguments["key"] for call in again.made if call.module == "app_command"] == ["after_deploy"]
+
+
+@pytest.mark.parametrize(("scope", "expected"), [([], ["before_rollback"]), (["web"], [])], ids=["alone", "with data"])
+def test_a_rollback_with_data_does_not_check_the_newer_data(scope, expected):
+    catalog = simulation.catalog_of("all commands")
+    run = simulation.Attempt(World(catalog, []), 0).run(ROLLBACK)
+    run.record.scope = scope
+    found = [step for phase in ("plan", "expand", "migrate") for step in turns.migration(run, catalog["web"], phase)]
+    assert [step.key for step in found] == expected
