@@ -68,6 +68,7 @@ releases: pytest tests/e2e/releases
 old-logins: pytest tests/e2e/presets -k "not (neo4j or graph or contract or passwords)"
 old-logins-data: pytest tests/e2e/presets -k "neo4j or graph or contract"
 old-logins-passwords: pytest tests/e2e/presets -k passwords
+owner: pytest tests/e2e/owner
 one-host: pytest tests/e2e/rollout/test_one_host.py
 drivers: pytest tests/e2e/rollout/test_drivers.py -k one_host
 drivers-three-hosts: pytest tests/e2e/rollout/test_drivers.py -k three_hosts
@@ -131,6 +132,8 @@ kubernetes: pytest tests/e2e/kubernetes/test_{deploy,objects,verbs}.py
 kubernetes-access: pytest tests/e2e/kubernetes/test_{access,gateway,situations,scaling}.py
 kubernetes-services: pytest tests/e2e/kubernetes/test_{services,example}.py
 upgrade-monitoring: pytest tests/e2e/upgrade/test_monitoring_history.py
+upgrade-owner-roles: pytest tests/e2e/upgrade/test_owners_system.py -k roles
+upgrade-owner-entries: pytest tests/e2e/upgrade/test_owners_system.py -k entries
 upgrade-project: pytest tests/e2e/upgrade/test_released_project.py
 
 # On nine hosts.
