@@ -74,7 +74,7 @@ def optional_images(answers: Answers) -> list[str]:
         return []
     found = []
     for source in own_sources():
-        if source.descriptor.get("enabled", {}).get("with_images"):
+        if source.descriptor.get("enabled", {}).get("with_images") and not source.descriptor.get("example"):
             found += source.descriptor["images"]
     return found
 
