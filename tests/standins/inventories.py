@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Copies of the example inventories, and what validation says about them."""
+"""Copies of the released example inventories, and what validation says about them."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ SECOND_NEO4J = {"prod": "data6", "staging": "data4"}
 
 
 def hosts_on_roles(example: str) -> t.Any:
-    """Its hosts.yml for the deprecated roles, which keep two members of Neo4j equal."""
+    """Its hosts.yml without apps.yml. The presets then keep two members of Neo4j equal."""
     hosts = yaml.safe_load((RELEASED / example / "hosts.yml").read_text(encoding="utf-8"))
     hosts["all"]["children"]["neo4j"]["hosts"][SECOND_NEO4J[example]] = {}
     del hosts["all"]["vars"]

@@ -18,6 +18,8 @@ from corrente import precompiled
 from inventories import copy_example
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
+# Presets read these on their own hosts.
+OF_ALL_HOSTS = {"api_admin_password": "admin-password-of-the-api", "platform_ca_passphrase": "passphrase-of-the-ca"}
 SECRETS = {
     "redis_admin_password": "admin-password",
     "redis_api_password": "api-password",
@@ -44,14 +46,14 @@ Inventory = tuple[dict[str, list[str]], dict[str, dict[str, t.Any]]]
 
 @functools.cache
 def inventory(source: pathlib.Path | None = None) -> Inventory:
-    """Groups, and the variables of each host. By default those of prod on the deprecated roles, with the defaults for SWITCHES."""
+    """Groups, and the variables of each host. By default those of the released prod without apps.yml, with the defaults for SWITCHES."""
     if source is None:
         with tempfile.TemporaryDirectory() as folder:
             copy_example("prod", pathlib.Path(folder, "prod"), on_roles=True)
             groups, hostvars = inventory(pathlib.Path(folder, "prod"))
         plain = {}
         for host, values in hostvars.items():
-            plain[host] = {name: value for name, value in values.items() if name not in SWITCHES}
+            plain[host] = {name: value for name, value in values.items() if name not in SWITCHES} | OF_ALL_HOSTS
         return groups, plain
     manager = InventoryManager(loader=LOADER, sources=[str(source)])
     variables = VariableManager(loader=LOADER, inventory=manager)
@@ -72,7 +74,10 @@ def evaluate(role: str, text: str, of: Inventory | None = None, typed: bool = Tr
             if file.exists():
                 # `unsafe` saves a deep copy. Templates do not change the variables that they are given.
                 values.update(LOADER.load_from_file(str(file), unsafe=True, trusted_as_template=True) or {})
-    values.update({**hostvars[groups.get(role, groups["all"])[0]], **SECRETS, **changes, "tier": role, "hostvars": changes.get("hostvars", hostvars)})
+    values.update({**hostvars[groups.get(role, groups["all"])[0]], **SECRETS, **changes, "tier": role})
+    values["hostvars"] = changes.get("hostvars", hostvars)
+    if "groups" in changes:
+        values["hostvars"] = {host: {**own, "groups": changes["groups"]} for host, own in values["hostvars"].items()}
     values = typed_variables(values, map(str, roles), Templar(loader=LOADER)) if typed else values
     return Templar(loader=LOADER, variables=values).template(trust_as_template(text), overrides={"trim_blocks": True})
 

@@ -6,6 +6,7 @@ import secrets
 
 import pymongo
 import pytest
+from canary_metrics import METRICS
 from owner_system import OLD_LOGINS
 
 from harness import from_init, load, replica_set, rollouts, small_platform, stores, support, surveys
@@ -21,18 +22,6 @@ GROUPS = {
 }
 PLATFORM = small_platform.Platform("presets", GROUPS, images={}, apps={}, more_images=("pipeline",))
 PRESETS = {"api", "worker", "scheduler", "applier"}
-DURATION = 'api_request_duration_seconds_bucket{route!~"/health|/ready|/metrics"}'
-P95 = {
-    "name": "p95_seconds",
-    "query": f"histogram_quantile(0.95, sum by (instance, le) (rate({DURATION}[$window])))",
-    "samples": 'sum by (instance) (increase(api_requests_total{route!~"/health|/ready|/metrics"}[$window]))',
-    "success_when": "<= 0.05",
-    "fail_when": "> 5",
-    "factor": 1.5,
-    "fail_factor": 3,
-    "offset": 0.01,
-    "fail_after": 180,
-}
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -56,7 +45,7 @@ def test_each_preset_is_released_and_rolled_back_and_no_request_fails():
 
 
 @pytest.mark.parametrize(
-    ("metrics", "words"), [({}, ["APP_CANARY_SLOW"]), ({"api": [P95]}, ["PROM_BAD", "p95_seconds"])], ids=["answers", "metrics"]
+    ("metrics", "words"), [({}, ["APP_CANARY_SLOW"]), (METRICS, ["PROM_BAD", "p95_seconds"])], ids=["answers", "metrics"]
 )
 def test_an_api_that_is_healthy_but_slow_is_rolled_back_by_its_canary(metrics, words):
     before = rollouts.releases()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tasks that fetch a dump of Neo4j, and tasks of the applier beside it."""
+"""Tasks that fetch a dump of Neo4j."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def test_a_dump_is_fetched_by_whoever_logs_in(tmp_path: pathlib.Path, monkeypatc
     docker = """#!/bin/sh
 case "$*" in
 ps*) echo one; echo two ;;
-"exec one python3 -m app.applier --lag") echo '{"lag": 0}' ;;
+"exec one /.platform/busybox sh /.platform/launch.sh python3 -m app.applier --lag") echo '{"lag": 0}' ;;
 *" dump "*) for word; do case "$word" in *:/dump) echo graph > "${word%:/dump}/neo4j.dump" ;; esac; done ;;
 esac
 """
@@ -26,18 +26,5 @@ esac
     groups = {"neo4j": {"hosts": {"data5": {}, "data6": {}}}}
     files = {"bin/docker": docker, "current/compose.yml": "", "hosts.json": {"all": {"vars": variables, "children": groups}}, "play.json": [play]}
     write_files(tmp_path, files)
-    code, shown = run_playbook(tmp_path, tmp_path / "play.json")
-    assert code == 0, shown
-
-
-def test_the_applier_leaves_what_neo4j_has_staged(tmp_path: pathlib.Path) -> None:
-    role = {"name": "novacorrente.platform.applier", "tasks_from": "migrate.yml", "rolespec_validate": False}
-    tasks = [
-        {"ansible.builtin.set_fact": {"neo4j_release": {"state": "changed"}}},
-        {"ansible.builtin.include_role": role, "vars": {"migrate_phase": "plan"}},
-        {"ansible.builtin.assert": {"that": "neo4j_release == {'state': 'changed'}"}},
-    ]
-    hosts = {"all": {"vars": HERE, "children": {"neo4j": {"hosts": {"data5": {}}}}}}
-    write_files(tmp_path, {"hosts.json": hosts, "play.json": [{"hosts": "neo4j", "gather_facts": False, "tasks": tasks}]})
     code, shown = run_playbook(tmp_path, tmp_path / "play.json")
     assert code == 0, shown

@@ -13,8 +13,8 @@ import shutil
 import time
 import typing as t
 
-import certifi
 import pytest
+from canary_metrics import METRICS
 from people import served, started
 from plays import HERE, REPOSITORY, run_playbook, write_files
 from ports import free_ports
@@ -44,14 +44,14 @@ def play(tmp_path: pathlib.Path) -> Play:
     return run
 
 
-def included(name: str, **variables: t.Any) -> dict[str, t.Any]:
+def included(name: str, own_role: str = "team.api", **variables: t.Any) -> dict[str, t.Any]:
     """A task file with the variables that a turn gives to a step of the API."""
     role = {"name": "novacorrente.platform.rollout", "tasks_from": f"{name}.yml", "rolespec_validate": False}
     step = {
         "do": "MeasuredCanary",
         "title": name,
         "tier": "api",
-        "role": "novacorrente.platform.api",
+        "role": own_role,
         "prefix": "api",
         "step": name,
         "hook": "gate",
@@ -140,6 +140,7 @@ def test_a_canary_is_compared_with_the_members_that_are_still_to_come(play: Play
                 rollout_steps={"compared": [f"old{number}" for number in range(4)]},
                 platform_prometheus_url=address,
                 platform_prometheus_password="correct-horse",
+                platform_canary_metrics=METRICS,
                 platform_scrape_seconds=1,
                 platform_canary_seconds=8,
                 platform_canary_patience=9,
@@ -152,12 +153,12 @@ def test_a_canary_is_compared_with_the_members_that_are_still_to_come(play: Play
 
 @pytest.mark.parametrize("settings", [{}, {"platform_prometheus_url": "http://127.0.0.1:9", "platform_canary_metrics": {}}])
 def test_where_nothing_is_measured_the_canary_has_the_gate_of_its_tier(play: Play, tmp_path: pathlib.Path, settings: dict[str, t.Any]) -> None:
-    (tmp_path / "api/live/tls").mkdir(parents=True)
-    shutil.copy(certifi.where(), tmp_path / "api/live/tls/ca.crt")
-    address = {"platform_root": str(tmp_path), "platform_vip": "127.0.0.1", "platform_address": "127.0.0.1"}
+    gate = [{"ansible.builtin.fail": {"msg": "gate {{ gate_phase }} of {{ inventory_hostname }}"}}]
+    write_files(tmp_path / "api", {"tasks/gate.yml": gate})
+    canary = included("canary", str(tmp_path / "api"))
     tell = {"ansible.builtin.debug": {"msg": "{{ ansible_failed_result.msg }}"}}
-    shown = play([{"block": [included("canary")], "rescue": [tell]}], **address, **settings, platform_canary_seconds=1, platform_canary_patience=2)
-    assert "http gate after of app1: " in shown, shown
+    shown = play([{"block": [canary], "rescue": [tell]}], **settings, platform_canary_seconds=1, platform_canary_patience=2)
+    assert "gate after of app1" in shown, shown
 
 
 @pytest.mark.skipif(ALERTMANAGER is None, reason="needs an alertmanager binary (Debian: prometheus-alertmanager)")

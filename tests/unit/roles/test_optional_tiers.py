@@ -73,5 +73,5 @@ def test_templates_render_with_any_tiers(tiers):
     for role, tree in trees:
         folder = REPOSITORY / "roles" / role / "templates" / tree
         texts = [render(role, str(path.relative_to(folder).with_suffix("")), tree, **given) for path in folder.rglob("*.j2")]
-        assert texts and not any(f"user {name} " in text or "ApiFailing" in text for text in texts for name in ("api", "pipeline"))
+        assert texts and not any(f"user {name} " in text or "ApplicationFailing" in text for text in texts for name in ("api", "pipeline"))
     assert evaluate("probe", "{{ __probe_systems }}", **{**given, "groups": only("edge")}) == {}

@@ -13,16 +13,18 @@ from templates import evaluate, inventory
 
 from ansible_collections.novacorrente.platform.programs.probe import assets
 
+OF_API = {"api_read", "api_write", "websocket", "neo4j"}
+
 
 @pytest.mark.parametrize(
     ("changed", "missing", "unjudged"),
     [
         ({}, set(), set()),
         ({"mongodb": []}, {"api_write", "mongodb", "neo4j"}, set()),  # the API has tables to read without it
-        ({"neo4j": ["data1"]}, set(), {"neo4j"}),
-        ({"mongodb": ["data1"]}, set(), {"api_read", "api_write", "mongodb", "neo4j"}),
-        ({"redis": ["data1"], "minio": ["data1"]}, set(), {"redis", "s3"}),
-        ({"edge": ["edge1"]}, set(), {"api_read", "api_write", "websocket", "s3", "neo4j"}),
+        ({"neo4j": ["data1"]}, set(), OF_API),
+        ({"mongodb": ["data1"]}, set(), {*OF_API, "mongodb"}),
+        ({"redis": ["data1"], "minio": ["data1"]}, set(), {*OF_API - {"neo4j"}, "redis", "s3"}),
+        ({"edge": ["edge1"]}, set(), {*OF_API, "s3"}),
         ({"api": ["app1"]}, set(), set()),  # the new one starts beside the old
     ],
 )
@@ -30,11 +32,11 @@ def test_what_is_asked_and_judged_follows_from_the_hosts(changed: dict[str, list
     groups = {**inventory()[0], **changed}
     if not changed.get("mongodb", True):
         del groups["mongodb"]
-    rates, budget, systems = (evaluate("probe", f"{{{{ __probe_{name} }}}}", groups=groups) for name in ("plan.rates", "plan.limits", "systems"))
+    rates, budget, sessions = (evaluate("probe", f"{{{{ __probe_{name} }}}}", groups=groups) for name in ("plan.rates", "plan.limits", "sessions"))
     assert set(measures.TITLES) - set(rates) == missing
-    assert {kind for kind in rates if not budget.get(kind)} == unjudged
-    assert systems["api"]["insights"] is ("mongodb" in groups)
-    assert systems["api"]["runs"] is (len(groups["redis"]) > 1)
+    assert {kind for kind in rates if not budget.get(kind)} - {"api"} == unjudged
+    assert bool(sessions["api"].get("write")) is ("mongodb" in groups)
+    assert ("/api/v1/runs" in json.dumps(sessions["api"])) is (len(groups["redis"]) > 1)
 
 
 @pytest.mark.parametrize(

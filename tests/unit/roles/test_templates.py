@@ -280,7 +280,7 @@ def test_each_host_has_an_exporter_with_a_certificate_for_prometheus_alone() -> 
         found = evaluate("tls", "{{ __tls_certificates }}", groups=groups, **here)
         return [pathlib.Path(leaf["path"]).name for leaf in found]
 
-    assert (leaves(inventory()[0]), leaves(without("prometheus"))) == (["api.pem", "exporter.pem"], ["api.pem"])
+    assert (leaves(inventory()[0]), leaves(without("prometheus"))) == (["volume_backup.pem", "api.pem", "exporter.pem"], ["volume_backup.pem", "api.pem"])
     assert "proto-dst { 9110 } ct original ip daddr 192.0.2.23 ip saddr @exporter_" in firewall("app3")
     assert "9110" not in firewall("app3", groups=without("prometheus"))
     unit = render("prometheus", "etc/systemd/system/platform-exporter.service", "exporter", platform_address="192.0.2.23")

@@ -14,9 +14,10 @@ import typing as t
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
+from owner_system import OLD_LOGINS
 from plays import REPOSITORY, write_files
 
-from inventories import PLAYBOOKS, Inventory, found
+from inventories import PLAYBOOKS, RELEASED, Inventory, found
 
 
 @pytest.fixture(scope="module")
@@ -40,7 +41,7 @@ def test_the_production_example_runs_as_applications_with_one_risk(complete, tmp
 
 def test_three_hosts_run_everything_with_two_risks(complete: Inventory, tmp_path: pathlib.Path) -> None:
     inventory = complete.copy(tmp_path, "staging", on_roles=False)
-    shutil.copy(REPOSITORY / "inventories/small.yml", inventory.path / "hosts.yml")
+    shutil.copy(RELEASED / "small.yml", inventory.path / "hosts.yml")
     # Of the user's own roles: the inventory has no such tiers.
     (inventory.path / "group_vars/all/own.yml").write_text("postgresql_global_config_options: []\n")
     code, output = inventory.validate()
@@ -61,9 +62,10 @@ def test_a_group_postgresql_of_the_users_own_is_left_alone(complete: Inventory, 
 def test_without_a_vault_every_secret_is_named(tmp_path: pathlib.Path) -> None:
     code, output = Inventory(tmp_path).validate()
     assert code != 0 and found(output) == {"SECRET_MISSING"}
-    for name in yaml.safe_load((REPOSITORY / "inventories/prod/group_vars/all/vault.yml.example").read_text(encoding="utf-8")):
-        # The example has no group postgresql.
-        assert (f"The secret {name} is not defined." in output) == ("postgresql" not in name)
+    for name in yaml.safe_load((RELEASED / "prod/group_vars/all/vault.yml.example").read_text(encoding="utf-8")):
+        # The example has no group postgresql, and the presets can do without logins of their own.
+        is_needed = "postgresql" not in name and name not in OLD_LOGINS
+        assert (f"The secret {name} is not defined." in output) == is_needed
     assert "playbooks/secrets.yml" in output
 
 
@@ -184,7 +186,7 @@ def test_the_examples_name_variables_that_there_are(inventory: str) -> None:
     for path in sorted((REPOSITORY / "inventories" / inventory / "group_vars").rglob("*.yml")):
         # What is commented out counts, too: an operator takes it for real.
         names = re.findall(r"^(?:# )?([a-z]+_[a-z0-9_]+):", path.read_text(encoding="utf-8"), re.MULTILINE)
-        assert {name for name in names if not name.startswith("ansible_")} <= known, path
+        assert {name for name in names if not name.startswith(("ansible_", "sample_"))} <= known, path
 
 
 def outside_role(path: pathlib.Path, descriptor: dict[str, t.Any]) -> str:

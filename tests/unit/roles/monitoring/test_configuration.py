@@ -18,6 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.prometheus import problems
 
 GROUPS = {"prometheus": ["ops1", "ops2"], "edge": ["app1"], "api": ["app1"], "mongodb": ["data1", "data2"], "neo4j": ["data1"]}
+GROUPS |= {"redis": ["data1"], "minio": ["data1"]}
 ANA = {"name": "ana", "webhook": "https://example.org/secret"}
 VALID = {"platform_alert_routing": True, "prometheus_oncall_people": [ANA], "prometheus_oncall_start": "2026-01-05", "prometheus_oncall_time_zone": "UTC"}
 
@@ -57,7 +58,9 @@ def test_a_healer_knows_its_tiers_and_what_they_use(tmp_path):
     assert {name: (tier["voters"], tier["heals"]) for name, tier in tiers.items()} == {
         "api": ([], True),
         "edge": ([], False),
+        "minio": (["data1"], True),
         "mongodb": (["data1", "data2"], True),
+        "redis": (["data1"], True),
         "neo4j": (["data1"], True),
     }
     with pytest.raises(Exception, match="healing_excluded names egde. Accepted are"):

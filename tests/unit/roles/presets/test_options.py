@@ -9,6 +9,7 @@ from plays import REPOSITORY
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import PROXY_MEMORY_MIB
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import options_of
 
 TABLE = REPOSITORY / "examples/pipeline/tables/iowa-electricity.csv"
@@ -128,7 +129,7 @@ def test_each_option_reaches_the_release_and_all_hosts_agree(tmp_path, unchanged
     system = prod(tmp_path, {**other, **dict.fromkeys(files, values_of(name))}, **OLD_LOGINS)
     # The host outside the group is asked first, because the first answer is kept.
     catalog = system.catalog("node4")
-    assert catalog[name]["size"] != unchanged.catalog()[name]["size"]
+    assert catalog[name]["memory_mib"] == 777 + PROXY_MEMORY_MIB
     assert not_arrived(system, name) == []
     seen = [Inventory(*system.on(host)).application(name, spec.KEYS) for host in ("node4", min(system.groups[group]))]
     assert seen[0] == seen[1]

@@ -67,7 +67,8 @@ def test_a_host_can_do_without_its_applier(tmp_path):
 
 
 def test_an_extra_tier_keeps_the_name_frontend(tmp_path):
-    write_files(tmp_path / "site", {"meta/tier.yml": {"title": "the site", "kind": "application"}, "tasks/main.yml": []})
+    hooks = {"tasks/main.yml": [], "tasks/gate.yml": []}
+    write_files(tmp_path / "site", {"meta/tier.yml": {"title": "the site", "kind": "application"}, **hooks})
     system = prod(tmp_path, platform_extra_tiers={"frontend": str(tmp_path / "site")})
     assert (system.presets(), system.catalog()["frontend"]["title"]) == (without("frontend"), "the site")
 
