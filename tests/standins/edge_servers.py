@@ -113,8 +113,9 @@ def application(authority: Authority) -> t.Iterator[int]:
 
 def release_files(apps: t.Mapping[str, t.Any] = APPS, **variables: t.Any) -> dict[str, str]:
     """The release for the example's API and APPS, by path."""
-    catalog, problems = catalog_with(apps, without=("minio", "redis", "mongodb", "neo4j"))
+    catalog, problems = catalog_with(apps, without=("mongodb", "neo4j"))
     assert not problems, problems
+    del catalog["minio"], catalog["redis"]
     given = {
         "__platform_catalog": catalog,
         "groups": inventory()[0],

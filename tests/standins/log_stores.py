@@ -37,6 +37,7 @@ class Stores(Site):
 
     def __init__(self, home: pathlib.Path, **variables: t.Any) -> None:
         given = {"platform_observability": True, "platform_images": IMAGES, **LIMITS, **variables}
+        given.setdefault("platform_apps", {"api": {"image": "registry.test/api:1", "hosts": "api"}})
         super().__init__(home, {"prometheus": ["ops1"], "api": ["ops1"]}, **given)
         self.folder, self.settings = self.path("ops1", "var/log/platform"), self.path("ops1", "etc/platform-watch")
         self.socket = f"{home}/in"

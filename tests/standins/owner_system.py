@@ -31,17 +31,37 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 
 PRESETS = ("api", "frontend", "worker", "scheduler", "applier")
 DOMAIN = "data.example.org"
-IMAGE_NAMES = "api pipeline frontend nginx haproxy keepalived minio redis mongodb neo4j".split()
-SECRET_NAMES = """
-    platform_registry_password prometheus_password platform_ca_passphrase edge_vrrp_password api_secret_key
-    api_admin_password backup_encryption_password backup_server_password backup_mongodb_password backup_minio_secret_key
-    backup_redis_password minio_root_password redis_admin_password redis_sentinel_password redis_replication_password
-    mongodb_keyfile mongodb_admin_password neo4j_password
-""".split()
-OLD_LOGIN_NAMES = """
-    minio_api_secret_key minio_pipeline_secret_key redis_api_password redis_pipeline_password mongodb_api_password
-    mongodb_applier_password neo4j_api_password neo4j_applier_password
-""".split()
+IMAGE_NAMES = ["api", "pipeline", "frontend", "nginx", "haproxy", "keepalived", "minio", "redis", "mongodb", "neo4j"]
+SECRET_NAMES = [
+    "platform_registry_password",
+    "prometheus_password",
+    "platform_ca_passphrase",
+    "edge_vrrp_password",
+    "api_secret_key",
+    "api_admin_password",
+    "backup_encryption_password",
+    "backup_server_password",
+    "backup_mongodb_password",
+    "backup_minio_secret_key",
+    "backup_redis_password",
+    "minio_root_password",
+    "redis_admin_password",
+    "redis_sentinel_password",
+    "redis_replication_password",
+    "mongodb_keyfile",
+    "mongodb_admin_password",
+    "neo4j_password",
+]
+OLD_LOGIN_NAMES = [
+    "minio_api_secret_key",
+    "minio_pipeline_secret_key",
+    "redis_api_password",
+    "redis_pipeline_password",
+    "mongodb_api_password",
+    "mongodb_applier_password",
+    "neo4j_api_password",
+    "neo4j_applier_password",
+]
 
 
 def digest(text: str) -> str:

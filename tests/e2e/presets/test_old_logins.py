@@ -44,9 +44,7 @@ def test_each_preset_is_released_and_rolled_back_and_no_request_fails():
     rollouts.assert_forward_and_back(PRESETS, run, before, lambda: rollouts.back("presets-back"))
 
 
-@pytest.mark.parametrize(
-    ("metrics", "words"), [({}, ["APP_CANARY_SLOW"]), (METRICS, ["PROM_BAD", "p95_seconds"])], ids=["answers", "metrics"]
-)
+@pytest.mark.parametrize(("metrics", "words"), [({}, ["APP_CANARY_SLOW"]), (METRICS, ["PROM_BAD", "p95_seconds"])], ids=["answers", "metrics"])
 def test_an_api_that_is_healthy_but_slow_is_rolled_back_by_its_canary(metrics, words):
     before = rollouts.releases()
     rates = from_init.lab_settings("all/lab.yml")["probe_rates"] | {"api_read": 8, "api_write": 8}

@@ -13,6 +13,7 @@ import pytest
 import yaml
 from cryptography import x509
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
 from harness import load, rollouts, support
 
 PKI = support.DEMO_INVENTORY / "pki"
@@ -47,7 +48,8 @@ def issued() -> dict[tuple[str, str], int]:
 @functools.cache
 def tls_ports() -> dict[str, list[int]]:
     """The ports that show a certificate, by the tier or agent that owns it."""
-    found = {"api": [8001, 8002]}
+    frontend = spec.parse("frontend", {"image": "frontend", "hosts": "frontend", "port": 8080})[0]
+    found = {"api": [8001, 8002], "frontend": list(frontend["slots"].values())}
     for file in support.REPO.glob("roles/*/meta/tier.yml"):
         descriptor = yaml.safe_load(file.read_text())
         ports = list(descriptor.get("ports", ()))

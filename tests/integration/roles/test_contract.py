@@ -25,6 +25,7 @@ esac
 
 def test_contracting_asks_all_members_what_they_run(tmp_path: pathlib.Path) -> None:
     hosts = {"api": {"hosts": {"app1": {}, "app2": {}}}, "neo4j": {"hosts": {"data1": {}}}, "ops": {"hosts": {"ops1": {}}}}
+    hosts.update(dict.fromkeys(["edge", "redis", "minio"], hosts["ops"]))
     inventory = {"all": {"vars": {**HERE, "platform_root": str(tmp_path)}, "children": hosts}}
     write_files(tmp_path, {"bin/docker": RUNNING, "api-runs": "api\n", "hosts.json": inventory})
 

@@ -33,7 +33,7 @@ class Site:
         vault = VaultLib([("platform", VaultSecret(PASSWORD.encode()))])
         keepers = {name: {**HERE, "backup_directory": str(home / name)} for name in KEEPERS}
         inventory = {
-            "hosts.json": {"all": {"children": {"backup": {"hosts": keepers}, "api": {"hosts": {"app1": HERE, "app2": NOWHERE}}}}},
+            "hosts.json": {"all": {"children": {"backup": {"hosts": keepers}, "redis": {"hosts": {"app1": HERE, "app2": NOWHERE}}}}},
             "group_vars/all/main.json": {"backup_escrow_recipient": made.stderr.split()[-1], "platform_root": str(home / "root")},
             # As secrets_singly writes it.
             "group_vars/all/vault.yml": "".join(f"{name}: !vault {json.dumps(vault.encrypt(value).decode())}\n" for name, value in SECRETS.items()),

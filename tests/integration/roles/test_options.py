@@ -16,7 +16,9 @@ from templates import evaluate
 def run(home: pathlib.Path, playbook: str, options: t.Mapping[str, t.Any], *words: str) -> tuple[int, str]:
     """With a platform of three hosts, all of them this machine, on which nothing runs."""
     groups = {"redis": {"hosts": {"data1": {}}}, "worker": {"hosts": {"app1": {}, "app2": {}}}, "backup": {"hosts": {"data1": {}}}}
-    write_files(home, {"hosts.json": {"all": {"vars": {**HERE, "platform_root": str(home)}, "children": groups}}, "bin/docker": "#!/bin/sh\nexit 1\n"})
+    apps = {"worker": {"image": "example.org/worker:1", "hosts": "worker"}}
+    variables = {**HERE, "platform_root": str(home), "platform_apps": apps}
+    write_files(home, {"hosts.json": {"all": {"vars": variables, "children": groups}}, "bin/docker": "#!/bin/sh\nexit 1\n"})
     return run_playbook(home, f"playbooks/{playbook}.yml", "-e", json.dumps(options), *words)
 
 

@@ -15,7 +15,7 @@ from plays import HERE, REPOSITORY, run_playbook, write_files
 def test_an_exporter_that_cannot_be_had_is_told_of_and_costs_no_host(tmp_path: pathlib.Path, measured: bool) -> None:
     service = (REPOSITORY / "playbooks/internal/tasks/service.yml").read_text(encoding="utf-8")
     service = service.replace("novacorrente.platform.{{ service }}", str(tmp_path / "roles/stand_in"))
-    groups: dict[str, t.Any] = {"worker": {"hosts": {"app1": {}, "app2": {}}}, "ops": {"hosts": {"ops1": {}}}}
+    groups: dict[str, t.Any] = {"redis": {"hosts": {"app1": {}, "app2": {}}}, "ops": {"hosts": {"ops1": {}}}}
     if measured:
         groups["prometheus"] = groups["ops"]
     told = {"ansible.builtin.copy": {"content": "", "dest": f"{tmp_path}/{{{{ tier }}}} on {{{{ inventory_hostname }}}}"}}

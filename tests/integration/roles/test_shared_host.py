@@ -129,7 +129,7 @@ def host() -> t.Iterator[Host]:
 
 
 def test_tiers_on_one_host_reach_each_other_and_nothing_else_opens(host: Host) -> None:
-    tiers = ["edge", "api", "worker", "minio"]
+    tiers = ["edge", "api", "worker", "minio", "redis"]
     _groups, hostvars = inventory()
     here = {"groups": {"all": ["edge1"], **{tier: ["edge1"] for tier in tiers}}, "group_names": tiers, "inventory_hostname": "edge1"}
     rules = render("host", "etc/nftables.d/platform.nft", "files", **{**hostvars["edge1"], **here})

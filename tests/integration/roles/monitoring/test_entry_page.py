@@ -31,7 +31,7 @@ pytestmark = [
 ]
 
 PASSWORDS = {role: f"{role}: $x '#%[a]\" 0123456789" for role in ("viewer", "deployer", "admin")}
-GROUPS = {"prometheus": ["ops1", "ops2"], **{tier: ["ops1"] for tier in ("api", "worker", "mongodb", "redis")}}
+GROUPS = {"prometheus": ["ops1", "ops2"], **{tier: ["ops1"] for tier in ("edge", "api", "worker", "minio", "mongodb", "redis")}}
 TAGGED, LOGGED = "a1" * 16, "b2" * 16
 ODD_ID = 'a"b\\ <i>&#'
 
@@ -40,9 +40,9 @@ def metrics():
     """In place of the exporters. A quarter of the API's requests fail."""
     seconds = time.time()
     text = f"""
-haproxy_backend_http_responses_total{{proxy="api",code="2xx"}} {seconds * 30}
-haproxy_backend_http_responses_total{{proxy="api",code="5xx"}} {seconds * 10}
-haproxy_backend_response_time_average_seconds{{proxy="api"}} 0.042
+haproxy_backend_http_responses_total{{proxy="app_api",code="2xx"}} {seconds * 30}
+haproxy_backend_http_responses_total{{proxy="app_api",code="5xx"}} {seconds * 10}
+haproxy_backend_response_time_average_seconds{{proxy="app_api"}} 0.042
 uptime_30d_budget_left_ratio{{app="api"}} 0.2
 backup_recovery_point_timestamp_seconds{{tier="mongodb"}} {seconds - 300}
 backup_last_result{{tier="mongodb"}} 1

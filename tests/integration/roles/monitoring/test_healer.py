@@ -37,7 +37,8 @@ class Engine:
 def healers(tmp_path):
     groups = {"prometheus": ["ops1"], "ops": ["ops1"], "api": ["app1"], "redis": ["data1"]}
     (port,), found = free_ports(1), {}
-    with Site(tmp_path, groups, platform_self_healing=True) as site:
+    apps = {"api": {"image": "example.org/api:1", "hosts": "api", "uses": ["redis"]}}
+    with Site(tmp_path, groups, platform_self_healing=True, platform_apps=apps) as site:
         for host, tier in {"ops1": "", "app1": "api", "data1": "redis"}.items():
             site.install(host, "healing", "files", tier="healer")
             settings = files.read_json(site.path(host, "etc/platform-watch/healer.json"))

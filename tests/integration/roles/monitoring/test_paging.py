@@ -186,7 +186,7 @@ def test_a_cause_inhibits_its_symptoms(tmp_path):
         alertmanagers(site, "ops1")
         fire(site, "TierDown", tier="mongodb")
         fire(site, "HostDown", member="data1")
-        fire(site, "ApiFailing", tier="api")
+        fire(site, "ApplicationFailing", tier="api")
         fire(site, "ApplicationFailing", tier="shop")
         fire(site, "MemberDown", tier="redis", member="data1", severity="warning")
         fire(site, "MemberDown", tier="redis", member="data2", severity="warning")

@@ -30,8 +30,8 @@ def probe(tier, member="h1"):
     return f'probe_success{{tier="{tier}",member="{member}"}}'
 
 
-def answers(metric, proxy):
-    good, bad = (f'haproxy_{metric}_http_responses_total{{proxy="{proxy}",code="{code}"}}' for code in ("2xx", "5xx"))
+def answers(proxy):
+    good, bad = (f'haproxy_backend_http_responses_total{{proxy="{proxy}",code="{code}"}}' for code in ("2xx", "5xx"))
     return one(bad, "0+20x60", "0+5x60", beside={good: "0+1000x60"})
 
 
@@ -41,8 +41,7 @@ HOST = {'up{job="hosts",member="h1"}': 1}
 # By alert, or by alert and severity, `for` or tier: minutes, the series that fire it, and those that do not. A number is a constant.
 CASES = {
     "AlertmanagerAlone": one("alertmanager_cluster_members", 1, 2),
-    "ApiFailing": answers("frontend", "api"),
-    "ApplicationFailing": answers("backend", "app_shop"),
+    "ApplicationFailing": answers("TIER"),
     "AuditTrailLarge": one('platform_logs_bytes{kind="audit"}', 101, 99, beside={'platform_logs_limit_bytes{kind="audit"}': 100}),
     "BackupDamaged": one("backup_repository_damaged", 1, 0),
     "BackupDiskFull": one("backup_free_bytes", 299, 301, beside={"backup_bytes": 100}),
@@ -86,6 +85,7 @@ CASES = {
     "MongoDBLagging": one("mongodb_replication_lag_seconds", 61, 59),
     "MongoDBNoPrimary": one('mongodb_primary_known{member="h2"}', 0, 1, beside={'mongodb_primary_known{member="h1"}': 0}),
     "NotificationsFail": one("alertmanager_notifications_failed_total", "0+1x30", 3),
+    "PipelineFailed": one('pipeline_runs_total{status="failed"}', "0x10 1x10", 1),
     "ProbesMissing": one('up{job="members"}', 0, 1),
     "RedisFull": one('redis_memory_used_bytes{server="queue"}', 91, 89, beside={'redis_memory_max_bytes{server="queue"}': 100}),
     "RedisReplicaDisconnected": one("redis_master_link_up", 0, 1),
@@ -131,7 +131,7 @@ def test_every_rule_has_a_case_and_every_case_a_rule(rules):
 def test_a_rule_fires_for_its_cause_only(rules, name, tmp_path):
     minutes, *inputs = CASES[name]
     for rule in (rule for rule in rules if "alert" in rule and case_of(rule) == name.removesuffix(" again")):
-        tier = "".join(re.findall(r'(?:tier|part)="(\w+)"', rule["expr"])[:1])
+        tier = "".join(re.findall(r'(?:tier|part|proxy)="(\w+)"', rule["expr"])[:1])
         recorded = [each for each in rules if each.get("record", "-").partition(":")[0] + ":" in rule["expr"]]
         (tmp_path / "rules.yml").write_text(json.dumps({"groups": [{"name": "all", "rules": [*recorded, rule]}]}), encoding="utf-8")
         tests = [

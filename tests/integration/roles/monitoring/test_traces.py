@@ -35,8 +35,8 @@ with tracing.tracer.start_as_current_span("GET /orders"), tracing.identified(**{
 def test_a_request_id_leads_to_its_trace_with_database_spans(tmp_path):
     with Stores(tmp_path) as stores:
         stores.zipkin()
-        given = dict(stores.value("api", "{{ __platform_otel }}", "ops1"))
-        assert (given[ENDPOINT], given[CERTIFICATE]) == ("https://127.0.0.1:4318", "/live/tls/ca.crt")
+        given = dict(stores.value("api", "{{ __platform_otel | combine(__platform_otel_store) }}", "ops1"))
+        assert (given[ENDPOINT], given[CERTIFICATE]) == ("https://127.0.0.1:4318", "/.platform/ca.crt")
         given.update({ENDPOINT: stores.url("ops1", 4318), CERTIFICATE: str(stores.authority.file)})
         command = [sys.executable, "-c", REQUEST]
         trace = subprocess.check_output(command, cwd=REPOSITORY / "examples/pipeline/source", env=given, text=True).strip()
