@@ -21,7 +21,7 @@ LOADER = DataLoader()
 def surveyed(groups: t.Mapping[str, t.Sequence[str]], **variables: t.Any) -> tuple[Catalog, list[AppProblem]]:
     """The catalog of these groups with the presets that they turn on. All hosts have the ``variables``."""
     hosts = list(dict.fromkeys(host for members in groups.values() for host in members))
-    shared = {"groups": {"all": hosts, **groups}, "platform_domain": DOMAIN, "platform_images": {"api": "a"}, **variables}
+    shared = {"groups": {"all": hosts, **groups}, "platform_domain": DOMAIN, **variables}
     hostvars = {host: {**shared, "inventory_hostname": host} for host in hosts}
     own = {**shared, "hostvars": hostvars}
     return survey(Inventory(own, Templar(loader=LOADER, variables=own)))

@@ -31,37 +31,17 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 
 PRESETS = ("api", "frontend", "worker", "scheduler", "applier")
 DOMAIN = "data.example.org"
-IMAGE_NAMES = ["api", "pipeline", "frontend", "nginx", "haproxy", "keepalived", "minio", "redis", "mongodb", "neo4j"]
-SECRET_NAMES = [
-    "platform_registry_password",
-    "prometheus_password",
-    "platform_ca_passphrase",
-    "edge_vrrp_password",
-    "api_secret_key",
-    "api_admin_password",
-    "backup_encryption_password",
-    "backup_server_password",
-    "backup_mongodb_password",
-    "backup_minio_secret_key",
-    "backup_redis_password",
-    "minio_root_password",
-    "redis_admin_password",
-    "redis_sentinel_password",
-    "redis_replication_password",
-    "mongodb_keyfile",
-    "mongodb_admin_password",
-    "neo4j_password",
-]
-OLD_LOGIN_NAMES = [
-    "minio_api_secret_key",
-    "minio_pipeline_secret_key",
-    "redis_api_password",
-    "redis_pipeline_password",
-    "mongodb_api_password",
-    "mongodb_applier_password",
-    "neo4j_api_password",
-    "neo4j_applier_password",
-]
+IMAGE_NAMES = "api pipeline frontend nginx haproxy keepalived minio redis mongodb neo4j"
+SECRET_NAMES = """
+    platform_registry_password prometheus_password platform_ca_passphrase edge_vrrp_password api_secret_key
+    api_admin_password backup_encryption_password backup_server_password backup_mongodb_password backup_minio_secret_key
+    backup_redis_password minio_root_password redis_admin_password redis_sentinel_password redis_replication_password
+    mongodb_keyfile mongodb_admin_password neo4j_password
+"""
+OLD_LOGIN_NAMES = """
+    minio_api_secret_key minio_pipeline_secret_key redis_api_password redis_pipeline_password mongodb_api_password
+    mongodb_applier_password neo4j_api_password neo4j_applier_password
+"""
 
 
 def digest(text: str) -> str:
@@ -72,10 +52,10 @@ def reference(name: str, tag: str = "1") -> str:
     return f"images.example.org/{name}:{tag}@sha256:{digest(name + tag)}"
 
 
-IMAGES = {name: reference(name) for name in IMAGE_NAMES}
-SECRETS = {name: digest(name)[:40] for name in SECRET_NAMES}
+IMAGES = {name: reference(name) for name in IMAGE_NAMES.split()}
+SECRETS = {name: digest(name)[:40] for name in SECRET_NAMES.split()}
 # A vault from the time of the roles also has these.
-OLD_LOGINS = {name: digest(name)[:40] for name in OLD_LOGIN_NAMES}
+OLD_LOGINS = {name: digest(name)[:40] for name in OLD_LOGIN_NAMES.split()}
 
 
 def answered(hosts: str) -> str:
@@ -131,7 +111,8 @@ class System:
         return templar.template(trust_as_template(text), overrides={"trim_blocks": True})
 
     def render(self, role: str, path: str, tier: str = "") -> str:
-        return str(self.evaluate(role, (REPOSITORY / "roles" / role / f"templates/release/{path}.j2").read_text(), tier))
+        file = REPOSITORY / "roles" / role / f"templates/release/{path}.j2"
+        return str(self.evaluate(role, file.read_text(), tier))
 
     @functools.cache  # noqa: B019
     def member(self, name: str, host: str = "") -> compose.Member:

@@ -46,7 +46,7 @@ Inventory = tuple[dict[str, list[str]], dict[str, dict[str, t.Any]]]
 
 @functools.cache
 def inventory(source: pathlib.Path | None = None) -> Inventory:
-    """Groups, and the variables of each host. By default those of the released prod without apps.yml, with the defaults for SWITCHES."""
+    """Groups, and the variables of each host. By default those of the released prod, without apps.yml and SWITCHES."""
     if source is None:
         with tempfile.TemporaryDirectory() as folder:
             copy_example("prod", pathlib.Path(folder, "prod"), on_roles=True)

@@ -45,5 +45,6 @@ def test_an_entry_does_not_replace_a_deployed_role(tmp_path, stored, codes):
 def test_a_preset_replaces_its_role(tmp_path):
     write_files(tmp_path, {"api/current": "{}"})
     findings = Findings()
-    check_data(findings, {"api": {"is_preset": True}}, {"app1": {"applications": applications.report(str(tmp_path))}}, [])
+    answers = {"app1": {"applications": applications.report(str(tmp_path))}}
+    check_data(findings, {"api": {"is_preset": True}}, answers, [])
     assert findings.sorted() == []

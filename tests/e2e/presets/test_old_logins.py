@@ -44,12 +44,13 @@ def test_each_preset_is_released_and_rolled_back_and_no_request_fails():
     rollouts.assert_forward_and_back(PRESETS, run, before, lambda: rollouts.back("presets-back"))
 
 
-@pytest.mark.parametrize(("metrics", "words"), [({}, ["APP_CANARY_SLOW"]), (METRICS, ["PROM_BAD", "p95_seconds"])], ids=["answers", "metrics"])
+@pytest.mark.parametrize(("metrics", "words"), [({}, ["APP_CANARY_SLOW"]), (METRICS, ["PROM_BAD", "p95_seconds"])])
 def test_an_api_that_is_healthy_but_slow_is_rolled_back_by_its_canary(metrics, words):
     before = rollouts.releases()
     rates = from_init.lab_settings("all/lab.yml")["probe_rates"] | {"api_read": 8, "api_write": 8}
     # Enough to be healthy and to answer all, each of them late.
-    run = rollouts.converge("presets-slow", tier="api", api_cpus=0.08, probe_rates=rates, platform_canary_metrics=metrics)
+    slow = {"api_cpus": 0.08, "probe_rates": rates, "platform_canary_metrics": metrics}
+    run = rollouts.converge("presets-slow", tier="api", **slow)
     assert run.code != 0 and all(word in run.text for word in words), run.text[-4000:]
     assert rollouts.releases() == before
     rollouts.assert_nothing_left_open()

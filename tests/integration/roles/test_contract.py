@@ -17,7 +17,9 @@ case "$*" in
   ps*tier=api*) cat api-runs ;;
   "exec applier"*release) cat applier 2>/dev/null || { echo "python3: No module named app.migrations" >&2; exit 1; } ;;
   "exec api"*release) echo '{"schema": 2}' ;;
-  "exec api"*"launch.sh"*"contract --running"*) words="$*"; echo "${words##*running }" >>contracted; echo '{"ran": [{"name": "2-close"}], "msg": "2-close: 0 changed"}' ;;
+  "exec api"*"launch.sh"*"contract --running"*)
+    words="$*"; echo "${words##*running }" >>contracted
+    echo '{"ran": [{"name": "2-close"}], "msg": "2-close: 0 changed"}' ;;
   *) exit 99 ;;
 esac
 """

@@ -163,4 +163,5 @@ def test_the_gate_waits_for_no_applier_that_the_rollout_starts_later(states: tup
     known = changed()
     for host, state in zip(known["groups"]["neo4j"], states, strict=False):
         known["hostvars"][host]["app_applier_release"] = {"state": state}
-    assert argument("neo4j", "gate.yml", "outbox", omit="none", __neo4j_gate_outbox="all", **known) == ("all" if waits else "none")
+    outbox = argument("neo4j", "gate.yml", "outbox", omit="none", __neo4j_gate_outbox="all", **known)
+    assert outbox == ("all" if waits else "none")

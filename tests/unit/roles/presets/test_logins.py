@@ -23,7 +23,7 @@ LOGINS = [
 OLD_ACCOUNTS = {
     "redis": "__redis_users",
     "minio": "__minio_accounts | dict2items | selectattr('value') | map(attribute='key')",
-    "mongodb": "mongodb_users | rejectattr('name', 'eq', 'admin') | selectattr('state', 'eq', 'present') | map(attribute='name')",
+    "mongodb": "mongodb_users[1:] | selectattr('state', 'eq', 'present') | map(attribute='name')",
     "neo4j": "neo4j_users | map(attribute='name')",
 }
 

@@ -36,12 +36,12 @@ def program(name):
 
 
 def store(name):
-    layers = ("bronze", "silver", "gold")
+    buckets = {layer: f"MINIO_BUCKET_{layer.upper()}" for layer in ("bronze", "silver", "gold")}
     return {
         f"{name}_minio_endpoint": (SERVERS[0], "MINIO_ENDPOINT", SERVERS[0]),
         f"{name}_minio_access_key": ("other", "MINIO_ACCESS_KEY", "other"),
         f"{name}_query_memory_mib": (111, "DUCKDB_MEMORY_LIMIT", "111MiB"),
-        **{f"{name}_bucket_{layer}": (f"my-{layer}", f"MINIO_BUCKET_{layer.upper()}", f"my-{layer}") for layer in layers},
+        **{f"{name}_bucket_{layer}": (f"my-{layer}", buckets[layer], f"my-{layer}") for layer in buckets},
     }
 
 

@@ -84,7 +84,7 @@ def test_metrics_replace_the_comparison_of_answers_for_the_named_preset_only(tmp
 
 
 @pytest.mark.parametrize("example", ["prod", "staging"])
-@pytest.mark.parametrize(("on_roles", "expected"), [(True, {"api", "worker", "scheduler", "applier"}), (False, set())], ids=["roles", "entries"])
+@pytest.mark.parametrize(("on_roles", "expected"), [(True, set(without("frontend"))), (False, set())])
 def test_a_released_inventory_keeps_its_applications_and_its_edge(tmp_path, example, on_roles, expected):
     copy_example(example, tmp_path / example, on_roles)
     write_files(tmp_path / example, {"group_vars/all/vault.yml": SECRETS})

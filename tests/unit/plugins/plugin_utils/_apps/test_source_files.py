@@ -38,7 +38,7 @@ def test_it_can_be_executable(tmp_path):
     assert released(parsed(tmp_path / "table", executable=True)[0])[0].endswith(".sh")
 
 
-@pytest.mark.parametrize(("size", "said"), [(None, "No such file"), (MAX_FILE_BYTES + 1, "too large")], ids=["missing", "too large"])
+@pytest.mark.parametrize(("size", "said"), [(None, "No such file"), (MAX_FILE_BYTES + 1, "too large")])
 def test_a_file_that_cannot_be_used_is_named(tmp_path, size, said):
     if size:
         (tmp_path / "table").write_bytes(bytes(size))

@@ -33,7 +33,7 @@ MEMBER = ["active", "smoke_test", "retired"]
 DEPLOYED = ["before_deploy", *MEMBER, *MEMBER, "final", "after_deploy"]
 CASES = {
     "a release": ("new", [], (DEPLOYED, True, {"new"})),
-    "smoke_test fails": ("new", ["smoke_test"], (["before_deploy", "active", "smoke_test", "reverted"], False, {"old"})),
+    "smoke_test fails": ("new", ["smoke_test"], ([*DEPLOYED[:3], "reverted"], False, {"old"})),
     "after_deploy fails": ("new", ["after_deploy"], (DEPLOYED, False, {"new"})),
     "a rollback": (ROLLBACK, [], (["before_rollback", *["active", "retired"] * 2, "final"], True, {"older"})),
     "before_rollback fails": (ROLLBACK, ["before_rollback"], (["before_rollback"], False, {"old"})),
