@@ -64,11 +64,14 @@ def check_apps(
     providers = services.providers_of(catalog)
     images: dict[str, dict[str, list[str]]] = {}
     apps: dict[str, spec.App] = {}
+    # A secret that is reported as missing is no fault of the entries that name it.
+    missing = [finding.variable for finding in findings.sorted() if finding.code == "SECRET_MISSING"]
     for name in names:
         for host in hosts_of(name):
             app, problems = read_app(name, view(host), providers)
             for problem in problems:
-                report(findings, problem, [host])
+                if not any(f"'{secret}' is undefined" in problem.problem for secret in missing):
+                    report(findings, problem, [host])
             apps.setdefault(name, app)
             if app["image"]:
                 images.setdefault(app["image"], {}).setdefault(name, []).append(host)
