@@ -153,7 +153,7 @@ def test_a_canary_is_compared_with_the_members_that_are_still_to_come(play: Play
 
 @pytest.mark.parametrize("settings", [{}, {"platform_prometheus_url": "http://127.0.0.1:9", "platform_canary_metrics": {}}])
 def test_where_nothing_is_measured_the_canary_has_the_gate_of_its_tier(play: Play, tmp_path: pathlib.Path, settings: dict[str, t.Any]) -> None:
-    gate = [{"ansible.builtin.fail": {"msg": "gate {{ gate_phase }} of {{ inventory_hostname }}"}}]
+    gate = [{"ansible.builtin.fail": {"msg": "gate {{ rollout_do.phase }} of {{ inventory_hostname }}"}}]
     write_files(tmp_path / "api", {"tasks/gate.yml": gate})
     canary = included("canary", str(tmp_path / "api"))
     tell = {"ansible.builtin.debug": {"msg": "{{ ansible_failed_result.msg }}"}}
