@@ -99,7 +99,10 @@ class Inventory:
         variables: dict[str, t.Any] = {}
         for role in dict.fromkeys(["platform", *dependencies_of(path), name]):
             variables.update(role_variables(loader, os.path.join(ROLES, role)))
-        hostvars = self.variables["hostvars"]
+        hostvars = self.variables.get("hostvars")
+        if hostvars is None:
+            # With --list-hosts, a play's pattern has no variables of hosts. The defaults give the entry its shape.
+            hostvars = {each: {"groups": self.groups, "inventory_hostname": each} for each in self.groups["all"]}
         is_here = host == self.variables.get("inventory_hostname")
         variables.update(self.variables if is_here else getattr(hostvars, "raw_get", hostvars.get)(host))
         variables.update(role_variables(loader, path, "vars"), hostvars=hostvars)
