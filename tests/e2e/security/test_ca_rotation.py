@@ -13,6 +13,7 @@ import pytest
 import yaml
 from cryptography import x509
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
 from harness import load, rollouts, support
 
 PKI = support.DEMO_INVENTORY / "pki"
@@ -47,7 +48,8 @@ def issued() -> dict[tuple[str, str], int]:
 @functools.cache
 def tls_ports() -> dict[str, list[int]]:
     """The ports that show a certificate, by the tier or agent that owns it."""
-    found = {"api": [8001, 8002]}
+    frontend = spec.parse("frontend", {"image": "frontend", "hosts": "frontend", "port": 8080})[0]
+    found = {"api": [8001, 8002], "frontend": list(frontend["slots"].values())}
     for file in support.REPO.glob("roles/*/meta/tier.yml"):
         descriptor = yaml.safe_load(file.read_text())
         ports = list(descriptor.get("ports", ()))
@@ -74,7 +76,7 @@ def test_all_certificates_are_renewed_and_no_request_fails():
     old, before = issued(), support.started_at()
     for file in PKI.glob("hosts/*/*.pem"):
         file.unlink()
-    with load.Load(load.token(), pause=0.3, read_path=load.WITHOUT_GRAPH) as traffic:
+    with load.Load(load.token(), pause=0.3) as traffic:
         run = support.playbook("certificates", playbook="playbooks/certificates.yml", timeout=rollouts.ALL_TIERS)
         assert run.code == 0, run.text[-3000:]
     new = issued()
@@ -90,7 +92,7 @@ def test_all_certificates_are_renewed_and_no_request_fails():
 @pytest.mark.long
 def test_the_ca_is_replaced_in_three_phases_and_no_request_fails():
     (old,) = trusted()
-    with load.Load(load.token(), pause=0.3, read_path=load.WITHOUT_GRAPH) as traffic:
+    with load.Load(load.token(), pause=0.3) as traffic:
         killed = support.start_playbook("ca-rotation-killed", playbook=PLAYBOOK)
         support.wait_for("phase 2", lambda: len(trusted()) == 2 and trusted()[1] == old, rollouts.ALL_TIERS)
         time.sleep(45)
