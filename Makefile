@@ -126,13 +126,13 @@ apps: setup-test ## Run the example's own tests
 	@$(env); tools/images.py minio node:24-trixie-slim
 	@$(env); tools/check-apps
 
-molecule: setup-test lab images ## Run the Molecule scenario of the whole platform: check, converge, verify
+molecule: setup ## Run the Molecule scenarios one after another, each on hosts of its own; S="minio tls" for some
 	@$(call heading,Molecule)
-	@$(env); tools/check-molecule default
+	@$(env); tools/check-molecule $(S)
 
-molecule-quick: setup-test ## Run the Molecule scenario of a MongoDB replica set on three hosts
+molecule-quick: setup ## Run the Molecule scenario of a MongoDB replica set on three hosts
 	@$(call heading,Molecule)
-	@$(env); tools/check-molecule --quick
+	@$(env); tools/check-molecule mongodb
 
 e2e: setup-test ## Run the quick end-to-end tests, which leave the demo as it is
 	@$(call heading,End to end)

@@ -69,10 +69,10 @@ def is_entry(containers: dict[str, dict[str, t.Any]]) -> bool:
     return "app" in containers
 
 
-def run_python(host: Host, containers: dict[str, dict[str, t.Any]], service: str, code: str) -> str:
-    """In a container of the example, with its secrets. ``service`` is its name in the deprecated role."""
-    service, launcher = ("app", "/.platform/busybox sh /.platform/launch.sh") if is_entry(containers) else (service, "")
-    return str(host.check_output(f"docker exec %s {launcher} python3 -c %s", containers[service]["Id"], code))
+def run_python(host: Host, containers: dict[str, dict[str, t.Any]], *arguments: str) -> str:
+    """In the container of an application, with its secrets."""
+    command = "docker exec %s /.platform/busybox sh /.platform/launch.sh python3" + " %s" * len(arguments)
+    return str(host.check_output(command, containers["app"]["Id"], *arguments))
 
 
 def container_faults(container: dict[str, t.Any], capabilities: t.Collection[str] = (), root: bool = False) -> list[str]:

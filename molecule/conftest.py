@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tests of what a converged host is like, by role. They change nothing and can be run against any inventory:
 
-pytest molecule/redis/tests --ansible-inventory inventories/prod
-
-Those in a folder `failures` break things, and run on the lab only.
+pytest molecule/minio/tests --ansible-inventory inventories/prod
 """
 
 from __future__ import annotations
@@ -17,7 +15,7 @@ import typing as t
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(ROOT / "molecule"), str(ROOT / "tests" / "e2e")]
+sys.path[:0] = [str(ROOT / "molecule")]
 # Ansible reads its configuration when it is imported.
 os.environ.setdefault("ANSIBLE_CONFIG", str(ROOT / "ansible.cfg"))
 os.environ.setdefault("ANSIBLE_VAULT_IDENTITY_LIST", f"platform@{ROOT}/tools/vault-password")
@@ -122,8 +120,8 @@ def inventory(pytestconfig: pytest.Config) -> Inventory:
 
 @pytest.fixture(scope="module")
 def role(request: pytest.FixtureRequest) -> str:
-    """The role under test: the name of its scenario."""
-    return request.path.parent.parent.name
+    """The role under test: test_redis.py checks the role redis."""
+    return request.path.stem.removeprefix("test_")
 
 
 @pytest.fixture(scope="module")

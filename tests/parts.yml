@@ -41,6 +41,7 @@ maintenance: pytest tests/e2e/hosts/test_maintenance.py
 hosts: pytest tests/e2e/{hosts/test_membership.py,apps/test_with_a_database.py}
 example-rollouts: pytest tests/e2e/rollout/test_example.py
 example-faults: pytest tests/e2e/failures/test_lost_databases.py
+stores: pytest tests/e2e/stores/test_{redis_failover,outbox}.py
 monitoring: pytest tests/e2e/monitoring --ignore=tests/e2e/monitoring/test_paging.py
 paging: pytest tests/e2e/monitoring/test_paging.py
 security: pytest tests/e2e/security/test_{firewall,secret_leaks}.py -k "not process_list"
@@ -133,13 +134,14 @@ kubernetes-services: pytest tests/e2e/kubernetes/test_{services,example}.py
 upgrade-monitoring: pytest tests/e2e/upgrade/test_monitoring_history.py
 upgrade-project: pytest tests/e2e/upgrade/test_released_project.py
 
+# Molecule, on hosts of its own. `make test` has the scenario mongodb.
+molecule: make molecule S="default host docker tls"
+molecule-stores: make molecule S="minio neo4j backup"
+molecule-apps: make molecule S="frontend api"
+
 # On nine hosts.
-molecule: make molecule EXAMPLE=apps
-molecule-roles: make converge pipeline EXAMPLE=apps && tools/check-molecule host docker tls registry prometheus backup
-molecule-stores: make converge pipeline EXAMPLE=apps && tools/check-molecule minio redis
-molecule-mongodb: make converge pipeline EXAMPLE=apps && tools/check-molecule mongodb
-molecule-neo4j: make converge pipeline EXAMPLE=apps && tools/check-molecule neo4j
-molecule-apps: make converge pipeline EXAMPLE=apps && tools/check-molecule edge api worker scheduler
+lost-nodes: pytest tests/e2e/stores/test_minio_nodes.py
+replica-set: pytest tests/e2e/stores/test_replica_set.py
 topology: pytest tests/e2e/topology
 extra-tier: pytest tests/e2e/tiers
 bad-input: pytest tests/e2e/operations/test_bad_input.py

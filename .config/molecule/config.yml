@@ -1,6 +1,5 @@
 ---
-# Shared by all scenarios. They run on the lab's hosts, which scenario `default` makes (playbooks/lab.yml) and nobody removes unasked.
-# A scenario named after a tier converges playbooks/tier.yml for that tier; its own molecule.yml says only what differs.
+# Shared by all scenarios. Each runs on a copy of inventories/prod, with the hosts and groups of its platform.yml.
 prerun: false
 dependency:
   name: galaxy
@@ -10,20 +9,29 @@ ansible:
     backend: ansible-playbook
     args:
       ansible_playbook:
-        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
-        - --extra-vars=tier=${MOLECULE_SCENARIO_NAME}
+        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/.lab/molecule-${MOLECULE_SCENARIO_NAME}
   env:
     # The product's own configuration instead of one that Molecule writes.
     ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
     ANSIBLE_VAULT_IDENTITY_LIST: platform@${MOLECULE_PROJECT_DIRECTORY}/tools/vault-password
+    PLATFORM_VAULT_PASSWORD_FILE: ${MOLECULE_PROJECT_DIRECTORY}/.lab/vault-password
+    # Molecule reads the changed tasks from this format.
+    ANSIBLE_STDOUT_CALLBACK: ansible.builtin.default
   playbooks:
-    converge: ../../playbooks/tier.yml
+    create: ../steps/create.yml
+    prepare: ../steps/prepare.yml
+    converge: ../../playbooks/site.yml
+    destroy: ../steps/destroy.yml
 verifier:
   name: testinfra
   directory: tests
+  env:
+    PLATFORM_VAULT_PASSWORD_FILE: ${MOLECULE_PROJECT_DIRECTORY}/.lab/vault-password
   options:
-    ansible-inventory: ${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
+    ansible-inventory: ${MOLECULE_PROJECT_DIRECTORY}/.lab/molecule-${MOLECULE_SCENARIO_NAME}
 scenario:
-  test_sequence: [converge, idempotence, verify]
-  converge_sequence: [converge]
-  check_sequence: [check]
+  test_sequence: [destroy, create, prepare, converge, idempotence, verify, destroy]
+  create_sequence: [create, prepare]
+  converge_sequence: [create, prepare, converge]
+  check_sequence: [create, prepare, check]
+  destroy_sequence: [destroy]

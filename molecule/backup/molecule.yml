@@ -1,5 +1,2 @@
 ---
-# Role backup, see .config/molecule/config.yml.
-ansible:
-  playbooks:
-    converge: ../../playbooks/backup_host.yml
+# site.yml with the backups of Redis on one host.

@@ -1,5 +1,5 @@
 ---
-# Role docker, see .config/molecule/config.yml.
+# The engine of one host, and the registry that it pulls from.
 ansible:
   playbooks:
-    converge: ../../playbooks/docker.yml
+    converge: converge.yml

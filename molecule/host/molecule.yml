@@ -1,5 +1,5 @@
 ---
-# Role host, see .config/molecule/config.yml.
+# The operating system of one host.
 ansible:
   playbooks:
     converge: ../../playbooks/host.yml

@@ -1,7 +1,2 @@
 ---
-# Tier minio, see .config/molecule/config.yml.
-# After the tests of what it is like come those of what it survives: nodes down, a drive replaced.
-verifier:
-  name: testinfra
-  additional_files_or_dirs:
-    - ../failures/test_*.py
+# site.yml with MinIO on one host.

@@ -1,7 +1,9 @@
 ---
-# Tier mongodb, see .config/molecule/config.yml.
-# After the tests of what it is like come those of what it survives: grow, shrink, lost members, lost data, another key.
+# site.yml with a replica set of three. `make test` runs it, so it also checks what site.yml gives each host.
 verifier:
   name: testinfra
   additional_files_or_dirs:
-    - ../failures/test_*.py
+    - ../../host/tests/test_host.py
+    - ../../docker/tests/test_docker.py
+    - ../../docker/tests/test_registry.py
+    - ../../tls/tests/test_tls.py

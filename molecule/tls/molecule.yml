@@ -1,5 +1,5 @@
 ---
-# Role tls, see .config/molecule/config.yml.
+# The CA, and the certificates of one host.
 ansible:
   playbooks:
     converge: ../../playbooks/tls.yml

@@ -39,10 +39,8 @@ def test_errors_are_problems(host: Host, value: Value, containers: Containers) -
 
 def port(containers: Containers) -> str:
     """That of the slot in use."""
-    service, inner = ("proxy", "8443/tcp") if checks.is_entry(containers) else ("api", "8000/tcp")
-    return str(containers[service]["HostConfig"]["PortBindings"][inner][0]["HostPort"])
+    return str(containers["proxy"]["HostConfig"]["PortBindings"]["8443/tcp"][0]["HostPort"])
 
 
 def ca(value: Value) -> str:
-    folder = "live/tls" if value("__platform_example_api") else "current/config"
-    return f"{value('platform_root')}/api/{folder}/ca.crt"
+    return f"{value('platform_root')}/api/current/config/ca.crt"

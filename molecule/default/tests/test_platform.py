@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What holds on every host once the whole platform is converged. The scenario also runs the tests of all roles."""
+"""What holds on every host once the whole platform is converged."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ if t.TYPE_CHECKING:
 testinfra_hosts = ["ansible://all"]
 
 Value = t.Callable[[str], t.Any]
-TIERS = ("minio", "redis", "mongodb", "neo4j", "edge", "api", "worker", "scheduler")
+TIERS = ("minio", "redis", "mongodb", "neo4j", "edge", "frontend", "api", "worker", "scheduler")
 
 
 def test_each_tier_runs_where_the_inventory_says_and_nowhere_else(host: Host, value: Value) -> None:

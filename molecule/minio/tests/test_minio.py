@@ -34,7 +34,10 @@ def test_listens_on_the_hosts_own_address_only(host: Host, value: Value) -> None
 
 
 def test_cluster_has_its_write_quorum_and_can_spare_a_node(host: Host, value: Value) -> None:
-    for path in ("/minio/health/cluster", "/minio/health/cluster/read", "/minio/health/cluster?maintenance=true"):
+    paths = ["/minio/health/cluster", "/minio/health/cluster/read"]
+    if len(value("minio_members")) > 1:
+        paths.append("/minio/health/cluster?maintenance=true")
+    for path in paths:
         assert checks.get(host, f"https://{value('platform_address')}:9000{path}", ca(value)).status == 200, path
 
 
@@ -86,12 +89,18 @@ def locked(client: minio.Minio, bucket: str) -> bool:
 
 
 def user_of(value: Value, *policies: str) -> dict[str, t.Any]:
-    """The user who has one of these policies: that of a deprecated role, or that of an entry of platform_apps."""
+    """The user who has one of these policies."""
     users = [*value("minio_users"), *(account["user"] for account in value("__minio_apps"))]
     return next(user for user in users if user.get("state") != "absent" and user["policies"][0] in policies)
 
 
+def skip_without(value: Value, group: str) -> None:
+    if not value("groups").get(group):
+        pytest.skip(f"the platform has no {group}")
+
+
 def test_the_key_of_the_api_only_reads(value: Value) -> None:
+    skip_without(value, "api")
     user = user_of(value, "api", "app_api")
     reader = connect(value, user["access_key"], user["secret_key"])
     assert reader.bucket_exists(bucket_name="gold")
@@ -101,6 +110,7 @@ def test_the_key_of_the_api_only_reads(value: Value) -> None:
 
 @pytest.mark.parametrize("bucket", ["bronze", "gold"])
 def test_who_holds_the_key_of_a_worker_cannot_destroy_older_versions(value: Value, client: minio.Minio, bucket: str) -> None:
+    skip_without(value, "worker")
     user = user_of(value, "pipeline", "app_worker")
     thief, folder = connect(value, user["access_key"], user["secret_key"]), f"molecule-{uuid.uuid4().hex}"
     name = f"{folder}/data"

@@ -29,8 +29,7 @@ def test_the_applier_keeps_the_same_rules(host: Host, value: Value, secrets: dic
     if not value("neo4j_applier"):
         pytest.skip("Neo4j has no outbox")
     containers = checks.containers(host, "applier")
-    assert set(containers) == {"applier"}
-    checks.assert_member(host, lambda name: value("neo4j_uid" if name == "applier_uid" else name), "applier", containers, secrets)
+    checks.assert_member(host, value, "applier", containers, secrets)
 
 
 def connect(value: Value, user: str, password: str, **options: t.Any) -> neo4j.Driver:
@@ -113,5 +112,5 @@ def test_queries_reach_no_file_and_no_address(driver: neo4j.Driver, value: Value
 def test_the_applier_follows_the_outbox(host: Host, value: Value) -> None:
     if not value("neo4j_applier"):
         pytest.skip("a single member without an outbox")
-    answer = json.loads(host.check_output("docker exec %s python3 -m app.applier --lag", checks.containers(host, "applier")["applier"]["Id"]))
+    answer = json.loads(checks.run_python(host, checks.containers(host, "applier"), "-m", "app.applier", "--lag"))
     assert answer["diverged"] is False and answer["lag"] <= 100

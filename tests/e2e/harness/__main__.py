@@ -9,16 +9,8 @@ import time
 
 from plays import write_files
 
-from harness import demo, known_state, lab_hosts, load, small_platform, support
+from harness import demo, known_state, lab_hosts, load, support
 
-MEMBERS = ["small1", "small2", "small3"]
-# The platform of the Molecule scenario replica_set.
-REPLICA_SET = small_platform.Platform(
-    "replica-set",
-    {"mongodb": MEMBERS, "registry": ["small3"], "ops": ["small3"]},
-    images={},
-    apps={},
-)
 ADDRESSES = """\
   The platform answers on https://{vip}/ (host name {domain}, virtual address of {edges}).
 
@@ -69,8 +61,6 @@ STEPS = {
     "nine": known_state.NINE.select,
     "show": show,
     "release": release,
-    "create-replica-set": REPLICA_SET.create,
-    "remove-replica-set": REPLICA_SET.remove,
 }
 
 if __name__ == "__main__":

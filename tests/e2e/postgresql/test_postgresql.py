@@ -19,7 +19,7 @@ import typing as t
 import pytest
 import yaml
 
-from harness import rollouts, small_platform, stores, support, visitors
+from harness import rollouts, scenario, small_platform, stores, support, visitors
 from harness.miniflux import FEEDS
 
 pytestmark = pytest.mark.long
@@ -28,7 +28,6 @@ HOSTS = {"pg1": 65, "pg2": 66, "pg3": 67, "pg4": 68}
 MEMBERS = ["pg1", "pg2", "pg3"]
 GROUPS = {"postgresql": MEMBERS, **dict.fromkeys(["edge", "app", "registry", "backup", "prometheus", "ops"], ["pg4"])}
 SECRETS = ("postgresql_admin_password", "postgresql_member_password", "backup_postgresql_password", "vault_feeds_password")
-# molecule/postgresql/molecule.yml names its inventory.
 PLATFORM = small_platform.Platform("postgresql", GROUPS, HOSTS, 104, {"postgresql": "postgresql:1", "feeds": "miniflux:1"}, {"feeds": FEEDS})
 
 
@@ -102,9 +101,8 @@ def test_the_application_has_migrated_and_writes():
     assert support.succeed("postgresql-again").changed() == {}
 
 
-def test_the_molecule_scenario():
-    done = subprocess.run([support.REPO / "tools/check-molecule", "postgresql"], capture_output=True, text=True, timeout=900)
-    assert done.returncode == 0, (done.stdout + done.stderr)[-4000:]
+def test_the_members_are_as_the_role_promises():
+    scenario.verify("default/tests/test_postgresql.py")
 
 
 def test_status_and_metrics_name_the_primary():

@@ -1,3 +1,0 @@
----
-- name: Make the lab
-  import_playbook: ../../playbooks/lab.yml

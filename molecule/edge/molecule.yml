@@ -1,2 +1,0 @@
----
-# Tier edge, see .config/molecule/config.yml.

@@ -1,0 +1,2 @@
+---
+# site.yml with the frontend behind the edge, on one host.

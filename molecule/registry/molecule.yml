@@ -1,5 +1,0 @@
----
-# Role registry, see .config/molecule/config.yml.
-ansible:
-  playbooks:
-    converge: ../../playbooks/registry.yml

@@ -1,2 +1,0 @@
----
-# Tier scheduler, see .config/molecule/config.yml.

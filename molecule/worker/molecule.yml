@@ -1,2 +1,0 @@
----
-# Tier worker, see .config/molecule/config.yml.
