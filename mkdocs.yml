@@ -109,6 +109,7 @@ nav:
       - guides/lab.md
       - guides/inventories.md
       - guides/add-a-tier.md
+      - guides/roll-your-own-service.md
       - reference/tier-descriptor.md
       - reference/hooks.md
       - dependencies.md
