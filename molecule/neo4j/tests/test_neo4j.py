@@ -30,6 +30,7 @@ def test_the_applier_keeps_the_same_rules(host: Host, value: Value, secrets: dic
         pytest.skip("Neo4j has no outbox")
     containers = checks.containers(host, "applier")
     checks.assert_member(host, value, "applier", containers, secrets)
+    assert not containers["app"]["HostConfig"]["PortBindings"]
 
 
 def connect(value: Value, user: str, password: str, **options: t.Any) -> neo4j.Driver:
@@ -50,10 +51,6 @@ def test_listens_on_the_hosts_own_address_only(host: Host, value: Value) -> None
     mine = {(address.removeprefix("::ffff:"), port) for address, port in checks.listeners(host) if port in PORTS | others}
     cluster = {6000, 7000, 7688, *([6362] if value("groups").get("backup") else [])} if value("neo4j_edition") == "enterprise" else set()
     assert mine == {(value("platform_address"), port) for port in PORTS | cluster}
-
-
-def test_metrics_of_the_applier_stay_on_the_host(host: Host, value: Value) -> None:
-    assert {address for address, port in checks.listeners(host) if port == 9103} == ({"127.0.0.1"} if value("neo4j_applier") else set())
 
 
 def test_answers_https_with_the_platforms_certificate(host: Host, value: Value) -> None:

@@ -195,6 +195,7 @@ COLLECTOR: Spec = {
     },
     "ports": {**required("dict", "Ports by the name of their server, which becomes the label `server` where there are several.")},
     "service": text("For `relay`: the Compose service whose own address is asked. By default 127.0.0.1 is."),
+    "replicas": whole("For `relay`: how many such services there are. The second of `app` is `app2`.", 1),
     "keep": text("For `relay`: a regular expression for the names of the metrics that are passed on.", ".*"),
 }
 
@@ -227,8 +228,9 @@ VALIDATION: Spec = {
 
 PROBE_KIND: Spec = {
     "name": required("str", "A kind of request that the probe's client has. Its settings come from the role's templates/probe.yml.j2."),
-    "through": names("Other tiers that the request needs. Without one of them it is not sent."),
+    "through": names("Other tiers or applications that the request needs. Without one of them it is not sent."),
     "also_through": names("Tiers that the request goes through where the inventory has them."),
+    "writes_through": text("An application whose `probe_session` must have a `write`, with which the request begins."),
     "budget": table("What a rollout may cost: `failed` requests, and the longest `gap` in seconds."),
 }
 
@@ -241,18 +243,27 @@ CALLS: Spec = {
     "stateful": flag("It has one member, so new connections wait while that restarts."),
 }
 
+SECOND: Spec = {
+    "name": required("str", "Its name in the proxy."),
+    "when": table("The options with which an application gets it."),
+    "port": required("int", "Port of the members."),
+    "listen": required("int", "Port on which the application finds it."),
+}
+
 PROXY: Spec = {
     "listen": required("int", "Port on which the application finds it, under the service's name and without TLS."),
     "check": names("Lines of HAProxy's configuration that find the members to use. Without them any member that accepts a connection is used."),
     "single": flag("New connections wait until exactly one member passes the check."),
     "alias": text("Host name under which the application finds it. By default the service's name."),
     "greeting": names("Lines that the proxy sends first where the application has a numbered database. The answer to each must be +OK."),
+    "second": optional("Another server on the same members, with the same checks.", SECOND),
     "http": optional("For an application: single requests are passed on, with the password as a token.", CALLS),
 }
 
 NUMBERED: Spec = {
     "option": required("str", "The option that names the database. It gives the fields {number} and {apart}, which is false for database 0."),
     "within": text("An option whose values are separate servers."),
+    "spans": table("Values of that option that stand for several of the others."),
 }
 
 PUBLIC: Spec = {
@@ -357,7 +368,7 @@ DESCRIPTOR: Spec = {
     "kind": text(
         "A `service` runs under systemd and is not rolled. The other kinds have releases.", "data", choices=["data", "application", "edge", "service"]
     ),
-    "example": flag("Part of the example application. An entry of platform_apps with the same name replaces it."),
+    "example": flag("An entry of platform_apps with the same name replaces it. The collection's presets have this."),
     "order": whole("Position in a rollout. The data tiers have 10 to 40, applications 50 to 59, the edge 60.", 45),
     "group": text("Inventory group of its hosts. By default the tier's name."),
     "enabled": optional("A variable decides on which hosts of the group the tier runs. By default it runs on all.", ENABLED),
@@ -390,6 +401,7 @@ DESCRIPTOR: Spec = {
     "backend": optional("How the edge reaches its members.", BACKEND),
     "metrics": optional("Prometheus scrapes its members, over TLS where the tier has a certificate.", METRICS),
     "alerts": {"type": "list", "elements": "dict", "default": [], "description": "Alerting rules, as Prometheus takes them."},
+    "dashboard": {"type": "dict", "description": "For an application: what a role has in meta/dashboard.yml."},
     "extras": rows("What it has only while a variable is true.", EXTRA),
     "collector": optional("With platform_service_metrics, each member's host reads its metrics and gives them to the host's exporter.", COLLECTOR),
     "healing": section("How platform_self_healing treats it.", HEALING),
@@ -398,6 +410,7 @@ DESCRIPTOR: Spec = {
         "What the probe asks during a rollout.",
         {
             "kinds": rows("Requests in the tier's own protocol.", PROBE_KIND),
+            "session": flag("For an application: it has the key `probe_session`."),
             "requests": rows(
                 "GET requests through the edge.",
                 {

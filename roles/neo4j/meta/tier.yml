@@ -22,6 +22,9 @@ validation:
   # It listens on port 6363, and starts the backup service for each connection.
   processes: [systemd]
   rule: neo4j
+  variables:
+    - {name: neo4j_api_password, with: [applier]}
+    - {name: neo4j_applier_password, with: [applier]}
 offers:
   name: neo4j
   client: shell
@@ -40,6 +43,9 @@ offers:
   proxy: {listen: 7687}
 update: {downgrade: never, renewal: restart}
 collector: {driver: neo4j, ports: {neo4j: 7473}}
+probe:
+  kinds:
+    - {name: neo4j, through: [edge, mongodb, applier], writes_through: api, budget: {gap: 5}}
 gate:
   start_time: true
   findings:
