@@ -15,11 +15,12 @@ ansible:
     ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
     ANSIBLE_VAULT_IDENTITY_LIST: platform@${MOLECULE_PROJECT_DIRECTORY}/tools/vault-password
     PLATFORM_VAULT_PASSWORD_FILE: ${MOLECULE_PROJECT_DIRECTORY}/.lab/vault-password
+    # site.yml creates no vault in a CI job, which would lose it. This one goes with its hosts.
+    CI: "false"
     # Molecule reads the changed tasks from this format.
     ANSIBLE_STDOUT_CALLBACK: ansible.builtin.default
   playbooks:
     create: ../steps/create.yml
-    prepare: ../steps/prepare.yml
     converge: ../../playbooks/site.yml
     destroy: ../steps/destroy.yml
 verifier:
@@ -30,8 +31,8 @@ verifier:
   options:
     ansible-inventory: ${MOLECULE_PROJECT_DIRECTORY}/.lab/molecule-${MOLECULE_SCENARIO_NAME}
 scenario:
-  test_sequence: [destroy, create, prepare, converge, idempotence, verify, destroy]
-  create_sequence: [create, prepare]
-  converge_sequence: [create, prepare, converge]
-  check_sequence: [create, prepare, check]
+  test_sequence: [destroy, create, converge, idempotence, verify, destroy]
+  create_sequence: [create]
+  converge_sequence: [create, converge]
+  check_sequence: [create, check]
   destroy_sequence: [destroy]

@@ -2,4 +2,8 @@
 # The operating system of one host.
 ansible:
   playbooks:
+    prepare: ../steps/prepare.yml
     converge: ../../playbooks/host.yml
+scenario:
+  test_sequence: [destroy, create, prepare, converge, idempotence, verify, destroy]
+  converge_sequence: [create, prepare, converge]

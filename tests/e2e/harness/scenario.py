@@ -39,7 +39,6 @@ def load(name: str) -> tuple[prod_copy.ProdCopy, dict[str, t.Any]]:
     groups = {group: hosts[-1:] if group == "registry" else hosts for group in described["groups"]}
     inventory = support.REPO / ".lab" / f"molecule-{name}"
     own = {"platform_name": f"molecule-{name}", "platform_state_hosts": hosts, **described.get("settings", {})}
-    own["platform_accept_risks"] = [*own.get("platform_accept_risks", []), "VARIABLE_UNKNOWN"]  # TEMP
     return prod_copy.ProdCopy(inventory, described["hosts"], described["vip"], groups), {**SETTINGS, **own}
 
 
