@@ -77,7 +77,7 @@ EXAMPLES = r"""
 - name: Remove the lab
   novacorrente.platform.lab_hosts:
     state: absent
-    engine: unix:///var/run/docker.sock
+    engine: "{{ lookup('ansible.builtin.env', 'DOCKER_HOST') }}"
     name: novacorrente-lab
 """
 

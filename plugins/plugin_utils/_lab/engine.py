@@ -19,7 +19,8 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._lab import hosts
 
 try:
-    import docker
+    from docker.client import DockerClient
+    from docker.errors import APIError, DockerException, NotFound
 except ImportError:
     HAS_DOCKER = False
 else:
@@ -67,10 +68,10 @@ def connected(address: str, name: str) -> t.Iterator[LabEngine]:
         raise LabError("The lab needs the Python package docker on the controller. Run `make setup`.")
     try:
         environment = {**os.environ, "DOCKER_HOST": address}
-        client = docker.from_env(environment=environment, timeout=300, max_pool_size=PARALLEL_REQUESTS)
+        client = DockerClient.from_env(environment=environment, timeout=300, max_pool_size=PARALLEL_REQUESTS)
         with contextlib.closing(client):
             yield LabEngine(client.api, name)
-    except (docker.errors.DockerException, OSError) as error:
+    except (DockerException, OSError) as error:
         raise LabError(f"A request to the Docker engine at {address} failed: {error}") from None
 
 
@@ -82,7 +83,7 @@ class LabEngine:
     def machine(self, image: str) -> hosts.Machine:
         try:
             image_id = self.api.inspect_image(image)["Id"]
-        except docker.errors.NotFound:
+        except NotFound:
             raise LabError(f"The engine has no image {image}. Build it with `tools/images.py host`.") from None
         return hosts.Machine(image_id, str(self.api.info().get("CgroupVersion")) == "2")
 
@@ -104,9 +105,9 @@ class LabEngine:
             try:
                 self.api.remove_container(container, v=True, force=True)
                 return
-            except docker.errors.NotFound:
+            except NotFound:
                 return
-            except docker.errors.APIError:
+            except APIError:
                 if attempt == REMOVAL_ATTEMPTS:
                     raise
                 time.sleep(5)

@@ -49,7 +49,9 @@ class Shop:
         inventory = yaml.safe_load(INVENTORY)
         for name, address in self.addresses.items():
             inventory["shop"]["hosts"][name] = {**HERE, "shop_member": {"name": name, "address": address}}
-        inventory["shop"]["vars"].update(shop_version=version, shop_ca_file=str(self.authority.file), shop_watch_seconds=0, shop_start_seconds=20)
+        variables = inventory["shop"]["vars"]
+        variables.update(shop_version=version, shop_ca_file=str(self.authority.file))
+        variables.update(shop_watch_seconds=0, shop_start_seconds=20)
         write_files(self.home, {"hosts.json": inventory, "events": ""})
         code, shown = run_playbook(self.home, self.home / "roll.yml")
         return code, self.events(), shown

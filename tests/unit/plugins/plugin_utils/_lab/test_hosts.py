@@ -69,7 +69,10 @@ def test_what_recreates_a_host(changes, is_kept):
     assert (hosts.specification(dataclasses.replace(LAB, **changes), V1) == hosts.specification(LAB, V1)) is is_kept
 
 
-@pytest.mark.parametrize(("machine", "namespace", "binds"), [(V1, "host", ["/sys/fs/cgroup:/sys/fs/cgroup:rw"]), (V2, "private", None)])
+@pytest.mark.parametrize(
+    ("machine", "namespace", "binds"),
+    [(V1, "host", ["/sys/fs/cgroup:/sys/fs/cgroup:rw"]), (V2, "private", None)],
+)
 def test_a_new_host_has_its_address_and_can_run_systemd(machine, namespace, binds):
     arguments = hosts.create_arguments(LAB, machine, "b")
     config = arguments["host_config"]
