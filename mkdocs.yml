@@ -110,6 +110,7 @@ nav:
       - contributing.md
       - guides/lab.md
       - guides/add-a-tier.md
+      - guides/roll-your-own-service.md
       - reference/tier-descriptor.md
       - reference/hooks.md
       - dependencies.md

@@ -1,5 +1,9 @@
 ---
-# Role docker, see .config/molecule/config.yml.
+# The engine of one host, and the registry that it pulls from.
 ansible:
   playbooks:
-    converge: ../../playbooks/docker.yml
+    prepare: ../steps/prepare.yml
+    converge: converge.yml
+scenario:
+  test_sequence: [destroy, create, prepare, converge, idempotence, verify, destroy]
+  converge_sequence: [create, prepare, converge]

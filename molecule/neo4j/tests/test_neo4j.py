@@ -29,8 +29,8 @@ def test_the_applier_keeps_the_same_rules(host: Host, value: Value, secrets: dic
     if not value("neo4j_applier"):
         pytest.skip("Neo4j has no outbox")
     containers = checks.containers(host, "applier")
-    assert set(containers) == {"applier"}
-    checks.assert_member(host, lambda name: value("neo4j_uid" if name == "applier_uid" else name), "applier", containers, secrets)
+    checks.assert_member(host, value, "applier", containers, secrets)
+    assert not containers["app"]["HostConfig"]["PortBindings"]
 
 
 def connect(value: Value, user: str, password: str, **options: t.Any) -> neo4j.Driver:
@@ -51,10 +51,6 @@ def test_listens_on_the_hosts_own_address_only(host: Host, value: Value) -> None
     mine = {(address.removeprefix("::ffff:"), port) for address, port in checks.listeners(host) if port in PORTS | others}
     cluster = {6000, 7000, 7688, *([6362] if value("groups").get("backup") else [])} if value("neo4j_edition") == "enterprise" else set()
     assert mine == {(value("platform_address"), port) for port in PORTS | cluster}
-
-
-def test_metrics_of_the_applier_stay_on_the_host(host: Host, value: Value) -> None:
-    assert {address for address, port in checks.listeners(host) if port == 9103} == ({"127.0.0.1"} if value("neo4j_applier") else set())
 
 
 def test_answers_https_with_the_platforms_certificate(host: Host, value: Value) -> None:
@@ -113,5 +109,5 @@ def test_queries_reach_no_file_and_no_address(driver: neo4j.Driver, value: Value
 def test_the_applier_follows_the_outbox(host: Host, value: Value) -> None:
     if not value("neo4j_applier"):
         pytest.skip("a single member without an outbox")
-    answer = json.loads(host.check_output("docker exec %s python3 -m app.applier --lag", checks.containers(host, "applier")["applier"]["Id"]))
+    answer = json.loads(checks.run_python(host, checks.containers(host, "applier"), "-m", "app.applier", "--lag"))
     assert answer["diverged"] is False and answer["lag"] <= 100

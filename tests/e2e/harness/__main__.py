@@ -6,16 +6,7 @@ from __future__ import annotations
 import subprocess
 import sys
 
-from harness import demo, demo_tour, known_state, small_platform, support
-
-MEMBERS = ["small1", "small2", "small3"]
-# The platform of the Molecule scenario replica_set.
-REPLICA_SET = small_platform.Platform(
-    "replica-set",
-    {"mongodb": MEMBERS, "registry": ["small3"], "ops": ["small3"]},
-    images={},
-    apps={},
-)
+from harness import demo, demo_tour, known_state, support
 
 
 def start_demo() -> None:
@@ -28,8 +19,6 @@ STEPS = {
     "demo": start_demo,
     "nine": known_state.NINE.select,
     "show": demo_tour.show,
-    "create-replica-set": REPLICA_SET.create,
-    "remove-replica-set": REPLICA_SET.remove,
 }
 
 if __name__ == "__main__":
