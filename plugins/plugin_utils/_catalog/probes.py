@@ -17,6 +17,8 @@ RATE = 5.0  # requests a second of a kind
 HTTP_RATE = 20.0
 # Kinds of the client that are no tier's name. An application of that name gets a row of its own.
 RESERVED = ("api_read", "api_write", "websocket", "s3")
+# A descriptor may name these kinds, but only an application's probe_session can send them.
+OF_A_SESSION = ("api_read", "api_write", "websocket", "neo4j")
 # Requests a second of all sessions together.
 SESSION_RATE = 15.0
 SESSION_BUDGETS = {
@@ -81,6 +83,8 @@ def probe_plan(
     writers = {each["app"] for each in logged_in.values() if each["part"] == "write"}
 
     def can_send(row: t.Mapping[str, t.Any]) -> bool:
+        if row["name"] in OF_A_SESSION and not row["writes_through"]:
+            return False
         return all(name in catalog for name in row["through"]) and row["writes_through"] in ("", *writers)
 
     def add(kind: str, rate: float, through: list[Entry], allowed: t.Mapping[str, float], even_announced: bool) -> None:

@@ -175,10 +175,10 @@ argument_specs:
         no_log: true
         description:
           - Secret key of the user C(api).
-          - Required with the example API.
+          - Optional. If it is set, the preset of that name logs in with it.
       minio_pipeline_secret_key:
         type: str
         no_log: true
         description:
           - Secret key of the user C(pipeline).
-          - Required with the example's worker or scheduler.
+          - Optional. If it is set, the pipeline's presets log in with it.

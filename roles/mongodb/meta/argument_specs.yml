@@ -282,10 +282,10 @@ argument_specs:
         no_log: true
         description:
           - Password of the user C(api).
-          - Required with the example API.
+          - Optional. If it is set, the preset of that name logs in with it.
       mongodb_applier_password:
         type: str
         no_log: true
         description:
           - Password of the user C(applier).
-          - Required with the example API.
+          - Optional. If it is set, the preset of that name logs in with it.

@@ -89,7 +89,7 @@ argument_specs:
       platform_s3_address:
         type: str
         default: ''
-        description: Internal IPv4 address of an external load balancer, on whose port 9000 the hosts reach S3. Empty means O(platform_vip).
+        description: Internal IPv4 address of an external load balancer, on whose port 9000 the probe reaches S3. Empty means O(platform_vip).
       platform_people:
         type: list
         elements: dict

@@ -125,13 +125,13 @@ argument_specs:
         no_log: true
         description:
           - Password of the user C(api).
-          - Required with the example API.
+          - Optional. If it is set, the preset of that name logs in with it.
       redis_pipeline_password:
         type: str
         no_log: true
         description:
           - Password of the user C(pipeline).
-          - Required with the example's worker or scheduler.
+          - Optional. If it is set, the pipeline's presets log in with it.
       redis_sentinel_password:
         type: str
         required: true

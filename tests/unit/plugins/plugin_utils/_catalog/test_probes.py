@@ -70,3 +70,10 @@ def test_many_applications_share_a_rate():
 
 def test_the_name_of_an_application_takes_no_other_kind_away():
     assert set(plan({"edge": ["h1"], "minio": ["h1"], "app": ["h1"]}, "s3", "api")["rates"]) == {"s3", "s3_http", "api"}
+
+
+def test_a_tier_that_names_the_kinds_of_a_session_does_not_stop_the_probe():
+    groups = {"edge": ["h1"], "own": ["h1"]}
+    kinds = [{"name": name} for name in probes.OF_A_SESSION]
+    own = catalog.Source("own", "own", "", {"group": "own", "probe": {"kinds": kinds}}, prefix="own")
+    assert probes.probe_plan({**surveyed(groups)[0], **catalog.build([own], groups)}, {}, {}, {})["rates"] == {}
