@@ -20,6 +20,7 @@ from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 from plays import REPOSITORY, write_files
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SURROUNDINGS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, image
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of
@@ -103,7 +104,7 @@ class System:
     def presets(self) -> dict[str, list[str]]:
         """Those that are on, with their hosts."""
         found = Inventory(*self.on(self.groups["all"][0])).presets
-        return {name: sorted(source.hosts) for name, source in found.items()}
+        return {name: sorted(source.hosts or ()) for name, source in found.items()}
 
     def evaluate(self, role: str, text: str, tier: str = "") -> t.Any:
         """On the first host of the tier."""
@@ -140,7 +141,7 @@ class System:
         views = resolver.views(catalog, raw, managed_hosts(catalog, self.groups))
         values = {view.name: resolver.all_values(view) for view in views}
         found = fingerprints.inputs(catalog, self.groups, values, str, 0)
-        return {part: each for part, each in found.items() if part != fingerprints.SURROUNDINGS}
+        return {part: each for part, each in found.items() if part != SURROUNDINGS}
 
 
 def deployable(folder: pathlib.Path) -> pathlib.Path:

@@ -99,7 +99,7 @@ class Inventory:
         variables: dict[str, t.Any] = {}
         for role in dict.fromkeys(["platform", *dependencies_of(path), name]):
             variables.update(role_variables(loader, os.path.join(ROLES, role)))
-        hostvars = self.variables.get("hostvars")
+        hostvars: t.Any = self.variables.get("hostvars")
         if hostvars is None:
             # With --list-hosts, a play's pattern has no variables of hosts. The defaults give the entry its shape.
             hostvars = {each: {"groups": self.groups, "inventory_hostname": each} for each in self.groups["all"]}

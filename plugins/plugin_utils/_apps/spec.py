@@ -116,6 +116,7 @@ KEYS: dict[str, Key] = {
     "host_port": Key(v.number(1024, 65534, int), shapes=True, web=True),
     "timeout_seconds": Key(v.number(1, 7 * DAY), shapes=True),
     "stop_seconds": Key(v.number(1, DAY)),
+    "drain_first": Key(v.boolean, False, shapes=True),
     "strategy": Key(v.one_of("start_first", "stop_first"), "start_first", shapes=True),
     "order": Key(v.number(0, 9), 0, shapes=True),
     "replicas": Key(v.number(1, 32), 1, shapes=True),
@@ -239,6 +240,8 @@ def contradictions(app: App, stated: t.Sequence[str]) -> t.Iterator[AppProblem]:
         yield AppProblem(name, "port" if app["port"] else "replicas", None, "does not fit a scheduled job", "a job without port and replicas")
     if app["health_command"] and (app["port"] or app["ports"] or app["schedule"] or app["kubernetes"]):
         yield AppProblem(name, "health_command", None, "is for workers on hosts", "no port, schedule or kubernetes")
+    if app["drain_first"] and (app["port"] or app["ports"] or app["schedule"] or app["kubernetes"] or app["once"]):
+        yield AppProblem(name, "drain_first", None, "is for workers on hosts", "no port, schedule, once or kubernetes")
     for variable in sorted(set(app["env"]) & set(app["secrets"])):
         yield AppProblem(name, f"secrets.{variable}", None, "is also in env", "a variable in only one of them")
     kept = volumes.paths_of(app)

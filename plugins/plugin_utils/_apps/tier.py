@@ -175,7 +175,12 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
         "sizes": {"memory_mib": {size: member_memory_mib(app, size, proxied) for size in MEMORY_MIB}},
         "packages": ["busybox-static", *["python3-jmespath"] * any("json" in request for request in app["smoke"])],
         "uses": [each["name"] for each in used],
-        "update": {"slots": app["slots"], "canary": has_canary(app), "tested": app["test_release"]["required"]},
+        "update": {
+            "slots": app["slots"],
+            "canary": has_canary(app),
+            "tested": app["test_release"]["required"],
+            "drain_first": app["drain_first"],
+        },
         "gate": {"scope": "member"},
         "backup": {
             "data_name": app["data_name"],

@@ -13,10 +13,11 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import AFTER, BEFORE
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import MAINTENANCE, Entry, Plan, Turn, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.release import hook
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.release import hook, step
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import HOST, Run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import backups, turn
 
@@ -47,17 +48,24 @@ def host_plan(run: Run) -> Plan:
     return plan({}, {"hosts": members}, {"hosts": {"verdict": "pass", "margin": 1}}, zones, {"hosts": leaders})
 
 
+def host_hook(kind: type[steps.Step], entry: Entry, shown: str = "", **fields: t.Any) -> list[steps.Step]:
+    """A worker with drain_first is stopped and started in maintenance only, by task files of its own."""
+    if entry["role"] == ROLE and entry["update"]["drain_first"]:
+        return [step(kind, entry, shown, hook=f"{kind.name}_worker", **fields)]
+    return hook(kind, entry, shown, **fields)
+
+
 def host_steps(entries: t.Sequence[Entry]) -> list[steps.Step]:
     """The steps of all tiers of a host around its maintenance. Every tier agrees before the first one is drained."""
     early, before, drain, undrain, after = [], [], [], [], []
     for entry in entries:
         # A job may take half an hour, and what the gates say has to be true when the host goes.
         if entry["update"]["drain_first"]:
-            early += hook(steps.Drain, entry, "drain", phase=AFTER)
+            early += host_hook(steps.Drain, entry, "drain", phase=AFTER)
         else:
             drain += hook(steps.Drain, entry, "drain", phase=AFTER)
         before += hook(steps.Gate, entry, "gate before", phase=BEFORE)
-        undrain += hook(steps.Undrain, entry, "undrain", hurried=True)
+        undrain += host_hook(steps.Undrain, entry, "undrain", hurried=True)
         timed = entry["gate"]["start_time"] or entry["gate"]["not_before"]
         after += hook(steps.Gate, entry, "gate after", phase=AFTER, since="reboot" if timed else "")
     quiet = [steps.Silence(state="made", seconds=3600), *backups("held", entries)]
@@ -69,7 +77,7 @@ def host_turns(run: Run) -> list[Turn]:
     found = []
     for host in [] if run.dry or run.stopped() else host_plan(run)["tiers"]["hosts"]["roll"]:
         entries = [entry for entry in run.hosted(host) if not entry["remote"]]
-        undrain = [each for entry in entries for each in hook(steps.Undrain, entry, hurried=True, unchecked=True)]
+        undrain = [each for entry in entries for each in host_hook(steps.Undrain, entry, hurried=True, unchecked=True)]
         tiers = run.plan["tiers"]
         unavailable = [entry["name"] for entry in entries if entry["name"] in tiers and tiers[entry["name"]]["unavailable"]]
         planned = turn(MAINTENANCE, "", [host], host_steps(entries), subject=HOST, undrain=undrain, unavailable=unavailable)

@@ -19,6 +19,7 @@ __worker_entry:
       PIPELINE_CONFIG=/etc/pipeline/smoke-test.yml exec timeout 120 python3 -m pipeline run
   health_command: python3 -m pipeline health
   stop_seconds: "{{ worker_stop_grace_seconds }}"
+  drain_first: true
   metrics_port: 9102
   uses:
     redis: {database: shared}
