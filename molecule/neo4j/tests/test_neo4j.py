@@ -47,7 +47,10 @@ def driver(value: Value) -> t.Iterator[neo4j.Driver]:
 
 
 def test_listens_on_the_hosts_own_address_only(host: Host, value: Value) -> None:
-    others = {7474, 5000, 6000, 6362, 7000, 7688}
+    others = {7474, 6000, 6362, 7000, 7688}
+    # The registry has this port too.
+    if "registry" not in value("group_names"):
+        others.add(5000)
     mine = {(address.removeprefix("::ffff:"), port) for address, port in checks.listeners(host) if port in PORTS | others}
     cluster = {6000, 7000, 7688, *([6362] if value("groups").get("backup") else [])} if value("neo4j_edition") == "enterprise" else set()
     assert mine == {(value("platform_address"), port) for port in PORTS | cluster}
