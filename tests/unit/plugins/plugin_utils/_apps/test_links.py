@@ -108,6 +108,7 @@ def test_host_names_that_will_not_resolve(keys, said):
 
 def test_a_restore_of_the_database_holds_its_callers():
     records = {name: {"data": [{"tier": "volumes", "name": f"{name}/data"}]} for name in APPS}
+    records.update(api={"data": []}, applier={"data": []})
     assert holds.users(CATALOG, ["volumes"], "db", records) == ["db", "php", "front"]
     assert holds.users(CATALOG, ["volumes"], "pdf", records) == ["pdf"]
 

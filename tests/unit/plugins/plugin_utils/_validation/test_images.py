@@ -50,8 +50,9 @@ def test_an_image_that_a_tier_needs_is_missing() -> None:
     hosts, groups = platform()
     for values in hosts.values():
         values["platform_images"].pop("haproxy")
-    finding = only(judge(hosts, groups), "IMAGE_MISSING")
-    assert finding.hosts == ["edge1", "edge2"] and "edge runs" in finding.message
+    proxies, edge = judge(hosts, groups).sorted()
+    assert (proxies.code, proxies.hosts) == ("IMAGE_MISSING", ["app1", "app2"])
+    assert (edge.code, edge.hosts) == ("IMAGE_MISSING", ["edge1", "edge2"]) and "edge runs" in edge.message
 
 
 NO, YES, UNKNOWN, UNTOLD = Presence(False, "not here"), Presence(True), Presence(None), Presence(None, "refuses the user")
