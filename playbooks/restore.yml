@@ -183,7 +183,8 @@
       vars:
         # A recovery starts the applications itself.
         restore_later: >-
-          {{ __platform_applications if restore_recovers | default(false) else restore_host.restore_waiting | default([]) }}
+          {{ __platform_applications if restore_recovers | default(false)
+             else restore_host.restore_waiting | default([]) }}
         restore_after: >-
           {{ restore_plan.after | reject('in', restore_later) | list
              if restore_host.restore_done.rc | default(1) == 0 else [] }}

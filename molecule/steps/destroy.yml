@@ -7,7 +7,8 @@
   tasks:
     - name: Run the lab's step
       ansible.builtin.command:
-        argv: ["{{ ansible_playbook_python }}", -m, harness.scenario, remove, "{{ lookup('env', 'MOLECULE_SCENARIO_NAME') }}"]
+        argv: ["{{ ansible_playbook_python }}", -m, harness.scenario, remove,
+               "{{ lookup('env', 'MOLECULE_SCENARIO_NAME') }}"]
         chdir: "{{ playbook_dir }}/../.."
       environment:
         PYTHONPATH: tests/e2e:tests/standins

@@ -30,7 +30,13 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import as_written, loader_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sizes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Source, build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, extra_sources, own_sources, role_variables, shared_defaults
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import (
+    ROLES,
+    extra_sources,
+    own_sources,
+    role_variables,
+    shared_defaults,
+)
 
 APP_ROLE = os.path.join(ROLES, "app")
 

@@ -51,7 +51,10 @@ def with_applications(
     flags: Flags = unset,
     clusters: Clusters | None = None,
 ) -> tuple[Catalog, list[AppProblem]]:
-    """The catalog of ``sources`` and the applications that can be read, and all problems. ``path`` is the role's. ``chosen`` are the presets among them."""
+    """The catalog of ``sources`` and the applications that can be read, and all problems.
+
+    ``path`` is the role's. ``chosen`` are the presets among the applications.
+    """
     parsed = [parse(name, entry, SHAPING) for name, entry in given.items()]
     apps = [app for app, _problems in parsed if "kind" in app and (app["hosts"] or app["kubernetes"])]
     clusters = clusters or {}

@@ -82,7 +82,11 @@ def with_sources(entry: Values) -> Values:
     return {**entry, "files": {path: with_files(files[path]) for path in files}} if isinstance(files, dict) else entry
 
 
-def shared_values(values: Values, tier_images: t.Container[str], preset_images: t.Iterable[str] = ()) -> dict[str, t.Any]:
+def shared_values(
+    values: Values,
+    tier_images: t.Container[str],
+    preset_images: t.Iterable[str] = (),
+) -> dict[str, t.Any]:
     """A host's variables, without what concerns only one application's release."""
     found = {name: with_files(values[name]) for name in sorted(values) if not IGNORED.fullmatch(name)}
     if UNKNOWN in found.values() or not isinstance(found.get("platform_images") or {}, dict):

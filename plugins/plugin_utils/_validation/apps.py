@@ -115,7 +115,7 @@ def check_data(findings: Findings, wanted: ownership.Wanted, answers: ownership.
             if wanted[name].get("is_preset"):
                 continue
             cause = "would replace a tier that a role has deployed, which would lose its accounts while it serves"
-            fix = "Remove the entry, and deploy. The role's preset takes over, and an entry can replace that afterwards."
+            fix = "Remove the entry, and deploy. The preset takes over, and an entry can replace that afterwards."
             problem = spec.AppProblem(name, "", None, cause, "a name that no role uses", "APP_REPLACES_TIER", fix=fix)
             report(findings, problem, [host])
 

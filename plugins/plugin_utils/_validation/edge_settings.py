@@ -39,7 +39,7 @@ def check_edge_settings(findings: Findings, name: str, tier: Tier, members: t.Se
 def applications(values: Values) -> set[str]:
     """The tiers that may have routes. Staging checks the settings again, against the routes themselves."""
     apps, extra = (given if isinstance(given := values.get(name), dict) else {} for name in ("platform_apps", "platform_extra_tiers"))
-    own = {source.name for source in own_sources() if source.descriptor.get("routes") or source.descriptor.get("example")}
+    own = {each.name for each in own_sources() if each.descriptor.get("routes") or each.descriptor.get("example")}
     return {*own, *extra, *(name for name, keys in apps.items() if isinstance(keys, dict) and keys.get("routes"))}
 
 

@@ -39,7 +39,8 @@ class HostView:
         self.name = name
         self.raw = raw
         self.tiers = tiers
-        self.roles = list(dict.fromkeys([*COMMON_ROLES, *(role for entry in tiers.values() for role in role_names(entry))]))
+        of_tiers = [role for entry in tiers.values() for role in role_names(entry)]
+        self.roles = list(dict.fromkeys([*COMMON_ROLES, *of_tiers]))
         self.values: dict[str, t.Any] = {}
         self.problems: dict[str, TemplateFault] = {}
 

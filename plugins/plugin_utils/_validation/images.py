@@ -23,7 +23,7 @@ LOCK_IMAGES = "Run `corrente deploy` or playbooks/images.yml, which add it to gr
 def waits_for_images(finding: Finding) -> bool:
     """Whether it may end when the lock file is written."""
     # A preset's entry names its image through another variable, which the message does not show.
-    is_unresolved = finding.code == "VARIABLE_TEMPLATE" and finding.variable.startswith("platform_apps.")
+    is_unresolved = finding.code == "VARIABLE_TEMPLATE" and (finding.variable or "").startswith("platform_apps.")
     names_image = is_unresolved or "platform_images" in finding.message
     return names_image or finding.code.startswith(("IMAGE_", "APP_NOT_BUILT", "POSTGRESQL_EXTENSION"))
 

@@ -12,7 +12,11 @@ import os
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import Role, load_role, load_roles
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry, described, is_from_preset
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import (
+    Entry,
+    described,
+    is_from_preset,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.variables import spec_secrets
 
@@ -45,7 +49,8 @@ def needed_variables(entry: Entry, present: t.Container[str]) -> list[str]:
 
 
 def required_variables(catalog: t.Mapping[str, Entry], roles: t.Mapping[str, Role]) -> set[str]:
-    used = [roles[name] for name in (*COMMON_ROLES, *(role for entry in catalog.values() for role in role_names(entry)))]
+    of_tiers = [role for entry in catalog.values() for role in role_names(entry)]
+    used = [roles[name] for name in (*COMMON_ROLES, *of_tiers)]
     present = described(catalog)
     by_specs = {name for role in used for name, spec in role.options.items() if spec.get("required")}
     return by_specs | {name for entry in catalog.values() for name in needed_variables(entry, present)}

@@ -164,7 +164,8 @@ argument_specs:
         type: list
         elements: str
         description:
-          - Addresses and networks whose C(X-Forwarded-For) is believed. By default the edge hosts. The member's own proxy always is.
+          - Addresses and networks whose C(X-Forwarded-For) is believed. By default the edge hosts.
+          - The member's own proxy always is.
       api_secret_key:
         type: str
         required: true

@@ -34,7 +34,8 @@ __api_entry:
   probe: [/health]
   probe_session: "{{ __api_session | combine(__api_session_writes if groups['mongodb'] | default([]) else {}) }}"
   uses: "{{ __api_uses | dict2items | selectattr('key', 'in', __api_services) | items2dict }}"
-  env: "{{ __api_env | combine(__api_mongodb if api_mongodb_members else {}, __api_neo4j if api_neo4j_members else {}) }}"
+  env: >-
+    {{ __api_env | combine(__api_mongodb if api_mongodb_members else {}, __api_neo4j if api_neo4j_members else {}) }}
   secrets:
     SECRET_KEY: "{{ api_secret_key }}"
     API_ADMIN_PASSWORD: "{{ api_admin_password }}"

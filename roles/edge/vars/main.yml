@@ -5,7 +5,8 @@ __edge_routing: "{{ __platform_catalog | novacorrente.platform.edge_routing(host
 __edge_overrides: "{{ __edge_s3 | combine(__edge_api if __platform_example_api else {}) }}"
 __edge_api:
   app_api:
-    {members: "{{ edge_api_members }}", slots: "{{ edge_api_slots }}", timeout_seconds: "{{ edge_api_timeout_seconds }}"}
+    {members: "{{ edge_api_members }}", slots: "{{ edge_api_slots }}",
+     timeout_seconds: "{{ edge_api_timeout_seconds }}"}
 __edge_s3:
   s3: {members: "{{ edge_s3_members }}", health: "{{ edge_s3_health_path }}", timeout_seconds: "{{ edge_s3_timeout_seconds }}"}
 __edge_members: "{{ groups['edge'] | novacorrente.platform.addresses(hostvars) }}"

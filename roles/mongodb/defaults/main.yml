@@ -31,7 +31,8 @@ mongodb_sync_timeout: 14400
 
 mongodb_database: platform
 mongodb_roles: >-
-  {{ (__mongodb_example_roles if __mongodb_has_applier else []) + ([] if __mongodb_has_api else __mongodb_probe_roles) }}
+  {{ (__mongodb_example_roles if __mongodb_has_applier else [])
+     + ([] if __mongodb_has_api else __mongodb_probe_roles) }}
 mongodb_users:
   - name: admin
     password: "{{ mongodb_admin_password }}"

@@ -22,7 +22,8 @@ __neo4j_gate_outbox:
 __neo4j_staged: "{{ groups['neo4j'] | zip(groups['neo4j'] | map('extract', hostvars, 'neo4j_release') | map('default', {}))
   | selectattr('1.state', 'defined') }}"
 
-__neo4j_find_appliers: docker ps --quiet --filter=label=novacorrente.tier=applier --filter=label=com.docker.compose.service=app
+__neo4j_find_appliers: >-
+  docker ps --quiet --filter=label=novacorrente.tier=applier --filter=label=com.docker.compose.service=app
 # Runs the applier's command line, whose arguments follow, in its container.
 __neo4j_ask_applier:
   - sh

@@ -8,7 +8,8 @@ __redis_ports:
 __redis_has_api: "{{ __platform_example_api and redis_api_password is defined }}"
 __redis_has_pipeline: "{{ __platform_example_pipeline and redis_pipeline_password is defined }}"
 # The probe uses the account of the example API where there is one.
-__redis_users: "{{ ['api' if __redis_has_api else 'platform-probe', 'backup'] + (['pipeline'] if __redis_has_pipeline else []) }}"
+__redis_users: >-
+  {{ ['api' if __redis_has_api else 'platform-probe', 'backup'] + (['pipeline'] if __redis_has_pipeline else []) }}
 __redis_acl:
   api:
     cache: >-

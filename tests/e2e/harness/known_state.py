@@ -16,9 +16,10 @@ from harness import bare, demo, lab_hosts, support
 from harness.snapshots import Snapshot
 
 # What a converged platform is made of.
-SOURCES = ("examples/pipeline", "images", "inventories/lab", "inventories/prod", "playbooks", "plugins", "programs", "roles")
+SOURCES = ("examples/pipeline", "images", "inventories/lab", "inventories/prod", "playbooks", "plugins", "programs")
 SOURCES += ("tests/images",)
-SOURCES += ("tests/e2e/apps/images/notes", *(f"tests/e2e/harness/{name}*" for name in ("bare", "demo", "from_init", "prod_copy")))
+SOURCES += ("roles", "tests/e2e/apps/images/notes")
+SOURCES += tuple(f"tests/e2e/harness/{name}*" for name in ("bare", "demo", "from_init", "prod_copy"))
 EXAMPLE_PAGE = "/api/v1/tables"
 
 

@@ -8,8 +8,12 @@ import typing as t
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import REFERENCE_FORM, parse_image, registry_logins, source_for
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import Presence, check_presence
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Finding, Findings
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.images import (
+    Presence,
+    check_presence,
+    waits_for_images,
+)
 from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import DIGEST, judge, only, platform
 
 
@@ -95,3 +99,16 @@ def test_sources_are_matched_by_name_and_digest() -> None:
     assert image is not None
     assert source_for(image, [{"name": "redis", "digest": DIGEST[7:]}]) is not None
     assert source_for(image, [{"name": "redis", "digest": "sha256:" + "cd" * 32}, {"name": "minio", "digest": DIGEST}, "x"]) is None
+
+
+@pytest.mark.parametrize(
+    ("code", "variable", "waits"),
+    [
+        ("VARIABLE_TEMPLATE", "platform_apps.api.image", True),
+        ("VARIABLE_TEMPLATE", "platform_domain", False),
+        ("VARIABLE_TYPE", "platform_apps.api.port", False),
+        ("GROUP_MISSING", None, False),
+    ],
+)
+def test_an_entry_may_be_unresolved_until_the_images_are_built(code, variable, waits):
+    assert waits_for_images(Finding(code, "error", "It is wrong.", variable=variable)) == waits
