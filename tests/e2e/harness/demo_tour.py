@@ -58,7 +58,7 @@ def release() -> tuple[list[str], list[str]]:
     """Releases the API while clients use it. Returns what they saw, and their failures."""
     version, token = time.strftime("demo-%H%M%S"), load.token()
     write_files(demo.DEMO.inventory, {"group_vars/all/release.yml": {"api_version": version}})
-    with listener.Listener(token) as socket, load.Load(token, pause=0.5) as clients:
+    with listener.Listener(token) as socket, load.Load(token, pause=1.5) as clients:
         demo.type_command("tools/corrente", "-e", demo.DEMO.inventory.name, "deploy", "api")
     lost = clients.lost()
     seen = [

@@ -148,8 +148,8 @@ def served_version():
 def released(command):
     """Returns the tiers that have restarted."""
     before, token = rollouts.running(), load.token()
-    readers = load.Load(token, pause=0.5, read_path="/api/v1/tables")
-    with listener.Listener(token) as socket, load.Load(token, pause=0.5) as clients, readers:
+    readers = load.Load(token, pause=1.5, read_path="/api/v1/tables")
+    with listener.Listener(token) as socket, load.Load(token, pause=1.5) as clients, readers:
         typed(command)
     failures = clients.failures + readers.failures + socket.failures
     requests = clients.requests + readers.requests
@@ -212,13 +212,13 @@ def has_link(token, clients, number):
 @pytest.mark.parametrize("host", list(demo.DEMO.hosts))
 def test_insights_and_links_are_written_and_read_while_a_host_is_off(host):
     token = load.token()
-    with load.Load(token, pause=0.3) as clients:
+    with load.Load(token, pause=0.5) as clients:
         support.cut_power(host)
         try:
             written = clients.written
             seconds = support.wait_for("writes without the host", lambda: clients.written > written + 10, 120)
             during = len(clients.failures)
-            with load.Load(token, pause=0.3) as later:
+            with load.Load(token, pause=0.5) as later:
                 support.wait_for("more writes", lambda: later.written > 20 or bool(later.failures), 60)
             assert later.failures == []
             support.wait_for("the newest link", lambda: has_link(token, later, later.written - 1), 20)

@@ -29,10 +29,11 @@ platform_security_profile: standard
 platform_observability: true
 # Less processor time and memory while idle.
 platform_light_idle: true
-# For small hosts. Remove these three where the databases have processors to spare.
+# For small hosts. Remove these four where the databases have processors to spare.
 neo4j_jvm_options: ["-XX:TieredStopAtLevel=1"]
 mongodb_parameters: {diagnosticDataCollectionEnabled: false}
 probe_rates: {api: 2, frontend: 2, api_read: 2, api_write: 1, websocket: 1, s3: 0.5, mongodb: 1, redis: 1, neo4j: 0.5}
+probe_budget: {api_read: {gap: 5}, api_write: {gap: 5}, websocket: {gap: 5}, neo4j: {gap: 20}}
 # Applications do not see each other's keys, unless they name the same database in uses.
 redis_separate_databases: true
 
