@@ -9,3 +9,5 @@ minor_changes:
   - app - ``files`` takes a file of the controller by ``src``, and ``scratch_mib`` sizes the scratch directories.
   - app - ``uses.redis.instance`` takes ``both``, with the values ``cache_url`` and ``cache_port``.
   - lab - ``make demo`` deploys a copy of ``inventories/prod`` by ``site.yml``, and compiles no Go.
+bugfixes:
+  - backup - on a host whose time zone is not UTC, each backup of MongoDB reported a wrong clock, and raised an alert.

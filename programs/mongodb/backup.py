@@ -14,6 +14,7 @@ leaves out what it has. Only where no base leads to the present does the backup 
 from __future__ import annotations
 
 import contextlib
+import datetime
 import hashlib
 import json
 import os
@@ -198,8 +199,9 @@ def new_slice(member: pymongo.MongoClient[t.Any], home: pathlib.Path, after: tup
 
 def clock(config: Json, ca_file: str) -> float:
     """The time that the server has, in seconds since the epoch."""
-    with connect(config, ca_file, tz_aware=True) as cluster:
-        return float(cluster.admin.command("hello")["localTime"].timestamp())
+    with connect(config, ca_file) as cluster:
+        # A command's dates are in UTC without a zone, even with the client's option tz_aware.
+        return float(cluster.admin.command("hello")["localTime"].replace(tzinfo=datetime.UTC).timestamp())
 
 
 def present(config: Json, ca_file: str) -> float:

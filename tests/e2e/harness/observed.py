@@ -31,6 +31,7 @@ class Receiver(http.server.BaseHTTPRequestHandler):
             print(json.dumps({"to": self.path[1:], **body}), file=stream)
         self.send_response(200)
         self.end_headers()
+        self.wfile.write(b"ok")
 http.server.HTTPServer(("127.0.0.1", 9199), Receiver).serve_forever()
 """
 

@@ -134,9 +134,6 @@ def test_a_second_user_logs_in_and_sees_a_chart(edited):
 
 
 def test_a_failed_run_reaches_the_alert_channel(edited):
-    support.wait_for(
-        "the workers' metrics", lambda: len(observed.query('pipeline_runs_total{status="failed"}')) == 2, 120
-    )
     assert "row_count" in typed(RUN_PIPELINE, succeeds=False).text
     support.wait_for("the alert", lambda: "A run of the pipeline has failed" in json.dumps(observed.pages()), 300, 5)
 

@@ -373,3 +373,15 @@ def test_what_a_restore_has_added_to_the_set_is_offered_for_a_snapshot(cluster: 
     cluster.now += 9
     part("mongodb.backup").extend({}, "", cluster.home)
     assert rest()["to"] == cluster.now and code(lambda: part("mongodb.backup").check(cluster.home, rest())) == ""
+
+
+def test_the_servers_time_does_not_depend_on_the_hosts_time_zone(monkeypatch):
+    mongodb = part("mongodb.backup")
+    admin = types.SimpleNamespace(command=lambda _name: {"localTime": datetime.datetime(1970, 1, 2)})
+    monkeypatch.setattr(mongodb, "connect", lambda *_args: contextlib.nullcontext(types.SimpleNamespace(admin=admin)))
+    with monkeypatch.context() as zone:
+        zone.setenv("TZ", "BRT3")
+        time.tzset()
+        found = mongodb.clock({}, "")
+    time.tzset()
+    assert found == 86400
