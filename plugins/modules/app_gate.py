@@ -173,7 +173,8 @@ def fetcher_of(params: dict[str, t.Any], engine: container.Fetcher) -> app.Fetch
     def clean(log: str) -> str:
         return shown(log, params["root"])
 
-    if not params["member"] or not here.release:
+    # A release that a role has made has no proxy to ask, so only its containers count.
+    if not params["member"] or not here.release or releases.is_of_role(here.release):
         return app.Fetcher(engine, None, {}, clean)
     context = https.tls_context(os.path.join(releases.path(here.release), "config", "ca.crt"))
 
@@ -189,7 +190,7 @@ def fetcher_of(params: dict[str, t.Any], engine: container.Fetcher) -> app.Fetch
     if params["phase"] in (contract.AFTER, contract.FINAL):
         fetcher.expected = answers.expected_by(releases.path(here.release))
     old = releases.switch.rollback_target()
-    if not is_canary(params) or old is None or old.slot == here.slot:
+    if not is_canary(params) or old is None or old.slot == here.slot or releases.is_of_role(old.release):
         return fetcher
     return app.BesideFetcher(fetcher, on_this_host(old), (project_of(params["tier"], here.slot), project_of(params["tier"], old.slot)))
 

@@ -68,7 +68,7 @@ def environment_of(app):
 
 def upgrade(log, token):
     """This client counts the failed requests. With the probe beside it, two processors leave Neo4j no time to start."""
-    with load.Load(token, pause=1) as clients:
+    with load.Load(token, pause=2, read_path="/api/v1/tables") as clients:
         run = support.succeed(log, "-e", "rollout_probe=false", timeout=rollouts.ALL_TIERS)
     print(f"{log}: {run.seconds:.0f} s, {len(clients.failures)} of {clients.requests} requests failed")
     assert (clients.failures, clients.lost()) == ([], [])
