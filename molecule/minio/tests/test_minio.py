@@ -29,8 +29,9 @@ def ca(value: Value) -> str:
 
 def test_listens_on_the_hosts_own_address_only(host: Host, value: Value) -> None:
     mine = {(address, port) for address, port in checks.listeners(host) if port in (9000, 9001)}
-    # MinIO listens on the loopback address of its own accord.
-    assert mine - {("127.0.0.1", 9000)} == {(value("platform_address"), 9000), (value("platform_address"), 9001)}
+    # MinIO listens on the loopback address of its own accord. An edge on this host offers S3 on the virtual address.
+    others = {("127.0.0.1", 9000), (value("platform_vip"), 9000)}
+    assert mine - others == {(value("platform_address"), 9000), (value("platform_address"), 9001)}
 
 
 def test_cluster_has_its_write_quorum_and_can_spare_a_node(host: Host, value: Value) -> None:
