@@ -74,6 +74,11 @@ class ReleasedSystem:
         own["worker_source_files"] = [{"path": f"sources/{file.name}", "src": str(file)} for file in sources]
         (self.inventory / "group_vars/all/images.yml").unlink()
         files = {"hosts.yml": self.layout(checkout), "group_vars/all/own.yml": own}
+        # A group's file wins over own.yml, so a variable that it has is changed there.
+        for file in self.inventory.glob("group_vars/*.yml"):
+            stated = yaml.safe_load(file.read_text())
+            if changed := {name: variables[name] for name in variables if name in stated}:
+                files[f"group_vars/{file.name}"] = {**stated, **changed}
         write_files(self.inventory, {name: yaml.safe_dump(content) for name, content in files.items()})
 
     def install(self, variables: t.Mapping[str, t.Any]) -> None:
