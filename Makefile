@@ -24,14 +24,20 @@ $(error HOSTS is '$(HOSTS)'. Accepted is 3 or 9)
 endif
 unit_tests = pytest -q -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true
 areas = $(filter-out vm,$(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py)))))
+# Earlier names of areas, by the area that has their tests now.
+now_one_host = apps cli compose copies data edge hosts install interrupted killed postgresql releases rollout second_year security updates
+now_three_hosts = backup demo failures monitoring operations
+now_nine_hosts = tiers topology
+parts = $(env); PYTEST_ADDOPTS=--durations=12 tools/test_all.py
 
 .PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-three demo-kubernetes host-image
 .PHONY: lint unit unit-roles unit-plugins integration unit-long apps servers molecule molecule-quick e2e machines
-.PHONY: test beside-journey test-vm test-all bench bench-idle bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
+.PHONY: test beside-journey prod-offline test-vm test-all test-rare test-changed
+.PHONY: bench bench-idle bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
-	@printf '  make %-12s %s\n' test-AREA 'Run the long end-to-end tests of one area, or with K=WORD some of them: $(areas)'
+	@printf '  make %-12s %s\n' test-AREA 'Run the end-to-end tests of one area, or with K=WORD some of them: $(areas)'
 
 setup: ## Install what is missing: OS packages, .venv, a Docker engine
 	@$(call heading,Set up this machine)
@@ -125,16 +131,20 @@ molecule-quick: setup ## Run the Molecule scenario of a MongoDB replica set on t
 	@$(call heading,Molecule)
 	@$(env); tools/check-molecule mongodb
 
-e2e: setup-test ## Run the quick end-to-end tests, which leave the demo as it is
+e2e: setup-test ## Check the demo with the end-to-end tests that leave it as it is
 	@$(call heading,End to end)
-	@$(env); pytest -v -rP --durations=12 -m "not long" tests/e2e
+	@$(env); E2E_KEEP=1 pytest -v -rP --durations=12 -m "not long and not rare" tests/e2e/three_hosts
 
 $(filter-out test-journey,$(areas:%=test-%)): programs
 $(areas:%=test-%): test-%: setup-test
 	@$(call heading,End to end: $*)
-	@$(env); pytest -v -rP --durations=12 -m "$(if $(shell grep -l 'mark\.long' tests/e2e/$*/test_*.py),long)" $(if $(K),-k '$(K)') tests/e2e/$*
+	@$(env); pytest -v -raP --durations=12 $(if $(K),-k '$(K)') tests/e2e/$*
+$(now_one_host:%=test-%): test-one_host ;
+$(now_three_hosts:%=test-%): test-three_hosts ;
+$(now_nine_hosts:%=test-%): test-nine_hosts ;
+test-deprecated: test-upgrade ;
 
-test-vm: setup-test ## Run a platform on a virtual machine with 1 processor and 2 GiB (as root; hours without KVM)
+test-vm: setup-test ## Run a platform on a virtual machine with 1 processor and 2 GiB (as root; an hour without KVM)
 	@$(call heading,End to end: a virtual machine)
 	@tools/setup.sh vm
 	@$(env); pytest -v -x -rP --durations=12 tests/e2e/vm
@@ -143,16 +153,26 @@ machines:
 	@$(MAKE) --no-print-directory TOGETHER= lab images apps
 
 # The journey waits for gates and canaries much of its time, so the rest runs beside it.
-test: setup-test ## What CI runs: the journey, lint, the unit tests and Molecule with a replica set
+test: setup-test ## What CI runs: the journey, lint, the unit tests, the validation of inventories/prod, and Molecule
 	@$(MAKE) --no-print-directory -j2 TOGETHER=yes test-journey beside-journey
 	@$(call heading,Passed)
 
 beside-journey:
-	@nice -n 19 $(MAKE) --no-print-directory TOGETHER= lint unit
+	@nice -n 19 $(MAKE) --no-print-directory TOGETHER= lint unit prod-offline
 	@$(MAKE) --no-print-directory TOGETHER= molecule-quick
 
-test-all: programs ## All tests, in the parts of tests/parts.yml; it goes on where it was interrupted; PARTS=NAME for some
-	@$(env); PYTEST_ADDOPTS=--durations=12 tools/test_all.py $(PARTS)
+prod-offline: setup-test
+	@$(call heading,inventories/prod without hosts)
+	@$(env); $(unit_tests) tests/integration/project/test_first_run.py -k "the_first_run or placeholders"
+
+test-all: programs ## The parts of tests/parts.yml but the rare ones; it goes on where it was interrupted; PARTS=NAME for some
+	@$(parts) $(PARTS)
+
+test-rare: programs ## The rare parts: zones, Kubernetes, the virtual machine, the oldest upgrades, large data
+	@$(parts) --rare $(PARTS)
+
+test-changed: programs ## The parts that your changes touch; SINCE=COMMIT for another base than main
+	@$(parts) --changed=$(or $(SINCE),main)
 
 bench: programs converge pipeline ## Measure a converge that has nothing to do, how soon gates return, ten rollouts under load, and backups
 	@$(call heading,Bench)

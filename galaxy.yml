@@ -52,7 +52,6 @@ build_ignore:
   - collections
   - examples/pipeline/source
   # The lab is made from the repository; its secrets and certificates belong to one machine.
-  - inventories/bare
   - inventories/demo
   - inventories/lab
   - inventories/*/.platform

@@ -16,7 +16,7 @@ os.environ["ANSIBLE_STDOUT_CALLBACK"] = "ansible.builtin.default"
 
 # Time is measured in `make bench`, not in a test.
 SLOW = [hypothesis.HealthCheck.too_slow]
-# The same examples in every run: whether a commit passes must not hang on luck. `make test-all` looks for new ones (--hypothesis-profile=search).
+# The same examples in every run: whether a commit passes must not hang on luck. --hypothesis-profile=search looks for new ones.
 hypothesis.settings.register_profile("default", derandomize=True, deadline=None, print_blob=True, suppress_health_check=SLOW)
 hypothesis.settings.register_profile("search", max_examples=1000, deadline=None, print_blob=True, suppress_health_check=SLOW)
 hypothesis.settings.load_profile("default")

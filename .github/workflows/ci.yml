@@ -79,8 +79,8 @@ jobs:
       - uses: actions/setup-python@a309ff8b426b58ec0e2a45f0f869d46889d02405 # v6.2.0
         with:
           python-version: "3.11"
-      - name: Deploy, back up and drill
-        run: make test-install K=restricted
+      - name: Deploy, release, back up and restore
+        run: make test-journey
         env:
           LAB_IMAGES: registry
           LAB_DISTRIBUTION: ${{ matrix.distribution }}

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Each part of `make test-all`, on a runner of its own.
+# Each part of `make test-all` and `make test-rare`, on a runner of its own. The virtual machine needs root.
 name: All tests
 "on":
   schedule:
@@ -23,13 +23,13 @@ jobs:
           persist-credentials: false
       - name: Read tests/parts.yml
         id: list
-        run: echo "parts=$(grep -oP '^[a-z0-9-]+(?=:)' tests/parts.yml | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
+        run: echo "parts=$(grep -oP '^[a-z0-9-]+(?=:)' tests/parts.yml | grep -vx vm | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
 
   part:
     name: ${{ matrix.part }}
     needs: list
     runs-on: ubuntu-24.04
-    timeout-minutes: 75
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
@@ -46,9 +46,8 @@ jobs:
         run: |
           "$CONDA/bin/conda" create -y -p "$RUNNER_TEMP/mamba" --override-channels -c conda-forge micromamba=2.9.0
           sudo install "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin/
-      # A new runner has no images and no snapshot, so a part gets twice its time.
       - name: Test
-        run: make test-all PARTS="--minutes=60 $PART"
+        run: make test-all PARTS="$PART"
         env:
           PART: ${{ matrix.part }}
           LAB_IMAGES: registry

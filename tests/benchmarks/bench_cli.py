@@ -5,7 +5,7 @@ import statistics
 import subprocess
 import time
 
-from harness import shop_project, user_project
+from harness import one_host
 
 RUNS = 7
 
@@ -22,14 +22,14 @@ def seconds(shop, words, first_line):
 
 def measure(shop):
     programs = shop.programs["prod"].resolve().parent
-    container = shop.ssh("docker ps -q -f label=novacorrente.tier=shop -f label=com.docker.compose.service=app").strip()
+    container = shop.site.container_of("web")
     ssh = ["ssh", "-i", shop.variables["ANSIBLE_PRIVATE_KEY_FILE"], "-oUserKnownHostsFile=inventories/prod/.known_hosts", "-oLogLevel=ERROR"]
     shared = ["-oControlMaster=auto", "-oControlPersist=20", f"-oControlPath={shop.machine.home}/bench"]
     docker = [f"operator@{shop.project.addresses[0]}", "sudo", "docker", "logs", "--tail=100", container]
     rows = {
         "--help, beside Python's start": (shop.words("--help"), [programs / "python", "-c", ""], False),
-        "first log line, beside a new SSH connection": (shop.words("logs", "shop"), [*ssh, *docker], True),
-        "first log line, beside an open one": (shop.words("logs", "shop"), [*ssh, *shared, *docker], True),
+        "first log line, beside a new SSH connection": (shop.words("logs", "web"), [*ssh, *docker], True),
+        "first log line, beside an open one": (shop.words("logs", "web"), [*ssh, *shared, *docker], True),
         "status, beside a ping": (shop.words("status"), [programs / "ansible", "all", "-i", "inventories/prod", "-m", "ping"], False),
     }
     for name, (*commands, first_line) in rows.items():
@@ -39,8 +39,5 @@ def measure(shop):
 
 
 if __name__ == "__main__":
-    with user_project.project("cli", 3, "", shop_project.HOSTS, resumable=True) as project:
-        made = shop_project.Shop(project)
-        if not made.apps().exists():
-            made.create()
-        measure(made)
+    with one_host.running() as site:
+        measure(site)

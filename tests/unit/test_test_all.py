@@ -1,17 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""tools/test_all.py, and the parts that it runs."""
+"""tools/test_all.py, the parts that it runs, and the page that names a test for each promise."""
 
-import importlib.util
+import re
 import subprocess
 import sys
 
 import pytest
-import yaml
-from plays import REPOSITORY
+from plays import REPOSITORY, write_files
 
-SPEC = importlib.util.spec_from_file_location("all_parts", REPOSITORY / "tools/test_all.py")
-tool = sys.modules["all_parts"] = importlib.util.module_from_spec(SPEC)
-SPEC.loader.exec_module(tool)
+sys.path.append(str(REPOSITORY / "tools"))
+from test_all import main  # noqa: E402
+
+from suite import checkout, parts, results  # noqa: E402
 
 RELEASED_TARGETS = """
     apps bench bench-kubernetes bench-monitoring clean converge demo demo-kubernetes e2e help host-image images lab
@@ -20,30 +20,36 @@ RELEASED_TARGETS = """
 """
 RELEASED_AREAS = """
     apps backup cli copies demo edge failures hosts install interrupted killed kubernetes manual monitoring operations
-    postgresql releases rollout security tiers upgrade
+    postgresql releases rollout security tiers upgrade compose data deprecated journey second_year
+    topology updates
 """
+
+
+PARTS = parts.load(REPOSITORY)
+SKIPS = "import pytest\ndef test_it():\n    pytest.skip('no program')\n"
 
 
 @pytest.fixture
 def root(tmp_path):
-    (tmp_path / ".gitignore").write_text("*\n!source\n!*.md\n/tests\n")
-    (tmp_path / "source").write_text("1")
+    write_files(tmp_path, {".gitignore": "*\n!source\n!other\n", "source": "1", "tests/skips.yml": "{}"})
     author = ("-c", "user.name=Test", "-c", "user.email=test@example.org")
     for words in (["init"], ["add", "source"], [*author, "commit", "--message=First"]):
-        tool.git(tmp_path, *words)
+        checkout.git(tmp_path, *words)
     return tmp_path
 
 
-def run(root, *named, seconds=60, **more):
-    """Whether it has passed, and the parts that have run."""
-    (root / "ran").write_text("")
-    commands = {"a": "true", "b": "test -e fixed", "c": "true", **more}
-    parts = {name: f"echo {name} >> ran; {command}" for name, command in commands.items()}
-    return tool.run_parts(root, parts, named, seconds), (root / "ran").read_text().split()
+def run(root, *arguments, **more):
+    """Whether it has passed, and the parts that have run. A part is its command, or its keys."""
+    described = {}
+    for name, keys in {"a": "true", "b": "test -e fixed", "c": "true", **more}.items():
+        keys = {"lane": "beside", "minutes": 1, **({"run": keys} if isinstance(keys, str) else keys)}
+        described[name] = {**keys, "run": f"echo {name} >> ran; {keys.get('run', 'true')}"}
+    write_files(root, {"ran": "", "tests/parts.yml": described})
+    return main(root, list(arguments)) == 0, (root / "ran").read_text().split()
 
 
 def rows(root):
-    cells = [line.split("|") for line in (root / tool.TABLE).read_text().splitlines()[2:]]
+    cells = [line.split("|") for line in (root / results.TABLE).read_text().splitlines()[2:]]
     return {row[1].strip(): (row[3].strip(), row[5].strip()) for row in cells}
 
 
@@ -52,42 +58,94 @@ def test_a_second_run_repeats_only_what_has_not_passed_and_counts_the_retries(ro
     assert run(root) == (False, ["b"])
     (root / "fixed").touch()
     assert run(root) == (True, ["b"])
-    assert rows(root) == {"a": ("passed", "0"), "b": ("passed", "2"), "c": ("passed", "0"), "all": ("3 of 3 passed", "2")}
+    assert (rows(root)["a"], rows(root)["b"]) == (("passed", "0"), ("passed", "2"))
+    assert rows(root)["all"] == ("3 of 3 passed", "2")
     assert run(root) == (True, [])
 
 
-def test_changed_sources_run_again_and_changed_documents_do_not(root):
+def test_changed_sources_run_again(root):
     run(root, b="true")
-    (root / "README.md").write_text("More")
-    assert run(root, b="true") == (True, [])
     (root / "source").write_text("2")
     assert run(root, b="true") == (True, ["a", "b", "c"])
-    assert "-dirty" in (root / tool.TABLE).read_text()
+    assert "-dirty" in (root / results.TABLE).read_text()
 
 
 def test_a_named_part_runs_alone_even_if_it_has_passed(root):
     assert [run(root, "c"), run(root, "c")] == [(True, ["c"])] * 2
-    assert rows(root)["a"] == ("not run", "")
+
+
+def test_a_rare_part_runs_only_on_request(root):
+    assert [run(root, *words, b={"rare": True})[1] for words in ([], ["--rare"], ["b"])] == [["a", "c"], ["b"], ["b"]]
+
+
+def test_two_lanes_run_at_the_same_time_and_the_last_one_after_both(root):
+    def meets(own, other):
+        return f"touch {own}; until test -e {other}; do sleep 0.05; done; touch {own}-ended"
+
+    alone = {"lane": "alone", "run": "test -e b-ended -a -e c-ended"}
+    assert run(root, "--minutes=1", a=alone, b={"lane": "one-host", "run": meets("b", "c")}, c=meets("c", "b"))[0]
 
 
 def test_a_part_that_takes_too_long_is_stopped(root):
-    assert run(root, "b", seconds=0.1, b="sleep 600")[0] is False
+    assert run(root, "b", "--minutes=0.002", b="sleep 600")[0] is False
     assert rows(root)["b"] == ("too long", "0")
 
 
 def test_a_part_counts_as_interrupted_until_it_has_ended(root):
-    run(root, "b", b=f"cp {tool.TABLE} meanwhile")
+    run(root, "b", b=f"cp {results.TABLE} meanwhile")
     assert "| interrupted |" in (root / "meanwhile").read_text()
 
 
-def test_every_end_to_end_file_is_in_a_part():
-    commands = " ".join(yaml.safe_load((REPOSITORY / "tests/parts.yml").read_text()).values()).split()
-    words = " ".join(word for word in commands if word.startswith("tests/e2e/"))
-    paths = [REPOSITORY / path for path in subprocess.check_output(["bash", "-c", f"echo {words}"], text=True).split()]
-    assert [path for path in paths if not path.exists()] == []
-    left = {file for file in REPOSITORY.glob("tests/e2e/*/test_*.py") if not any(map(file.is_relative_to, paths))}
-    # `make test` has the journey, and the virtual machine takes hours.
-    assert {file.parent.name for file in left} == {"journey", "vm"}
+@pytest.mark.parametrize(("listed", "passes"), [("{}", False), ("'test_a.py::test_i*': It is optional.", True)])
+def test_a_skip_is_shown_and_fails_its_part_unless_it_is_listed(root, capsys, listed, passes):
+    write_files(root, {"test_a.py": SKIPS, "tests/skips.yml": listed})
+    command = f"PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 PYTEST_ADDOPTS= {sys.executable} -m pytest test_a.py"
+    assert run(root, "b", b=command)[0] == passes
+    assert "test_a.py::test_it: no program" in capsys.readouterr().out
+
+
+def test_a_change_selects_the_parts_that_it_touches(root):
+    keys = {"a": {"paths": ["sou*"]}, "b": {"paths": ["other"]}}
+    assert run(root, "--changed=HEAD", **keys) == (True, [])
+    (root / "other").write_text("not tracked")
+    assert run(root, "--changed=HEAD", **keys) == (True, ["b"])
+    (root / "source").unlink()
+    assert run(root, "--changed=HEAD", **keys) == (True, ["a", "b"])
+
+
+@pytest.mark.parametrize(
+    ("file", "expected"),
+    [
+        ("docs/concepts.md", set()),
+        ("docs/guides/previews.md", {"copies"}),
+        ("tests/e2e/one_host/test_team.py", {"team"}),
+        ("inventories/prod/hosts.yml", {"owner", "integration"}),
+    ],
+)
+def test_a_file_has_its_parts(file, expected):
+    assert {part.name for part in parts.touched(PARTS, [file]) if not part.rare} == {"lint", "unit", *expected}
+
+
+def test_every_pattern_names_a_file_and_every_end_to_end_file_is_in_a_part():
+    files = checkout.git(REPOSITORY, "ls-files", "--cached", "--others", "--exclude-standard").splitlines()
+    patterns = {word for part in PARTS for word in [*part.paths, *re.findall(r"(?<!\S)tests/\S+", part.run)]}
+    assert [each for each in patterns if not any(parts.is_below(file, each) for file in files)] == []
+    own = [each for each in patterns if each.startswith("tests/e2e/")]
+    tests = [file for file in files if re.fullmatch(r"tests/e2e/\w+/test_\w+\.py", file)]
+    assert [file for file in tests if not any(parts.is_below(file, each) for each in own)] == []
+
+
+@pytest.mark.parametrize(("rare", "budget"), [(False, 150), (True, 240)])
+def test_the_stated_minutes_fit_the_budget(rare, budget):
+    assert parts.minutes_of([part for part in PARTS if part.rare == rare]) <= budget
+
+
+def test_each_promise_names_a_test_that_exists():
+    page = (REPOSITORY / "docs/reference/testing.md").read_text()
+    named = re.findall(r"`((?:unit|integration|e2e)/[\w/]+\.py)(?:::(\w+))?`", page)
+    assert len(named) > 80
+    for file, name in named:
+        assert re.search(rf"def {name or 'test_'}", (REPOSITORY / "tests" / file).read_text()), (file, name)
 
 
 def test_the_released_make_targets_exist():

@@ -19,26 +19,16 @@ FOLDER = pathlib.Path(__file__).parents[1] / "apps" / "images"
 # Build arguments by image. The name before the colon is the folder.
 IMAGES: dict[str, dict[str, str]] = {
     "pypiserver:2.3.2": {"VERSION": "2.3.2"},
-    "pypiserver:2.4.1": {"VERSION": "2.4.1"},
-    # This release imports a module that Python 3.13 no longer has.
-    "pypiserver:crashing": {"VERSION": "2.4.0"},
-    "pypiserver:failing-pages": {"VERSION": "2.3.2", "PAGE": "{{unknown}}"},
     "go-httpbin:2.17.1": {"VERSION": "2.17.1"},
     "go-httpbin:2.18.3": {"VERSION": "2.18.3"},
     "go-httpbin:crashing": {"VERSION": "2.18.3", "MAX_DURATION": "never"},
-    "celery:5.5.3": {"VERSION": "5.5.3"},
     "flower:2": {},
     "datasette:1": {},
-    "tipg:1": {},
     "notes:1": {},
     "tasks:1": {},
-    "wagtail:7": {"VERSION": "7.4.5"},
-    "gitea:1.25": {},
     "mirror:1": {},
     **{f"{name}:{version}": {"VERSION": version} for name in ("visits", "spa", "django", "node-websockets", "jdbc", "php", "go-volume") for version in "12"},
 }
-# Programs that Debian lacks. The package from conda-forge is unpacked to conda/ in the build context.
-CONDA = {"gitea:1.25": "gitea=1.25.5"}
 PROXIES = ("http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY")
 
 
@@ -56,8 +46,6 @@ def build(image: str) -> str:
         # A tier that the lab's inventory lacks has its image among the platform's.
         source = next(path for parent in (FOLDER, support.REPO / "examples", support.REPO / "images") if (path := parent / image.partition(":")[0]).is_dir())
         dockerfile = pathlib.Path(shutil.copytree(source, f"{folder}/context")) / "Dockerfile"
-        if image in CONDA:
-            run("micromamba", "create", "--yes", "--no-deps", "--channel=conda-forge", f"--prefix={dockerfile.parent}/conda", CONDA[image])
         bases = re.findall(r"(?m)^FROM ((\w+):\S+)", dockerfile.read_text())
         lab_images.entries(*{base for base, name in bases if (support.REPO / "tests/images/base" / name).is_dir()})
         present = run("docker", "images", "--format", "{{.Repository}}:{{.Tag}}").split()

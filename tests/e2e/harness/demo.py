@@ -5,29 +5,24 @@ from __future__ import annotations
 
 import concurrent.futures
 import os
+import re
 import shlex
 import subprocess
+import time
 import typing as t
 
-import yaml
-
-from harness import from_init, lab_hosts, lab_images, prod_copy, support
+from harness import lab_hosts, lab_images, pages, prod_copy, support
 
 DEMO = prod_copy.ProdCopy(support.DEMO_INVENTORY, lab_hosts.DEMO, vip=200)
 GROUPS = ("edge", "frontend", "api", "worker", "minio", "mongodb", "neo4j", "redis", "prometheus")
 # The servers that search logs and traces are compiled, which takes minutes.
 WITHOUT_STORES = {"platform_central_logs": False, "platform_traces": False}
+FIRST_DEPLOYMENT = pages.section("inventories/README.md", "The first deployment")
+DEPLOY, RUN_PIPELINE = re.findall(r"(?m)^ +(ansible-playbook .*)$", FIRST_DEPLOYMENT)
 
 
 def own_settings() -> dict[str, t.Any]:
     return {} if os.environ.get("LAB_STORES") == "yes" else WITHOUT_STORES
-
-
-def for_tests() -> dict[str, t.Any]:
-    """What the tests of the stores and of monitoring need: open ports, public tables, an escrow, and short waits."""
-    lab_hosts.add(DEMO.hosts, DEMO.access_folder)
-    access = yaml.safe_load((DEMO.access_folder / "generated.yml").read_text())["all"]["vars"]
-    return {**access, **from_init.lab_settings("all/lab.yml", "api.yml", "neo4j.yml")}
 
 
 def create(settings: t.Mapping[str, t.Any]) -> None:
@@ -50,6 +45,22 @@ def play(playbook: str) -> None:
     type_command("ansible-playbook", playbook, "-i", str(DEMO.inventory.relative_to(support.REPO)))
 
 
-def converge(settings: t.Mapping[str, t.Any]) -> None:
-    create(settings)
-    play("site.yml")
+def typed(command: str, given: str = "", succeeds: bool = True) -> support.Run:
+    """Runs a line of the manual on the demo, and keeps its output in tests/output/owner.log."""
+    command = command.replace("inventories/prod", "inventories/demo")
+    environment = support.environment(**DEMO.environment(), CORRENTE_ENVIRONMENT=DEMO.inventory.name)
+    environment["PATH"] = f"{support.REPO}/tools:{environment['PATH']}"
+    began, output = time.monotonic(), {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
+    done = subprocess.run(command, shell=True, cwd=support.REPO, env=environment, input=given, timeout=2400, **output)
+    run = support.Run(done.returncode, done.stdout, time.monotonic() - began)
+    support.OUTPUT.mkdir(exist_ok=True)
+    with open(support.OUTPUT / "owner.log", "a") as log:
+        log.write(f"$ {command}\n{run.text}({run.seconds:.0f} s)\n")
+    assert (run.code == 0) == succeeds, f"{command}: {run.text[-4000:]}"
+    return run
+
+
+def deploy_by_the_manual() -> None:
+    create(own_settings())
+    typed(DEPLOY)
+    typed(RUN_PIPELINE)

@@ -5,6 +5,7 @@ import contextlib
 import json
 import os
 import subprocess
+import time
 
 import pexpect
 import projects
@@ -15,9 +16,12 @@ from harness import support, user_project
 class Installed:
     """``ways`` says for each of the project's environments whether its command comes from a `wheel` or from `git`."""
 
-    def __init__(self, project, ways):
+    def __init__(self, project, ways, install=True):
         self.project, self.machine, self.directory = project, project.machine, project.machine.project
-        self.programs = {environment: self.machine.install_command(way) for environment, way in ways.items()}
+        self.programs = {environment: self.machine.home / f"{way}-bin/corrente" for environment, way in ways.items()}
+        for way in ways.values() if install else ():
+            self.machine.install_command(way)
+        support.OUTPUT.mkdir(exist_ok=True)
         self.variables = self.machine.variables()
         for name in ("ANSIBLE_COLLECTIONS_PATH", "PYTHONPATH"):
             self.variables.pop(name, None)
@@ -28,11 +32,11 @@ class Installed:
         return ["env", "--default-signal=INT", str(self.programs[environment]), "-e", environment, *map(str, words)]
 
     def corrente(self, *words, given=b"", environment="prod", status=0, **variables):
-        command = self.words(*words, environment=environment)
+        command, began = self.words(*words, environment=environment), time.monotonic()
         done = subprocess.run(command, input=given, capture_output=True, cwd=self.directory, env=self.variables | variables, timeout=user_project.SECONDS)
         shown = (done.stdout[-5000:] + done.stderr[-3000:]).decode(errors="replace")
-        with (support.OUTPUT / "corrente.log").open("a") as log:
-            print("$ corrente", *command[3:], f"\n{shown}", file=log)
+        with (support.OUTPUT / f"{self.project.log}.log").open("a") as log:
+            print("$ corrente", *command[3:], f"\n{shown}({time.monotonic() - began:.0f} s)", file=log)
         assert status in (None, done.returncode), shown
         return done
 
@@ -57,7 +61,7 @@ class Installed:
         def is_there():
             return any(json.loads(line).get("step") == step for line in progress.read_text().split("\n")[:-1])
 
-        with (support.OUTPUT / "corrente.log").open("ab") as log:
+        with (support.OUTPUT / f"{self.project.log}.log").open("ab") as log:
             options = {"cwd": self.directory, "stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
             variables = {**self.variables, "PLATFORM_PROGRESS_PATH": str(progress)}
             process = subprocess.Popen(self.words(*words), env=variables, start_new_session=True, **options)

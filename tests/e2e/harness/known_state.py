@@ -1,59 +1,38 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The platforms that test files share. Each is converged once, and returns to its snapshot after a change."""
+"""The shared platforms of several hosts. Each is deployed once, and returns to its snapshot after a change."""
 
 from __future__ import annotations
 
 import contextlib
 import dataclasses
 import functools
-import hashlib
+import os
 import pathlib
 import subprocess
 import time
 import typing as t
 
-from harness import bare, demo, lab_hosts, support
+from harness import demo, lab_hosts, snapshots, support
 from harness.snapshots import Snapshot
 
-# What a converged platform is made of.
-SOURCES = ("examples/pipeline", "images", "inventories/lab", "inventories/prod", "playbooks", "plugins", "programs")
-SOURCES += ("tests/images",)
-SOURCES += ("roles", "tests/e2e/apps/images/notes")
-SOURCES += tuple(f"tests/e2e/harness/{name}*" for name in ("bare", "demo", "from_init", "prod_copy"))
-EXAMPLE_PAGE = "/api/v1/tables"
+SOURCES = (*snapshots.PRODUCT, "examples/pipeline", "inventories/lab", "inventories/prod")
+SOURCES += ("tests/e2e/harness/demo.py", "tests/e2e/harness/prod_copy.py")
 
 
 @functools.cache
 def sources() -> str:
-    listed = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", *SOURCES]
-    names = subprocess.run(listed, cwd=support.REPO, capture_output=True, check=True).stdout.decode().split("\0")
-    digest = hashlib.sha256()
-    for name in sorted(names):
-        if (support.REPO / name).is_file() and not name.endswith(".md"):
-            digest.update(name.encode() + (support.REPO / name).read_bytes())
-    return digest.hexdigest()
-
-
-def run_pipeline() -> None:
-    """Bring the example's tables to gold, unless they are there."""
-    if support.fetch("/api/v1/tables/weather?limit=1")[0] != 200:
-        support.succeed("pipeline", playbook="playbooks/run_pipeline.yml")
-
-
-def converge_demo() -> None:
-    demo.converge(demo.for_tests())
-    run_pipeline()
+    return snapshots.fingerprint(*SOURCES) + os.environ.get("LAB_STORES", "")
 
 
 def converge_nine() -> None:
     subprocess.run(["make", "--no-print-directory", "converge"], cwd=support.REPO, check=True)
-    run_pipeline()
+    support.succeed("pipeline", playbook="playbooks/run_pipeline.yml")
 
 
-def serves(page: str = EXAMPLE_PAGE) -> bool:
+def serves() -> bool:
     """A host with only the registry, monitoring and backups has no containers."""
     healthy = all(support.all_healthy(host) or not support.containers(host) for host in support.hosts())
-    return healthy and support.fetch(page)[0] == 200
+    return healthy and support.fetch("/health")[0] == 200
 
 
 @dataclasses.dataclass(frozen=True)
@@ -63,7 +42,6 @@ class Shared:
     inventory: pathlib.Path
     hosts: t.Collection[str]
     converge: t.Callable[[], None]
-    page: str = EXAMPLE_PAGE
 
     @property
     def snapshot(self) -> Snapshot:
@@ -94,7 +72,7 @@ class Shared:
     def start(self) -> None:
         off = {*self.hosts} - lab_hosts.ids(self.hosts, every=False).keys()
         support.boot(*off)
-        seconds = support.wait_for("a platform that serves", lambda: serves(self.page), 420, 1)
+        seconds = support.wait_for("a platform that serves", serves, 420, 1)
         print(f"{self.inventory.name} serves after {seconds:.0f} s")
 
     @contextlib.contextmanager
@@ -119,7 +97,31 @@ class Shared:
         finally:
             self.changed.touch()
 
+    def remove(self) -> None:
+        lab_hosts.remove(self.hosts)
+        self.changed.unlink(missing_ok=True)
 
-DEMO = Shared(demo.DEMO.inventory, demo.DEMO.hosts, converge_demo)
-BARE = Shared(bare.BARE.inventory, bare.BARE.hosts, bare.converge, bare.NOTES)
+    def for_file(self, request: t.Any) -> t.Iterator[None]:
+        """The body of a fixture for each file, which follows the marks of its tests."""
+        items = [item for item in request.session.items if item.path == request.path]
+        marks = {mark.name for item in items for mark in item.iter_markers()}
+        if "first_deployment" in marks and not support.KEEP:
+            self.remove()
+        failed_before = request.session.testsfailed
+        with self.running(changes="long" in marks):
+            yield
+        # The exit status is set this early only by an interruption.
+        if "tidy" in marks and request.session.testsfailed == failed_before and not request.session.exitstatus:
+            self.changed.unlink(missing_ok=True)
+
+    def for_session(self) -> t.Iterator[None]:
+        """The body of a fixture that switches the hosts off at the end, unless they ran before, as a demo does."""
+        was_up = self.is_up()
+        yield
+        if not (was_up or support.KEEP):
+            switch_off = lab_hosts.cut_power if self.changed.exists() else lab_hosts.shut_down
+            switch_off(self.hosts)
+
+
+DEMO = Shared(demo.DEMO.inventory, demo.DEMO.hosts, demo.deploy_by_the_manual)
 NINE = Shared(support.LAB_INVENTORY, lab_hosts.NINE, converge_nine)

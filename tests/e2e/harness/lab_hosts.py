@@ -19,9 +19,10 @@ from harness import lab_images, support
 VAULT = "group_vars/all/vault.yml"
 # The last number of each address.
 DEMO = {"node1": 201, "node2": 202, "node3": 203}
-BARE = {"bare1": 205, "bare2": 206, "bare3": 207}
 NINE = yaml.safe_load((support.REPO / "roles/lab/defaults/main.yml").read_text())["lab_hosts"]
-SHARED = {*DEMO, *BARE, *NINE}
+SHARED = {*DEMO, *NINE}
+# This machine, as the hosts see it.
+CONTROLLER = "198.18.0.1"
 IMAGES = {"debian12": "host-debian12", "debian13": "host"}
 
 
@@ -122,6 +123,12 @@ def ids(names: t.Iterable[str], every: bool = True) -> dict[str, str]:
 def shut_down(names: t.Iterable[str]) -> None:
     if running := ids(names, every=False):
         docker("stop", *running.values())
+
+
+def cut_power(names: t.Iterable[str]) -> None:
+    if running := ids(names, every=False):
+        docker("kill", *running.values())
+        docker("wait", *running.values())
 
 
 def shut_down_shared() -> None:

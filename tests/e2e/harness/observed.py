@@ -3,15 +3,11 @@
 
 from __future__ import annotations
 
-import base64
 import datetime
 import json
 import shlex
-import ssl
-import time
 import typing as t
 import urllib.parse
-import urllib.request
 
 from harness import load, rollouts, support
 
@@ -63,21 +59,15 @@ def pages() -> list[dict[str, t.Any]]:
     return [json.loads(line) for line in support.ssh(ops(), "cat /run/e2e-pages").splitlines()]
 
 
-def url(path: str) -> str:
-    return f"https://{support.address(ops())}:9090{path}"
-
-
-def read(address: str) -> str:
-    login = base64.b64encode(f"platform:{support.secrets()['prometheus_password']}".encode()).decode()
-    opener = urllib.request.build_opener(
-        urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=support.ca_file()))
-    )
-    with opener.open(urllib.request.Request(address, headers={"Authorization": f"Basic {login}"}), timeout=30) as answer:
-        return str(answer.read().decode())
+def read(path: str, port: int = 9090) -> str:
+    """A page of the monitoring, asked for on its own host, since the firewall admits no other machine."""
+    login = 'echo "user = platform:$(cat /etc/prometheus/platform/password)"'
+    address = shlex.quote(f"https://{support.address(ops())}:{port}{path}")
+    return support.ssh(ops(), f"{login} | curl --silent --fail --insecure --config - {address}")
 
 
 def get(path: str) -> t.Any:
-    return json.loads(read(url(path)))
+    return json.loads(read(path))
 
 
 def query(text: str) -> list[float]:
@@ -96,13 +86,6 @@ def container(host: str, tier: str) -> dict[str, t.Any]:
         if each["State"]["Running"] and labels.get("novacorrente.tier") == tier and not is_proxy:
             return each
     raise AssertionError(f"{tier} does not run on {host}")
-
-
-def stop_process(host: str, pid: int) -> None:
-    """The application is the child of the container's init."""
-    support.wait_for("the healer's next check", lambda: bool(query(f'platform_healing_gave_up{{tier="api",member="{host}"}}')), 60, 5)
-    time.sleep(10)
-    support.ssh(host, f"kill -STOP $(grep -ls '^PPid:.{pid}$' /proc/[0-9]*/status | cut -d / -f 3)")
 
 
 def login() -> dict[str, str]:

@@ -8,16 +8,8 @@ import os
 
 import s3_server
 
-from harness import app_images, support
+from harness import support
 from harness.lab_hosts import docker
-
-MINIO_PASSWORD = "password-of-the-old-minio"
-START_POSTGRESQL = """
-initdb --username=postgres --auth-local=trust /tmp/data
-printf 'local all all trust\\nhostssl all all all scram-sha-256\\n' > /tmp/data/pg_hba.conf
-install -m 0600 /server.key /server.crt /tmp/data
-exec postgres -D /tmp/data -k /tmp -c ssl=on -c 'listen_addresses=*'
-"""
 
 
 @contextlib.contextmanager
@@ -39,17 +31,3 @@ def s3(address, authority):
     options.append("--cpus=0.2")
     arguments = s3_server.arguments(folder, address, authority.leaf(address))
     return container(address, 8333, *options, f"{support.LAB}/minio:latest", *arguments)
-
-
-def minio(address, leaf):
-    """One node, since the platform's own MinIO needs three hosts."""
-    options = [f"--volume={leaf.certificate}:/certs/public.crt:ro", f"--volume={leaf.key}:/certs/private.key:ro"]
-    options += ["--env=MINIO_ROOT_USER=platform-root", f"--env=MINIO_ROOT_PASSWORD={MINIO_PASSWORD}"]
-    options += ["--env=MINIO_UPDATE=off", f"{support.LAB}/minio:latest"]
-    return container(address, 9000, *options, "server", "--certs-dir=/certs", "/data")
-
-
-def postgresql(address, leaf):
-    """It accepts only TLS and passwords."""
-    options = [f"--volume={leaf.certificate}:/server.crt:ro", f"--volume={leaf.key}:/server.key:ro"]
-    return container(address, 5432, *options, app_images.build("postgresql:1"), "sh", "-ec", START_POSTGRESQL)

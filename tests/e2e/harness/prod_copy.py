@@ -74,7 +74,7 @@ class ProdCopy:
         return support.REPO / ".lab" / f"{self.inventory.name}-hosts"
 
     def environment(self) -> dict[str, str]:
-        return {"PLATFORM_VAULT_PASSWORD_FILE": str(support.REPO / ".lab" / "vault-password")}
+        return {"PLATFORM_VAULT_PASSWORD_FILE": str(support.VAULT_PASSWORD)}
 
     def create(self, settings: t.Mapping[str, t.Any] | None = None) -> None:
         """Start the hosts and write the inventory. Entries of ``registry_sources`` in ``settings`` join the lab's."""

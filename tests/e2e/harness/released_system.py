@@ -11,12 +11,14 @@ import typing as t
 import yaml
 from plays import write_files
 
-from harness import from_init, lab_hosts, lab_images, released, rollouts, support
+from harness import lab_hosts, lab_images, released, rollouts, support
 from harness.snapshots import Snapshot
 
 COMMIT = "c6f5911d"
 IMAGES = ("haproxy", "keepalived", "frontend", "api", "pipeline", "minio", "mongodb", "neo4j", "redis")
 ENTRIES = "group_vars/all/apps.yml"
+# The nine hosts' settings must not replace these.
+OF_THE_RELEASE = ("platform_name", "platform_domain", "platform_zones")
 SAMPLES = support.REPO / "examples/pipeline"
 
 
@@ -51,8 +53,9 @@ class ReleasedSystem:
 
     def settings(self) -> dict[str, t.Any]:
         images, registry = lab_images.entries(*IMAGES), f"198.18.0.{self.vip + 3}:5000"
+        lab = yaml.safe_load((support.LAB_INVENTORY / "group_vars/all/lab.yml").read_text())
         return {
-            **from_init.lab_settings("all/lab.yml"),
+            **{name: value for name, value in lab.items() if name not in OF_THE_RELEASE},
             "platform_vip": f"198.18.0.{self.vip}",
             "platform_observability": False,
             "platform_images": {each["name"]: f"{registry}/{each['name']}@{each['digest']}" for each in images},

@@ -8,25 +8,15 @@ import csv
 import dataclasses
 import json
 import pathlib
-import re
 import subprocess
 import typing as t
-
-import yaml
 
 from harness import support
 
 Member = tuple[str, str]
 """Tier and host."""
 Found = t.TypeVar("Found")
-# A variable of each preset that nobody notices, and a value of it.
-PRESETS = {
-    "api": ("api_cache_ttl", 300),
-    "frontend": ("frontend_memory_mib", 128),
-    "applier": ("neo4j_applier_memory_mib", 192),
-    "worker": ("worker_max_source_mib", 40),
-    "scheduler": ("scheduler_misfire_seconds", 21600),
-}
+PRESETS = ("api", "frontend", "applier", "worker", "scheduler")
 ALL_TIERS = 2400  # seconds that a rollout of all of them may take on a busy machine
 
 
@@ -36,35 +26,6 @@ class Running:
 
     releases: frozenset[str]
     started: str
-
-
-def entries(**changes: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """The variable platform_apps, with other keys for some of the entries of bare.py. `env` is added to."""
-    # From the file, since ansible-inventory sorts keys, and another order is another release.
-    apps = yaml.safe_load((support.INVENTORY / "group_vars/all/apps.yml").read_text())["platform_apps"]
-    for name, keys in changes.items():
-        apps[name] = {**apps[name], **keys, "env": {**apps[name]["env"], **keys.get("env", {})}}
-    return {"platform_apps": apps}
-
-
-def new_release(number: int, *names: str) -> dict[str, t.Any]:
-    """Another release of these entries for each number."""
-    return entries(**dict.fromkeys(names, {"env": {"E2E_RELEASE": str(number)}}))
-
-
-def new_preset_release(number: int, *names: str) -> dict[str, int]:
-    """Another release of these presets for each number above 0."""
-    return {variable: value + number for variable, value in map(PRESETS.__getitem__, names)}
-
-
-def harmless(number: int = 0) -> dict[str, t.Any]:
-    """Settings that change the release of each tier of bare.py, and nothing that a user could notice."""
-    return {
-        "redis_max_clients": 4000 + number,
-        "mongodb_slow_ms": 150 + number,
-        "edge_haproxy_memory_mib": 220 + number,
-        **new_release(number, "api", "scheduler"),
-    }
 
 
 def extra(**variables: t.Any) -> str:
@@ -77,12 +38,6 @@ def converge(log: str, tier: str = "", **variables: t.Any) -> support.Run:
     if tier:
         return support.playbook(log, "-e", extra(tier=tier, **variables), playbook="playbooks/tier.yml")
     return support.playbook(log, "-e", extra(**variables), timeout=ALL_TIERS)
-
-
-def back(log: str, tier: str = "", **variables: t.Any) -> support.Run:
-    """rollback.yml, of one tier or of all."""
-    given = {**variables, **({"rollback_tier": tier} if tier else {})}
-    return support.playbook(log, "-e", extra(**given), playbook="playbooks/rollback.yml", timeout=ALL_TIERS)
 
 
 def running() -> dict[Member, Running]:
@@ -109,7 +64,7 @@ def releases(members: dict[Member, Running] | None = None) -> dict[Member, froze
 
 def report() -> dict[str, t.Any]:
     """The report of the newest rollout."""
-    newest = max((support.INVENTORY / "reports").glob("*/report.json"))
+    newest = max(support.INVENTORY.glob("**/reports/*/report.json"))
     return dict(json.loads(newest.read_text()))
 
 
@@ -143,25 +98,27 @@ def drained(host: str) -> list[str]:
 class Step(t.NamedTuple):
     """A step of a member's critical section, as callback `progress` names it."""
 
+    tier: str
     member: str
     name: str
 
 
 @dataclasses.dataclass
 class Rollout:
-    """A rollout of one tier under way."""
+    """A run under way, and the tier that is watched."""
 
     log: str
+    tier: str
     process: subprocess.Popen[bytes]
     progress: pathlib.Path
 
     def begun(self) -> list[Step]:
         """Steps that have begun, the oldest first."""
         lines = self.progress.read_text().splitlines() if self.progress.exists() else []
-        return [Step(line["member"], line["step"]) for line in map(json.loads, lines) if line["event"] == "begin"]
+        return [Step(line["tier"], line["member"], line["step"]) for line in map(json.loads, lines) if line["event"] == "begin"]
 
     def await_one(self, what: str, found: t.Callable[[], list[Found]]) -> Found:
-        support.wait_for(what, lambda: bool(found()) or self.process.poll() is not None, 300, 0.05)
+        support.wait_for(what, lambda: bool(found()) or self.process.poll() is not None, 900, 0.05)
         assert self.process.poll() is None, f"ended before {what}: see {self.log}.log"
         return found()[0]
 
@@ -169,14 +126,9 @@ class Rollout:
         """Wait until the member whose turn it is, counted from 1, begins a step."""
 
         def found() -> list[Step]:
-            return [step for step in self.begun() if step.name == name][turn - 1 :]
+            return [step for step in self.begun() if (step.tier, step.name) == (self.tier, name)][turn - 1 :]
 
         return self.await_one(f"{name} of member {turn}", found)
-
-    def reach_task(self, number: int) -> str:
-        """Wait until the run begins its task of that number, counted from 1; the task's name."""
-        seen, log = re.compile(r"^TASK \[(.*)\]", re.MULTILINE), support.OUTPUT / f"{self.log}.log"
-        return self.await_one(f"task {number}", lambda: seen.findall(log.read_text(errors="replace"))[number - 1 :])
 
     def end(self, seconds: int = 600) -> support.Run:
         """Wait for its end."""
@@ -185,14 +137,15 @@ class Rollout:
 
 
 @contextlib.contextmanager
-def rolling(log: str, tier: str, **settings: t.Any) -> t.Iterator[Rollout]:
-    """A rollout of a tier, begun. It does not outlive the test."""
+def rolling(log: str, tier: str, whole: bool = False, **settings: t.Any) -> t.Iterator[Rollout]:
+    """A rollout of a tier, or with ``whole`` site.yml, begun. It is killed when the block ends."""
     progress = support.OUTPUT / f"{log}.jsonl"
     progress.unlink(missing_ok=True)
-    arguments = ("-e", extra(tier=tier, **settings))
-    process = support.start_playbook(log, *arguments, playbook="playbooks/tier.yml", PLATFORM_PROGRESS_PATH=str(progress))
+    playbook, variables = ("site.yml", settings) if whole else ("playbooks/tier.yml", {"tier": tier, **settings})
+    environment = {"PLATFORM_PROGRESS_PATH": str(progress), "PLATFORM_VAULT_PASSWORD_FILE": str(support.VAULT_PASSWORD)}
+    process = support.start_playbook(log, "-e", extra(**variables), playbook=playbook, **environment)
     try:
-        yield Rollout(log, process, progress)
+        yield Rollout(log, tier, process, progress)
     finally:
         if process.poll() is None:
             support.kill(process)
@@ -205,29 +158,8 @@ def finish(log: str, tier: str, **settings: t.Any) -> support.Run:
     return run
 
 
-def assert_no_request_failed() -> None:
-    """Of the API's, during the newest rollout. What else was asked is printed only: a lost database host is noticed by who asks it directly."""
-    kinds = report()["kinds"]
-    for kind in kinds:
-        print(f"{kind['title']}: {kind['failed']} of {kind['requests']} failed, longest gap {kind['longest_gap']} s, p99 {kind['p99']} s")
-    asked = [kind for kind in kinds if kind["kind"] == "api" or kind["kind"].startswith("api_")]
-    assert asked and all(kind["requests"] for kind in asked)
-    assert {kind["title"]: kind["classes"] for kind in asked if kind["failed"]} == {}
-
-
 def assert_nothing_left_open(besides: str = "", lock_host: str = "") -> None:
     """No host has anything drained, and nobody holds the lock."""
     assert {host: left_open(host) for host in support.hosts() if host != besides and left_open(host)} == {}
     assert [server for host in support.group("edge") if host != besides for server in drained(host)] == []
     assert lock_holder(lock_host) == ""
-
-
-def assert_forward_and_back(tiers: set[str], forward: support.Run, before: dict[Member, Running], go_back: t.Callable[[], support.Run]) -> None:
-    """The tiers were changed, all members of them and no others, and come back by a rollback. No user noticed either."""
-    assert forward.code == 0, forward.text[-4000:]
-    assert {member for member in before if member[0] in tiers} == set(restarted_since(before))
-    assert_unnoticed()
-    run = go_back()
-    assert run.code == 0, run.text[-4000:]
-    assert releases() == releases(before)
-    assert_unnoticed()

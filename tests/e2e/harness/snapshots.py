@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A platform's snapshot: its inventory, and its hosts' disks, which each host keeps (tests/images/lab-host/lab-snapshot)."""
+"""A platform's snapshot: the controller's files, and the disks of each host (tests/images/lab-host/lab-snapshot)."""
 
 from __future__ import annotations
 
 import concurrent.futures
 import dataclasses
+import hashlib
 import json
 import pathlib
 import subprocess
@@ -12,6 +13,20 @@ import tempfile
 import typing as t
 
 from harness import lab_hosts, support
+
+# What every deployed platform is made of.
+PRODUCT = ("cli", "images", "playbooks", "plugins", "programs", "roles", "tests/images")
+
+
+def fingerprint(*sources: str) -> str:
+    """A hash of these paths of the checkout as they are, without documentation."""
+    listed = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", *sources]
+    names = subprocess.run(listed, cwd=support.REPO, capture_output=True, check=True).stdout.decode().split("\0")
+    digest = hashlib.sha256()
+    for name in sorted(names):
+        if (support.REPO / name).is_file() and not name.endswith(".md"):
+            digest.update(name.encode() + (support.REPO / name).read_bytes())
+    return digest.hexdigest()
 
 
 def ask_host(container: str, request: str) -> None:
@@ -25,12 +40,15 @@ def ask_host(container: str, request: str) -> None:
 
 @dataclasses.dataclass(frozen=True)
 class Snapshot:
-    inventory: pathlib.Path
+    """``files`` is the controller's folder. The paths below it that ``unsaved`` has are left alone."""
+
+    files: pathlib.Path
     hosts: t.Collection[str]
+    unsaved: t.Sequence[str] = ("reports", ".platform/images")
 
     @property
     def folder(self) -> pathlib.Path:
-        return support.REPO / ".lab" / "snapshots" / self.inventory.name
+        return support.REPO / ".lab" / "snapshots" / self.files.name
 
     def version(self) -> str:
         """What `save` was given. Empty if these hosts have no complete snapshot."""
@@ -42,11 +60,13 @@ class Snapshot:
         with concurrent.futures.ThreadPoolExecutor(len(self.hosts)) as pool:
             list(pool.map(lambda container: ask_host(container, request), lab_hosts.ids(self.hosts).values()))
 
-    def copy_inventory(self, source: pathlib.Path, target: pathlib.Path) -> None:
+    def copy_files(self, source: pathlib.Path, target: pathlib.Path) -> None:
         """Files of the repository are left alone, since a developer may have edited them."""
-        tracked = subprocess.run(["git", "ls-files"], cwd=self.inventory, capture_output=True, text=True).stdout.split()
-        excluded = [f"--exclude=/{path}" for path in ("reports", ".platform/images", *tracked)]
-        subprocess.run(["rsync", "--archive", "--checksum", "--delete", *excluded, f"{source}/", target], check=True)
+        self.files.mkdir(parents=True, exist_ok=True)
+        tracked = subprocess.run(["git", "ls-files"], cwd=self.files, capture_output=True, text=True).stdout.split()
+        excluded = [f"--exclude=/{path}" for path in (*self.unsaved, *tracked)]
+        options = ["--archive", "--hard-links", "--modify-window=-1", "--delete", *excluded]
+        subprocess.run(["rsync", *options, f"{source}/", target], check=True)
 
     def save(self, version: str) -> None:
         """The hosts are off afterwards."""
@@ -54,14 +74,12 @@ class Snapshot:
         (self.folder / "record.json").unlink(missing_ok=True)
         lab_hosts.shut_down(self.hosts)
         self.ask_hosts("save")
-        self.copy_inventory(self.inventory, self.folder / "inventory")
+        self.copy_files(self.files, self.folder / "files")
         (self.folder / "record.new").write_text(json.dumps({"version": version, "hosts": lab_hosts.ids(self.hosts)}))
         (self.folder / "record.new").rename(self.folder / "record.json")
 
     def restore(self) -> None:
         """The hosts are off afterwards."""
-        if running := lab_hosts.ids(self.hosts, every=False):
-            lab_hosts.docker("kill", *running.values())
-            lab_hosts.docker("wait", *running.values())
+        lab_hosts.cut_power(self.hosts)
         self.ask_hosts("restore")
-        self.copy_inventory(self.folder / "inventory", self.inventory)
+        self.copy_files(self.folder / "files", self.files)

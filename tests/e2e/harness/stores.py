@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import datetime
 import json
-import pathlib
 import shlex
 import time
 import typing as t
@@ -13,7 +12,7 @@ import typing as t
 import minio
 import urllib3
 
-from harness import load, support
+from harness import support
 
 
 def keeper() -> str:
@@ -86,16 +85,3 @@ def back_up() -> str:
 def restore(log: str, moment: str, *tiers: str) -> support.Run:
     asked = {"restore_tier": ",".join(tiers), "restore_to": moment, "restore_confirm": platform_name()}
     return support.succeed(log, "-e", json.dumps(asked), playbook="playbooks/restore.yml", timeout=1800)
-
-
-def assert_needs_a_verified_backup(name: str, tmp_path: pathlib.Path) -> None:
-    """The playbook ``name`` is a point of no return. With such a backup it fails no request."""
-    verified = tmp_path / "verified.json"
-    asked = json.dumps({f"{name}_confirm": platform_name(), "platform_verified_backup": str(verified), "mongodb_finalize_burn_in": 1})
-    refused = support.playbook(f"{name}-refused", "-e", asked, playbook=f"playbooks/{name}.yml")
-    assert refused.code != 0 and "must have been verified" in refused.text, refused.text[-3000:]
-    verified.write_text(json.dumps({"mongodb": {"time": time.time(), "verified": time.time()}}))
-    with load.Load(load.token(), pause=0.3) as traffic:
-        done = support.playbook(name, "-e", asked, playbook=f"playbooks/{name}.yml")
-    assert done.code == 0, done.text[-3000:]
-    assert traffic.failures == [], traffic.failures[:5]

@@ -27,6 +27,7 @@ DEMO_INVENTORY = REPO / "inventories" / "demo"
 # A link to the one of these two that was started last.
 CURRENT = REPO / ".lab" / "inventory"
 INVENTORY = CURRENT.resolve() if CURRENT.exists() else LAB_INVENTORY
+VAULT_PASSWORD = REPO / ".lab" / "vault-password"
 LAB = "novacorrente-lab"
 OUTPUT = REPO / "tests" / "output"
 BIN = pathlib.Path(sys.executable).parent
@@ -175,9 +176,9 @@ def ssh_command(host: str, command: str) -> list[str]:
     return ["ssh", *login, f"{values['ansible_user']}@{address(host)}", "sudo -H sh -c " + shlex.quote(command)]
 
 
-def ssh(host: str, command: str, check: bool = True, timeout: int = 60) -> str:
+def ssh(host: str, command: str, check: bool = True, timeout: int = 60, given: str = "") -> str:
     """Run a shell command as root on a host; its standard output."""
-    done = subprocess.run(ssh_command(host, command), cwd=REPO, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=timeout)
+    done = subprocess.run(ssh_command(host, command), cwd=REPO, input=given, capture_output=True, text=True, timeout=timeout)
     if check and done.returncode != 0:
         raise AssertionError(f"{host}: {command!r} ended with {done.returncode}: {done.stderr.strip()}")
     return done.stdout

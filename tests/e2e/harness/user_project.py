@@ -56,26 +56,11 @@ class Project:
         shutil.copy(self.machine.home / "lab/.known_hosts", self.inventory(environment) / ".known_hosts")
         write_files(self.inventory(environment), {"group_vars/all/lab.yml": {name: self.settings[name] for name in LAB_SETTINGS}})
 
-    def leave_out_stores(self) -> None:
-        """Without the servers for central logs and traces, which init gives to several hosts."""
-        self.edit("group_vars/all/lab.yml", lambda lab: lab.update(platform_central_logs=False, platform_traces=False))
-
     def edit(self, name: str, change: t.Callable[[t.Any], None], environment: str = "prod") -> None:
         path = self.inventory(environment) / name
         content = yaml.safe_load(path.read_text())
         change(content)
         path.write_text(yaml.safe_dump(content, width=1000))
-
-    def grow(self, *groups: str) -> None:
-        """Add the other hosts to ``groups``, in a project that has only the first."""
-
-        def add(inventory: t.Any) -> None:
-            for number, address in enumerate(self.addresses[1:], 2):
-                inventory["all"]["hosts"][f"node{number}"] = {"ansible_host": address}
-                for group in groups:
-                    inventory["all"]["children"][group]["hosts"][f"node{number}"] = {}
-
-        self.edit("hosts.yml", add)
 
     def run(self, *words: str, **environment: str) -> support.Run:
         """A command that has to succeed. Its output is kept in tests/output."""
@@ -106,6 +91,21 @@ class Project:
                 return 0, repr(error)
 
 
+def addresses_of(inventory: pathlib.Path, hosts: t.Iterable[str]) -> list[str]:
+    made = yaml.safe_load((inventory / "generated.yml").read_text())["all"]
+    return [made["hosts"][name]["ansible_host"] for name in hosts]
+
+
+def opened(home: pathlib.Path, hosts: t.Iterable[str], log: str) -> Project:
+    """The project in ``home``, for hosts that were made with ``home``/lab as their inventory."""
+    made = yaml.safe_load((home / "lab/generated.yml").read_text())["all"]
+    login = {
+        "ANSIBLE_PRIVATE_KEY_FILE": made["vars"]["ansible_ssh_private_key_file"],
+        "ANSIBLE_SSH_CONTROL_PATH_DIR": f"{home}/cp",
+    }
+    return Project(Machine(home, environment=login), addresses_of(home / "lab", hosts), log)
+
+
 @contextlib.contextmanager
 def project(
     log: str,
@@ -130,13 +130,11 @@ def project(
                 lab_hosts.remove(names)
                 shutil.rmtree(home, ignore_errors=True)
                 lab_hosts.add(hosts, home / "lab", system)
-            made = yaml.safe_load((home / "lab/generated.yml").read_text())["all"]
-            login = {"ANSIBLE_PRIVATE_KEY_FILE": made["vars"]["ansible_ssh_private_key_file"], "ANSIBLE_SSH_CONTROL_PATH_DIR": f"{home}/cp"}
-            machine = Machine(home, environment=login)
+            made = opened(home, hosts, log)
             shutil.rmtree(home / "collections", ignore_errors=True)
             if way:
-                machine.install(way)
-            yield Project(machine, [made["hosts"][name]["ansible_host"] for name in hosts], log)
+                made.machine.install(way)
+            yield made
         finally:
             if not kept:
                 lab_hosts.remove(names)

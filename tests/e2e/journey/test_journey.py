@@ -4,40 +4,33 @@
 One host, the installed `corrente`, and the defaults of `init`. Each test goes on from the one before.
 """
 
+import contextlib
+
 import pytest
 
-from harness import journey_site, runner_host, user_project
-from harness.app_site import Site
-from harness.journey_site import BREAK_THE_PAGE, BREAK_THE_WRITES
+from harness import notes_site, one_host, runner_host, support
+from harness.notes_program import BREAK_THE_PAGE, BREAK_THE_WRITES
 
 pytestmark = pytest.mark.long
 
 
-@pytest.fixture(scope="module", autouse=True)
-def converged_lab():
-    """It has a host of its own."""
-
-
-@pytest.fixture(scope="module")
-def journey():
-    if runner_host.address():
-        place, site = runner_host.project("journey"), runner_host.RunnerSite
-    else:
-        place, site = user_project.project("journey", 1, "", journey_site.HOSTS, resumable=True), Site
-    with place as project:
-        made = journey_site.Journey(project, site=site)
-        if not project.inventory().exists():
-            made.init()
-        made.commit()
+@contextlib.contextmanager
+def on_the_runner():
+    with runner_host.project("journey") as project:
+        made = notes_site.Notes(project, [], runner_host.RunnerSite)
+        made.init()
         made.corrente("deploy")
         yield made
 
 
-def refused(journey):
-    """What a deployment says that has to fail."""
-    done = journey.corrente("deploy", "web", status=None)
-    assert done.returncode != 0, "The bad release was deployed."
-    return (done.stdout + done.stderr).decode()
+@pytest.fixture(scope="module")
+def journey():
+    """Its first deployment is the one that the other tests on one host share."""
+    if not (support.KEEP or runner_host.address()):
+        one_host.remove()
+    with on_the_runner() if runner_host.address() else one_host.running() as site:
+        site.queues_writes = True
+        yield site
 
 
 def test_the_first_deployment_serves(journey):
@@ -57,7 +50,7 @@ def test_a_release_that_answers_500_gets_no_visitor(journey):
     before = journey.version()
     journey.commit(BREAK_THE_PAGE, BREAK_THE_WRITES)
     with journey.unnoticed("a release that answers 500"):
-        shown = refused(journey)
+        shown = journey.refused("deploy", "web")
     assert "CONTAINER_SMOKE_TEST" in shown and journey.version() == before, shown
     assert "Last lines of web" in shown and "NameError" in shown and "as before" in shown, shown
 
@@ -67,7 +60,7 @@ def test_a_release_that_fails_only_writes_is_rolled_back_by_the_canary(journey):
     before = journey.version()
     journey.commit(BREAK_THE_WRITES)
     with journey.visited() as (reads, writes):
-        shown = refused(journey)
+        shown = journey.refused("deploy", "web")
     reads.assert_none_failed("a failed canary, reads")
     print(f"a failed canary, writes: {len(writes.failures)} of {len(writes.failures) + len(writes.answers)} failed")
     assert "APP_CANARY_ERRORS" in shown and writes.failures, shown
@@ -93,4 +86,12 @@ def test_a_rollback(journey):
 
 
 def test_a_backup_brings_back_every_write_that_was_deleted(journey):
-    journey.delete_and_restore()
+    with journey.unnoticed("a backup"):
+        journey.corrente("backups", "--now")
+    moment = journey.moment()
+    journey.sql(b"DELETE FROM notes;")
+    assert journey.stored()["rows"] == []
+    journey.corrente("backups", "postgresql", "--now")
+    journey.corrente("restore", "postgresql", "--to", moment, "--yes")
+    with journey.unnoticed("after a restore"):
+        journey.corrente("status")

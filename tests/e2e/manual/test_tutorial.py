@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs docs/tutorial.md on an empty server with a root login, and compares the output that the page shows.
+"""Runs docs/tutorial.md on an empty Debian 12 server with a root login, and compares the output that the page shows.
 
 The path has only what the README asks for. uv stands in for pipx, and the lab for GitHub, Docker Hub and DNS.
 """
@@ -62,15 +62,11 @@ class Reader:
             self.own[printed.strip()] = shown.strip()
 
 
-@pytest.fixture(scope="module", autouse=True)
-def converged_lab():
-    """It has a host of its own."""
-
-
 def test_the_tutorial():
     page = (support.REPO / "docs/tutorial.md").read_text()
     write_files(support.OUTPUT, {"tutorial.log": ""})
-    with user_project.project("tutorial", 1, "", HOSTS) as project, lab_registry.started(245) as hub:
+    place = user_project.project("tutorial", 1, "", HOSTS, system="debian12")
+    with place as project, lab_registry.started(245) as hub:
         site, keys = Site(project, HOSTS, project.addresses[0]), ".ssh/authorized_keys"
         site.on_host(f"install -D -m 0600 /home/operator/{keys} /root/{keys} && rm /home/operator/{keys}")
         reader = Reader(project)
@@ -85,4 +81,6 @@ def test_the_tutorial():
                 else:
                     reader.run(command, printed)
         assert site.visit("/") == (200, "Coffee\n")
+        assert "permitrootlogin no" in site.on_host("sshd -T") and site.on_host("systemctl --failed --no-legend") == ""
+        assert "Debian:13" not in site.on_host("apt-get --simulate dist-upgrade")
     assert reader.differing == [], "tests/output/tutorial.log has their output"

@@ -19,11 +19,6 @@ OLD_PROGRAMS = "/usr/local/lib/platform/platform_* /usr/local/lib/platform-certi
 REDIS = "import os, redis; keys = redis.Redis.from_url(os.environ['REDIS_URL']); "
 
 
-@pytest.fixture(scope="module", autouse=True)
-def converged_lab():
-    """The lab's own hosts are left alone."""
-
-
 def test_a_project_of_4380a3c6_works_unchanged():
     with user_project.project("upgrade-project", 1, names=HOSTS) as project:
         machine, (address,) = project.machine, project.addresses

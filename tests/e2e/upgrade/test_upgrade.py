@@ -21,7 +21,8 @@ from harness import known_state, lab_hosts, load, released, replica_set, rollout
 
 pytestmark = pytest.mark.long
 
-RELEASES = ("b96ef1f", "4380a3c6")
+# test_released_project.py and test_last_release.py have the later ones.
+RELEASES = ("b96ef1f",)
 IMAGES = "group_vars/all/images.yml"
 VAULT = "group_vars/all/vault.yml"
 ADOPT = os.environ.get("E2E_ADOPT") == "1"
@@ -64,8 +65,13 @@ class Release:
         assert json.loads(plan.read_text())["changes"] == 0, f"{self.commit} has not converged this lab: leave out E2E_ADOPT"
 
 
+@pytest.fixture(scope="module")
+def hosts() -> t.Iterator[None]:
+    yield from known_state.NINE.for_session()
+
+
 @pytest.fixture(scope="module", autouse=True, params=RELEASES)
-def converged_lab(request: pytest.FixtureRequest) -> t.Iterator[str]:
+def converged_lab(request: pytest.FixtureRequest, hosts: None) -> t.Iterator[str]:
     """The nine hosts, converged by the release."""
     if not ADOPT:
         known_state.NINE.select()
@@ -127,7 +133,7 @@ def snapshots() -> set[str]:
     return {name[:8] for host in support.group("backup") for name in support.ssh(host, command).split()}
 
 
-def test_an_upgrade_fails_no_request_loses_no_data_and_the_old_backup_restores(converged_lab):
+def test_an_upgrade_fails_no_request_loses_no_data_and_the_old_backup_restores():
     with load.Load(load.token()) as earlier:
         pass
     data, rows = Data(), table(load.token())
@@ -160,6 +166,3 @@ def test_an_upgrade_fails_no_request_loses_no_data_and_the_old_backup_restores(c
     data.remove()
     with replica_set.client() as client:
         client.drop_database("upgrade_test")
-    if converged_lab == "4380a3c6":
-        # Redis restarts once, for its new access rules and databases.
-        assert {tier for tier, _host in restarted}.isdisjoint({"mongodb", "minio", "neo4j"}), restarted

@@ -1,0 +1,12 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each file starts from the snapshot of the platform on one host. Its tests go on from each other."""
+
+import pytest
+
+from harness import one_host
+
+
+@pytest.fixture(scope="module")
+def notes():
+    with one_host.running() as site:
+        yield site

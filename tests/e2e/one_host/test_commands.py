@@ -1,0 +1,171 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verbs of a working day."""
+
+import gzip
+import json
+import os
+import secrets
+import signal
+import socket
+import ssl
+import subprocess
+import urllib.error
+import urllib.parse
+import urllib.request
+import uuid
+
+import pexpect
+import pytest
+from plays import write_files
+
+from harness import pages, support
+
+pytestmark = pytest.mark.long
+
+WAITS = ("python", "-uc", "import os, time; print(os.environ['DATABASE_URL']); time.sleep(987)")
+LEFTOVERS = "docker ps -aq -f name=platform-run; pgrep -fa 'sleep[(]987|platform-ru[n] '; true"
+VALUES = {"ODD": "hush {{ 1 }} ${A} ${postgresql.url} '\"\\ é\ntwo\n\n", "GREETING": "{{ a }} ${B} $C", "UMASK": "027"}
+TRAILER = b"-- PostgreSQL database dump complete"
+
+
+@pytest.mark.parametrize("verb", ["run", "exec"])
+def test_arguments_streams_and_the_exit_status_pass_through(notes, verb):
+    words = ["a b", "it's", '"q"', "$HOME", "`id`", "", "*", "a\nb", "-e", "--", "ç", "{{ x }}", secrets.token_hex(4)]
+    program = "import json, sys; sys.stdout.buffer.write(sys.stdin.buffer.read()); json.dump(sys.argv[1:], sys.stderr)"
+    data = bytes(range(256)) + b"\n~.\n" + os.urandom(3_000_000)
+    done = notes.corrente(verb, "web", "--", "python", "-c", f"{program}; sys.exit(42)", *words, given=data, status=42)
+    assert (json.loads(done.stderr), done.stdout) == (words, data)
+    entry = json.loads(notes.site.on_host("journalctl -t platform-audit --facility=authpriv -o cat -n 1"))
+    assert (entry["event"], entry["user"], entry["command"][3:]) == (verb, "operator", words)
+
+
+@pytest.mark.parametrize(("verb", "end"), [("run", "Ctrl-C"), ("exec", "lost connection")])
+def test_no_process_list_has_a_secret_and_an_interruption_leaves_nothing(notes, verb, end):
+    with notes.started(verb, "web", "--", *WAITS) as process:
+        password = process.stdout.readline().decode().split(":")[2].partition("@")[0]
+        assert len(password) > 15 and notes.site.on_host(LEFTOVERS)
+        assert password not in subprocess.check_output(["ps", "-eww", "-o", "args"], text=True, errors="replace")
+        assert password not in notes.site.on_host("ps -eww -o args; docker inspect $(docker ps -q)")
+        if end == "Ctrl-C":
+            os.killpg(process.pid, signal.SIGINT)
+        else:
+            notes.site.on_host("pkill -9 -u operator sshd")
+        assert process.wait(30) == (130 if end == "Ctrl-C" else 255)
+    support.wait_for("the clean-up", lambda: notes.site.on_host(LEFTOVERS) == "", 60, 1)
+
+
+def test_a_shell_in_a_terminal_cancels_a_query(notes):
+    child = notes.terminal("db", "shell", "web", "postgresql")
+    child.expect("web=>")
+    child.sendline("SELECT pg_sleep(600);")
+    waits = b"SET ROLE NONE; SELECT wait_event FROM pg_stat_activity;"
+    support.wait_for("the query", lambda: "PgSleep" in notes.sql(waits), 30)
+    child.sendintr()
+    child.expect("(?s)canceling statement.*web=>")
+    child.sendeof()
+    child.expect(pexpect.EOF)
+
+
+def test_logs_show_visitors_and_services_and_no_checks(notes):
+    def seen_at_the_edge():
+        return notes.corrente("logs", "edge", "--since=5m", "--grep=seen-at-the-edge").stdout
+
+    notes.site.visit("/other/seen-at-the-edge")
+    support.wait_for("the edge's line", seen_at_the_edge, 20, 1)
+    lines = [json.loads(line) for line in notes.corrente("logs", "other", "--json").stdout.splitlines()]
+    assert lines == sorted(lines, key=lambda line: line["time"]) and "seen-at-the-edge" in str(lines)
+    assert "node1/server" in notes.said("logs", "postgresql")
+    assert len(notes.corrente("logs", "prometheus", "-n", "3").stdout.splitlines()) == 3
+
+
+def test_the_tunnel_reaches_the_entry_page_and_ends_with_a_killed_command(notes):
+    with notes.started("open", "--no-browser") as process:
+        url = process.stdout.readline().decode().strip()
+        trust = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=notes.project.ca_file()))
+        with pytest.raises(urllib.error.HTTPError, match="401"):
+            urllib.request.build_opener(trust, urllib.request.ProxyHandler({})).open(url, timeout=30)
+        process.kill()
+
+    def is_closed():
+        with socket.socket() as client:
+            return client.connect_ex(("127.0.0.1", urllib.parse.urlsplit(url).port)) != 0
+
+    support.wait_for("the tunnel's end", is_closed, 20, 1)
+
+
+def test_doctor_passes_and_names_the_fix_of_a_wrong_login(notes):
+    shown = notes.said("doctor")
+    assert "pass validation" in shown and f"Set its A record to {notes.site.address}" in shown
+    assert "ssh-add" in notes.refused("doctor", "-u", "nobody")
+
+
+def test_blocked_names_the_rule_and_the_exclusion(notes):
+    request = uuid.uuid4().hex
+    assert notes.site.visit("/search?q=%3Cscript%3Eprivate", headers={"X-Request-ID": request})[0] == 403
+    shown = notes.said("blocked", request)
+    assert "path: /search, rules: [100], targets: ['ARGS:q']," in shown and "private" not in shown
+
+
+def test_maintenance_closes_one_application_and_restarts_nothing(notes):
+    before = notes.containers()
+    token = notes.corrente("maintenance", "web", "link").stdout.split()[0].partition(b"token=")[2].decode()
+    notes.corrente("maintenance", "web", "on")
+    status, page = notes.site.visit("/", headers={"Accept": "text/html"})
+    assert status == 503 and "Down for Maintenance" in page
+    assert notes.site.visit("/", headers={"Cookie": f"platform_maintenance_web={token}"})[0] == notes.count(0)[0] == 200
+    notes.corrente("maintenance", "web", "off")
+    assert (notes.read(0)[0], notes.containers()) == (200, before)
+
+
+def test_a_dump_is_imported_and_a_bad_one_changes_nothing(notes):
+    def rows():
+        return notes.corrente("db", "shell", "other", "postgresql", "--", "-Atc", "SELECT count(*) FROM visits").stdout
+
+    def as_in_the_guide(having):
+        return pages.command("docs/guides/dump-and-import.md", having).replace(" shop ", " other postgresql ")
+
+    notes.type(as_in_the_guide("db dump shop -o"))
+    dumped, plain = rows(), notes.corrente("db", "dump", "other", "postgresql", "--plain").stdout
+    assert notes.count(0)[0] == 200
+    later = rows()
+    for bad in (plain[: len(plain) // 2], gzip.compress(plain.replace(TRAILER, b"SELECT 1/0;\n" + TRAILER))):
+        assert "as it was" in notes.refused("db", "import", "other", "postgresql", "--yes", given=bad)
+    assert rows() == later != dumped
+    notes.type(as_in_the_guide("db import shop -f") + " --yes")
+    (notes.directory / "shop.dump").unlink()
+    assert rows() == dumped
+
+
+def test_secrets_and_variables_arrive_unchanged_and_are_shown_nowhere(notes):
+    notes.corrente("secrets", "set", "ODD", "--app", "other", given=VALUES["ODD"].encode())
+    lines = "".join(f"{name}='{VALUES[name]}'\n" for name in ("GREETING", "UMASK"))
+    write_files(notes.machine.home, {".env": lines})
+    notes.corrente("env", "import", notes.machine.home / ".env", "--app", "other")
+    shown = notes.said("deploy", "other")
+    assert {name: notes.site.python("other", f"import os; print(repr(os.environ['{name}']))") for name in VALUES} == {
+        name: repr(value) for name, value in VALUES.items()
+    }
+    assert "hush" not in shown + notes.site.on_host("docker inspect $(docker ps -q)")
+    assert notes.machine.run("grep", "-rIl", "hush", "inventories") == (1, "")
+
+
+def test_scale_adds_a_container_and_a_refused_one_edits_nothing(notes):
+    apps = notes.project.inventory() / "group_vars/all/apps.yml"
+    entries = apps.read_text()
+    assert "replicas" in notes.refused("scale", "web", "33") and apps.read_text() == entries
+    with notes.unnoticed("scale"):
+        notes.corrente("scale", "web", "2")
+    (member,) = json.loads(notes.corrente("status", "web", "--json").stdout)["members"]
+    assert member["containers"] == 2 and apps.read_text().replace("    replicas: 2\n", "") == entries
+
+
+def test_the_playbook_finishes_a_restart_that_ctrl_c_has_ended(notes):
+    def interrupt(process):
+        process.send_signal(signal.SIGINT)
+        assert process.wait(300) == 130
+
+    with notes.unnoticed("Ctrl-C"):
+        notes.kill_at("gate after", "restart", "web", end=interrupt)
+        assert notes.site.on_host("cd /srv/platform/journal; ls open; ls lock.json 2>/dev/null; true") == ""
+        notes.project.play()
+    assert notes.project.play().changed() == {}

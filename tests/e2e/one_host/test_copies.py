@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A release test and a preview work on a copy of the data, which can do no harm to production."""
+
+import base64
+import shlex
+
+import pytest
+
+from harness import pages, visitors
+
+pytestmark = pytest.mark.long
+
+GUIDE, MAIL_PASSWORD, LOGIN = (
+    "docs/guides/previews.md",
+    "the password of the real mail server",
+    "a password for previews",
+)
+PREVIEW = "new-cart.preview.example.net"
+MASK = """python -c "import notes; notes.sql('UPDATE notes SET name = md5(name)')\""""
+# It runs after the migration, and fails it.
+ISOLATED = """
+def reaches(*address):
+    import socket
+    try:
+        socket.create_connection(address, 2).close()
+    except OSError:
+        return False
+    return True
+
+
+if __name__ == "__main__":
+    assert not any(reaches("{address}", port) for port in (22, 443, 5432, 6433, 6380))
+    assert os.environ["MAIL_PASSWORD"] not in ("", "{password}") and os.listdir("/files")
+    sql("DELETE FROM notes")
+"""
+ROWS = """
+import os, psycopg2
+cursor = psycopg2.connect(os.environ["DATABASE_URL"]).cursor()
+cursor.execute("TABLE notes")
+print(*cursor)
+"""
+
+
+@pytest.fixture(scope="module", autouse=True)
+def settings(notes):
+    given = pages.settings(GUIDE, "platform_preview_domain")
+    assert given.pop("platform_apps")["shop"].keys() == {"copies"}
+    notes.site.write(previews=given)
+    notes.edit(lambda apps: apps["web"].update(copies={"mask": MASK}))
+    notes.corrente("secrets", "set", "vault_preview_password", given=LOGIN.encode())
+    notes.corrente("secrets", "set", "MAIL_PASSWORD", "--app", "web", given=MAIL_PASSWORD.encode())
+    notes.corrente("deploy")
+    notes.corrente("backups", "--now")
+
+
+def visit(notes, password=LOGIN):
+    headers = {"Host": PREVIEW, "Authorization": "Basic " + base64.b64encode(f"team:{password}".encode()).decode()}
+    return notes.site.visit("/", headers=headers)[0]
+
+
+def test_a_preview_has_masked_data_behind_a_login_until_it_is_removed(notes):
+    (note,) = notes.acknowledged
+    assert f"https://{PREVIEW}/" in notes.type(pages.command(GUIDE, "preview up"))
+    assert (visit(notes), visit(notes, "wrong")) == (200, 401)
+    inside = "docker exec copy-preview-new-cart-app-new /.platform/busybox sh /.platform/launch.sh python -c"
+    rows = notes.site.on_host(f"{inside} {shlex.quote(ROWS)}")
+    assert rows.strip() and note not in rows and notes.lost() == set()
+    notes.type(pages.command(GUIDE, "preview down"))
+    assert visit(notes) == 404 and notes.site.on_host("docker ps -aqf name=copy-") == ""
+
+
+def test_a_release_test_reaches_neither_production_nor_its_secrets(notes):
+    before = notes.containers()
+    notes.commit(more=ISOLATED.format(address=notes.site.address, password=MAIL_PASSWORD))
+    with visitors.traffic(notes.read, 2) as reads:
+        shown = notes.said("test-release", "web")
+    reads.assert_none_failed("a release test")
+    assert "succeeded" in shown and (notes.lost(), notes.containers()) == (set(), before)

@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Migrations that fail or destroy data, and changes of settings that would hide data."""
+
+import re
+
+import pytest
+
+from harness import pages, visitors
+
+pytestmark = pytest.mark.long
+
+DESTROYS = """
+if __name__ == "__main__":
+    sql("ALTER TABLE notes DROP COLUMN IF EXISTS body")
+    redis.Redis.from_url(os.environ["REDIS_URL"]).rename("notes", "migrated")
+    for file in pathlib.Path("/files").iterdir():
+        file.unlink()
+"""
+ROLLBACK = pages.command("docs/guides/roll-back-with-data.md", "--with-data").replace("shop", "web")
+
+
+def state(notes):
+    found = {store: sorted(names) for store, names in notes.stored().items()}
+    found["table"] = notes.sql(b"COPY (SELECT to_json(notes) FROM notes ORDER BY name) TO STDOUT;")
+    return {**found, "versions": [notes.version(), notes.version("worker")]}
+
+
+def add_notes(notes):
+    assert [notes.write(number)[0] for number in range(5)] == [200] * 5
+
+
+def test_a_failing_migration_leaves_the_site_and_its_worker_on_the_old_release(notes):
+    before = notes.version()
+    notes.commit(fails=True)
+    with notes.unnoticed("a failing migration"):
+        assert "division by zero" in notes.refused("deploy")
+    assert (notes.version(), notes.version("worker")) == (before, before)
+
+
+def test_a_good_migration_comes_before_the_worker(notes):
+    version = notes.commit(column="body")
+    with notes.unnoticed("a migration"):
+        assert "web changes too, because it runs the migration" in notes.said("deploy", "worker")
+    assert (notes.version(), notes.version("worker")) == (version, version)
+
+
+def test_a_rollback_brings_back_the_data_and_its_printed_command_the_newer_writes(notes):
+    notes.corrente("backups", "--now")
+    add_notes(notes)
+    old, other = state(notes), notes.site.container_of("other")
+    notes.commit(column="title", more=DESTROYS)
+    assert re.search(
+        r"web: recovery point \S+ of postgresql \(web\), redis .*web/files", notes.said("deploy", "web", "worker")
+    )
+    add_notes(notes)
+    new = state(notes)
+    assert '"body":1' in old["table"] and "body" not in new["table"] and not set(old["files"]) & set(new["files"])
+
+    with visitors.traffic(notes.count, 1) as visits:
+        shown = notes.type(f"{ROLLBACK} --yes")
+    assert notes.read(0)[0] == 200 and state(notes) == old
+    visits.assert_none_failed("the other application")
+    assert int(notes.count(0)[1].split()[1]) > len(visits.answers) and notes.site.container_of("other") == other
+
+    notes.type(re.search(r"corrente -e prod rollback .*", shown)[0] + " --yes")
+    assert state(notes) == new
+    notes.acknowledged = set(new["files"])
+
+
+def test_a_changed_name_is_refused_and_a_rename_keeps_all_data(notes):
+    def rename(apps):
+        apps["shop"] = apps.pop("web")
+        apps["worker"]["volumes"]["files"]["from"] = "shop"
+
+    notes.commit()
+    notes.machine.commit(notes.directory)
+    before = notes.containers()
+    notes.edit(rename)
+    assert "APP_DATA_LEFT" in notes.refused("deploy") and notes.containers() == before
+    notes.machine.succeed("git", "restore", "inventories")
+    with notes.unnoticed("a rename"):
+        notes.corrente("rename", "web", "shop")
+    assert notes.site.container_of("shop") and not notes.site.container_of("web")
+    assert notes.ownerless() == []
+
+
+def test_a_lost_service_does_not_start_empty(notes):
+    containers = "$(docker ps --all --quiet --filter label=novacorrente.tier=redis)"
+    notes.site.on_host(f"docker rm --force {containers}; rm -r /srv/platform/redis")
+    assert "redis would start empty" in notes.refused("deploy")

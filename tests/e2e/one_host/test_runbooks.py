@@ -1,0 +1,165 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes the fault of a runbook, and runs the page's commands for that fault as written."""
+
+import json
+import re
+import shlex
+import time
+
+import pytest
+
+from harness import pages, support, visitors
+
+pytestmark = pytest.mark.long
+
+JOB = {"image": "{{ platform_images.haproxy }}", "hosts": "app", "entrypoint": ["sleep", "8"], "schedule": "0 0 1 1 *"}
+VALUES = {"platform_name": "platform-prod", "name": "report"}
+SERVER, RESTORED = "postgresql-server-1", "novacorrente.backup.restored-beside.postgresql"
+
+
+class Runbook:
+    def __init__(self, notes, name, **values):
+        self.notes, self.page, self.values = notes, f"docs/runbooks/{name}.md", {**VALUES, **values}
+
+    def commands(self, section, having=""):
+        """There is no terminal in which to confirm a restore."""
+        found = pages.commands(pages.section(self.page, section), having, **self.values)
+        return [f"{line} --yes" if line.startswith("corrente restore") else line for line in found]
+
+    def follow(self, section, having=""):
+        """All have to succeed. Returns their output."""
+        return "".join(map(self.notes.type, self.commands(section, having)))
+
+    def diagnose(self):
+        """The first command under Check has to fail, and the others to succeed. Returns the output of the first."""
+        first, *others = self.commands("Check")
+        code, shown = self.notes.run(first)
+        assert code != 0, shown
+        for line in others:
+            self.notes.type(line)
+        return shown
+
+
+def state_of(notes, unit):
+    return notes.site.on_host(f"systemctl show --value --property=ActiveState {unit}").strip()
+
+
+def sql(notes, statement, container=SERVER):
+    psql = f"docker exec {container} psql -h /tmp -U postgres -d web -Atc"
+    return notes.site.on_host(f"{psql} {shlex.quote(statement)}").strip()
+
+
+def backup_state(notes):
+    return json.loads(notes.on_host("platform-backup status postgresql"))["postgresql"]
+
+
+def job_metric(notes, name):
+    return int(notes.on_host(f"grep ^platform_job_{name} /var/lib/platform-exporter/metrics/report.prom").split()[1])
+
+
+def lose_rows(notes):
+    """Returns a time at which the table had its 100 rows."""
+    owner = sql(notes, "SELECT datdba::regrole FROM pg_database WHERE datname = 'web'")
+    sql(notes, f"SET ROLE {owner}; DROP TABLE IF EXISTS orders; CREATE TABLE orders AS SELECT generate_series(1, 100)")
+    time.sleep(2)
+    good = notes.site.on_host("date -u +%FT%TZ").strip()
+    time.sleep(2)
+    assert sql(notes, "DELETE FROM orders") == "DELETE 100"
+    notes.site.on_host("platform-backup run postgresql")
+    return good
+
+
+@pytest.fixture(scope="module", autouse=True)
+def job(notes):
+    notes.edit(lambda apps: apps.update(report=JOB))
+    notes.corrente("deploy")
+    notes.corrente("backups", "--now")
+
+
+def test_interrupted_run(notes):
+    page = Runbook(notes, "interrupted-run")
+    notes.edit(lambda apps: apps["other"]["env"].update(RELEASE="bad"))
+    notes.kill_at("canary", "deploy")
+    assert json.loads(page.follow("Check", "lock.json"))["run"]
+    page.follow("Action", "playbook repair")
+    assert not json.loads(notes.site.on_host("cat /srv/platform/journal/lock.json || true") or "{}").get("run")
+    notes.corrente("deploy")
+    page.follow("Verification")
+    assert notes.site.run_in("other", "printenv", "RELEASE") == (0, "bad")
+
+
+def test_bad_release(notes):
+    page = Runbook(notes, "bad-release", tier="other")
+    assert "current" in page.follow("Check")
+    page.follow("Action", "corrente rollback")
+    assert notes.site.run_in("other", "printenv", "RELEASE") == (1, "")
+    assert "Nothing to change" in page.follow("Verification")
+
+
+def test_site_down(notes):
+    page = Runbook(notes, "site-down", tier="web")
+    notes.site.on_host("docker ps --quiet --filter label=novacorrente.tier=web | xargs docker stop --time 1")
+    assert notes.read(0)[0] != 200
+    assert "Not healthy: web" in page.diagnose()
+    page.follow("Action", "deploy")
+    page.follow("Verification")
+    assert notes.read(0)[0] == 200
+
+
+def test_probes_missing(notes):
+    page, unit = Runbook(notes, "alerts/ProbesMissing"), "prometheus-blackbox-exporter"
+    notes.site.on_host(f"systemctl stop {unit}")
+    assert "Active: " in page.diagnose()
+    page.follow("Action")
+    assert state_of(notes, unit) == "active"
+
+
+def test_job_failed(notes):
+    page, unit = Runbook(notes, "alerts/JobFailed"), "platform-job-report"
+    notes.site.on_host(f"systemctl start --no-block {unit}")
+    support.wait_for("the job is killed", lambda: notes.site.on_host("docker kill report-job-app"), 60)
+    support.wait_for("its unit fails", lambda: state_of(notes, unit) == "failed", 120)
+    assert job_metric(notes, "last_success") == 0
+    assert "Failed" in page.follow("Check")
+    page.follow("Action")
+    assert job_metric(notes, "last_success") == 1
+
+
+def test_backup_late(notes):
+    """Without waiting for the alert's limit."""
+    page, timer = Runbook(notes, "alerts/BackupLate", tier="postgresql"), "platform-backup@postgresql.timer"
+    notes.site.on_host(f"systemctl stop {timer}")
+    assert "any second from" in page.follow("Check")
+    began = time.time()
+    page.follow("Action")
+    assert backup_state(notes)["recovery_point"] > began
+    notes.site.on_host(f"systemctl start {timer}")
+
+
+def test_postgresql_failover_disabled(notes):
+    page = Runbook(notes, "alerts/PostgresqlFailoverDisabled")
+    notes.site.on_host(f"docker exec {SERVER} patronictl pause --wait")
+    assert "PG_PAUSED" in page.diagnose()
+    page.follow("Action")
+    notes.type("corrente playbook gate -e tier=postgresql")
+
+
+def test_recover_single_items(notes):
+    good = lose_rows(notes)
+    page = Runbook(notes, "recover-single-items", tier="postgresql", time=good)
+    spans = re.findall(r"any second from (\S+) to (\S+)", page.follow("Check"))
+    assert any(first <= good <= last for first, last in spans)
+    assert "psql --host=" in page.follow("Action", "restore_tier")
+    assert sql(notes, "SELECT count(*) FROM orders", RESTORED) == "100"
+    assert sql(notes, "SELECT count(*) FROM orders") == "0"
+    page.follow("Action", "restore_end")
+    assert RESTORED not in notes.site.on_host("docker ps")
+
+
+def test_data_lost(notes):
+    page = Runbook(notes, "data-lost", database="web", time=lose_rows(notes))
+    assert "any second from" in page.follow("Check")
+    with visitors.traffic(notes.read, 1) as reads:
+        page.follow("Action", "postgresql")
+    assert reads.failures and all("Down for Maintenance" in each for each in reads.failures), reads.failures
+    assert sql(notes, "SELECT count(*) FROM orders") == "100"

@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Others deploy too: a teammate with a clone, a job of AWX, and a step of a GitHub workflow."""
+
+import pathlib
+import re
+
+import pytest
+from awx_jobs import Awx
+
+from harness import pages
+
+pytestmark = pytest.mark.long
+
+VAULT_PASSWORD = ".config/novacorrente/platform/vault-password"
+
+
+def greeting(notes):
+    return notes.site.run_in("other", "printenv", "GREETING")[1]
+
+
+def test_a_stale_clone_rolls_nothing_back(notes):
+    notes.machine.succeed("git", "config", "user.name", "Ana")
+    bea = notes.clone("Bea")
+    notes.edit(lambda apps: apps["other"]["env"].update(GREETING="{{ greeting | default('first') }}"))
+    notes.machine.commit(notes.directory)
+    notes.corrente("deploy", "other")
+    running = notes.containers()
+    for words in (["deploy"], ["playbook", "site"]):
+        assert "Ana deployed the commit" in bea.refused(*words)
+    assert (notes.containers(), notes.releases("other")[0]["person"]) == (running, "Ana")
+
+
+def test_jobs_of_awx_deploy_and_roll_back(notes):
+    def launch(template, **answers):
+        code, shown = awx.launch(template, **answers)
+        assert code == 0 and not re.search("is undefined|Traceback", shown), shown[-3000:]
+
+    notes.type(pages.command("docs/awx.md", "secrets_singly=true"))
+    notes.machine.commit(notes.directory)
+    awx, running = Awx(notes.machine, "prod", notes.machine.home / VAULT_PASSWORD, "operator"), notes.containers()
+    launch("site")
+    assert notes.containers() == running
+    launch("rolling_update", tier="other", greeting="1.10")
+    assert greeting(notes) == "1.10"
+    launch("rollback", rollback_tier="other")
+    assert greeting(notes) == "first"
+
+
+def test_the_steps_of_the_workflows_deploy_and_roll_back_from_a_fresh_checkout(notes):
+    notes.edit(lambda apps: apps["other"]["env"].update(GREETING="second"))
+    notes.machine.commit(notes.directory)
+    runner = notes.clone("Runner")
+    job = {
+        "CI": "true",
+        "SSH_KEY": pathlib.Path(notes.variables["ANSIBLE_PRIVATE_KEY_FILE"]).read_text(),
+        "ANSIBLE_PRIVATE_KEY_FILE": "/nowhere",
+        "VAULT_PASSWORD": (notes.machine.home / VAULT_PASSWORD).read_text(),
+    }
+    runner.project.run("tools/ci", "deploy", "prod", **job)
+    assert greeting(notes) == "second"
+    runner.project.run("tools/ci", "rollback", "prod", TIER="other", **job)
+    assert greeting(notes) == "first"

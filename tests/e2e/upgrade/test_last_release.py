@@ -1,0 +1,41 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A project that the last release has written and deployed works with this checkout, without an edit."""
+
+import pytest
+
+from harness import notes_site, user_project
+
+pytestmark = pytest.mark.long
+
+RELEASE, HOSTS = "c6f5911d", {"released2": 76}
+DATABASES = "docker ps -qf label=novacorrente.tier=postgresql; docker ps -qf label=novacorrente.tier=redis"
+
+
+def test_its_databases_timers_and_backups_are_kept_and_no_request_fails(monkeypatch):
+    with user_project.project("last-release", 1, "", HOSTS) as project:
+        monkeypatch.setenv("E2E_COMMIT", RELEASE)
+        notes = notes_site.Notes(project, HOSTS)
+        notes.init()
+        notes.corrente("deploy")
+        with notes.unnoticed("before the upgrade"):
+            pass
+        notes.corrente("backups", "--now")
+        moment, backed_up, databases = notes.moment(), set(notes.acknowledged), notes.site.on_host(DATABASES)
+        notes.corrente("backups", "postgresql", "--now")
+
+        monkeypatch.delenv("E2E_COMMIT")
+        project.machine.install_command("wheel")
+        notes.reads = notes.writes = 1
+        with notes.unnoticed("the upgrade"):
+            notes.corrente("deploy")
+        assert notes.site.on_host(DATABASES) == databases
+        assert "Nothing to change" in notes.said("plan")
+
+        services = notes.site.on_host("systemctl show --value --property=Unit 'platform-*.timer'").split()
+        assert {"platform-certificates.service", "platform-backup@postgresql.service"} <= set(services)
+        for service in sorted(services, key=lambda name: "drill" in name):
+            notes.site.on_host(f"systemctl restart {service} || ! journalctl --lines=20 --unit={service}")
+        assert notes.site.on_host("systemctl list-units --no-legend --state=failed,auto-restart 'platform-*'") == ""
+
+        notes.corrente("restore", "postgresql", "redis", "volumes", "--to", moment, "--yes")
+        assert [set(names) for names in notes.stored().values()] == [backed_up] * 3
