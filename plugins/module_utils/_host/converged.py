@@ -72,6 +72,8 @@ class Converged:
         fact = own_fact()
         if not fact or fact.get("dpkg_interrupted") or fact.get("docker_restart_pending") or not all(self.trees.values()):
             return None
+        # systemd lists the units of a pattern in another order after each boot.
+        fact["services"] = sorted(fact["services"])
         keys = [os.path.join(user.pw_dir, ".ssh", "authorized_keys") for user in pwd.getpwall()]
         files = {path: path_state(path) for path in ["/etc/passwd", os.path.realpath("/etc/os-release"), *keys]}
         return {"state": digest_of([fact, self.trees, files]), "tiers": fact["tiers"], "apps": list(fact["apps"]), "jobs": fact["jobs"]}
