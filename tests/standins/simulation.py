@@ -18,7 +18,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.str
 
 # The call fails. Its connection drops before it. It is made, and its host answers no more.
 # The controller is killed before it or after it. Ctrl-C comes during it. Another run takes the lock before it.
-FAULTS = ("fail", "drop", "hang", "kill", "kill after", "interrupt", "take over")
+# The controller sleeps during it: another run takes the lock, and the next call to each host meets a dead connection.
+FAULTS = ("fail", "drop", "hang", "kill", "kill after", "interrupt", "take over", "sleep")
 VARIABLES = {
     "platform_root": "/srv",
     "platform_name": "test",
@@ -45,6 +46,7 @@ PLATFORMS = {
     "one host": ({"web": {**WEB, **MIGRATES}}, "a", "a"),
     "three hosts": ({"web": {**WEB, **MIGRATES}}, "abc", "ab"),
     "two applications": ({"web": WEB, "api": {**WEB, "routes": ["/api/"]}}, "ab", "e"),
+    "a backfill": ({"web": {**WEB, "after_deploy": "fill"}}, "a", "a"),
     "all commands": ({"web": {**WEB, **MIGRATES, **COMMANDS}}, "ab", "e"),
     "stop first": ({"web": {**WEB, "strategy": "stop_first"}}, "a", "a"),
 }
@@ -104,6 +106,11 @@ class Attempt:
     made: list = dataclasses.field(default_factory=list)
     hung: set = dataclasses.field(default_factory=set)
     is_killed: bool = False
+    # The hosts whose connection has died while the controller slept.
+    dead: set = dataclasses.field(default_factory=set)
+    # Whether the last answer has confirmed the lock, and whether a recovery point is still to be made.
+    is_confirmed: bool = False
+    lacks_point: bool = False
 
     def run(self, release):
         """Without a release it is a rollback. Returns the engine's Run."""
@@ -121,6 +128,7 @@ class Attempt:
             fault = self.fault if len(self.made) == self.number else ""
             self.made.append(call)
             answer = self.answer(call, fault)
+            self.check_migration(call, answer)
             if fault == "interrupt":
                 if call.module == "rollout_lock" and call.arguments["state"] == "taken":
                     engine.note_lock(answer)
@@ -130,9 +138,24 @@ class Attempt:
                 return
             due += advance(strand, answer, lambda _news: 0)
 
+    def check_migration(self, call, answer):
+        """Only a backup host that stays away, or that refuses the point, lets a migration go without one."""
+        if "platform-backup" in call.command:
+            promise(self.is_confirmed, "A recovery point was made without a check of the lock.")
+            self.lacks_point = bool(answer.get("lost")) and call.host not in self.hung
+        if call.arguments.get("key") in ("before_deploy", "after_deploy"):
+            promise(self.is_confirmed, "A migration began without a check of the lock.")
+            promise(not self.lacks_point, "A dropped connection has cost a migration its recovery point.")
+        self.is_confirmed = call.module == "rollout_lock" and "since" in answer
+
     def answer(self, call, fault):
-        if fault == "take over":
+        if fault in ("take over", "sleep"):
             self.world.holder = "another run"
+        if fault == "sleep":
+            self.dead = {host for entry in self.world.catalog.values() for host in entry["hosts"]}
+        if call.host in self.dead:
+            self.dead.remove(call.host)
+            fault = "drop"
         has_failed = fault == "fail" and any(made.module == "diagnostics" for made in self.made)
         if has_failed and call.arguments.get("state") == "drained":
             # A bad release is removed even if its drain fails.
@@ -155,7 +178,7 @@ def check_ending(attempt, run, release):
     world = attempt.world
     if run.succeeded() and release:
         promise(world.running() == {release}, "A run has succeeded, and another release runs.")
-    if attempt.fault in ("drop", "hang") and release and release not in BAD:
+    if attempt.fault in ("drop", "hang", "sleep") and release and release not in BAD:
         was_reverted = any(call.arguments.get("state") == "reverted" for call in attempt.made)
         promise(not was_reverted, "A lost host has caused a rollback.")
     if attempt.fault == "fail" and release and run.rolls_back() and release not in BAD:
@@ -164,11 +187,12 @@ def check_ending(attempt, run, release):
     if attempt.fault == "fail" and "platform-backup" in faulty.command and release not in BAD:
         promise(run.succeeded() and "Warning" in run.notes()[0], "A failed recovery point has stopped the rollout.")
     points = [number for number, call in enumerate(attempt.made) if "platform-backup" in call.command]
+    most = 2 if attempt.fault in ("drop", "hang") else 1
     is_first = run.record.rollout.get("run") == "run-0003"
     for number, call in enumerate(attempt.made):
         may_migrate = call.module == "app_command" or call.arguments.get("state") == "active"
         if may_migrate and release and is_first:
-            promise(len(points) == 1 and points[0] < number, "It has not made one recovery point first.")
+            promise(0 < len(points) <= most and points[-1] < number, "It has not made one recovery point first.")
     undoes = faulty.arguments.get("state") in ("ready", "released", "reverted", "renewed")
     if attempt.fault in ("", "interrupt") or (attempt.fault == "fail" and not undoes):
         promise(world.is_tidy(), "The run has left a drain or its lock.")

@@ -297,9 +297,13 @@ def app_command(task: Task, key: str, context: Context) -> Call:
 
 
 def recovery_point(step: steps.RecoveryPoint, context: Context) -> list[Call]:
+    """The last two calls are made only if the first loses its connection, which does not show that the host is down."""
     seconds = float(context.variables["rollout_recovery_point_seconds"])
     command = points.command("make", point=points.described(context.run, step.tier), seconds=seconds)
-    return [Call(command=command, host=host) for host in context.variables["groups"].get("backup", [])[:1]]
+    hosts = context.variables["groups"].get("backup")
+    if not hosts:
+        return []
+    return [Call(command=command, host=hosts[0]), lock(context.run, "renewed"), Call(command=command, host=hosts[0])]
 
 
 def after_migration(step: steps.AfterMigration, run: Run) -> list[Call]:

@@ -103,7 +103,9 @@ def other_turn_failed(turn: Turn, host: str, failure: Failure) -> Decision:
         kept = [f"{tier} keeps its release, which is good. The next run goes on with the data."] if kind == model.MIGRATION else []
         outcome = LOST if failure.silent or failure.unreachable else UNCLEAR if failure.inconclusive or failure.lock_lost or kept else FAILED
         return Decision(outcome, [f"{turn.subject}: {failure.cause}", *missed(failure), *kept])
-    return Decision(UNCLEAR, [f"{tier} on {host}{', dry run' if kind == model.DRY_RUN else ''}: {failure.cause}"])
+    # An unclear migration counts as a failed one. Without the lock it has not begun.
+    outcome = LOST if failure.lock_lost else UNCLEAR
+    return Decision(outcome, [f"{tier} on {host}{', dry run' if kind == model.DRY_RUN else ''}: {failure.cause}"])
 
 
 def missed(failure: Failure) -> list[str]:

@@ -15,21 +15,26 @@ import typing as t
 
 from ...module_utils._base.points import Point
 from .._backup.sharing import in_words
+from .migrations import is_expansion
 from .model import CHORE, Turn, Values
 from .parallel import Round
 from .state import Run
-from .steps import RecoveryPoint
+from .steps import Lock, RecoveryPoint
+
+# Other turns go on if the lock host cannot be reached. A migration cannot be undone, so it needs an answer.
+LOCK = Lock(vital=True)
 
 
 def may_migrate(run: Run, app: str) -> bool:
     """Any other image may migrate when it starts."""
     planned = run.plan["tiers"][app]
+    has_command = bool({"migrate", "after_deploy"} & set(run.catalog[app]["hooks"]))
     for host in [*planned["new"], *planned["roll"]]:
         staged = run.staged(app, host)
         if staged["release"] == staged["current"] or staged.get("only_scales"):
             continue
         new, old = (staged.get("release_images", {}).get(name) for name in (staged["release"], staged["current"]))
-        if "migrate" in run.catalog[app]["hooks"] or not new or not old or new[0] != old[0]:
+        if has_command or not new or not old or new[0] != old[0]:
             return True
     return False
 
@@ -53,12 +58,13 @@ def with_points(run: Run, rounds: t.Iterable[Round]) -> list[Round]:
     for together in rounds:
         kept = []
         for turn in together:
-            point = [RecoveryPoint(tier=turn.tier)] if turn.tier in due else []
+            point = [LOCK, RecoveryPoint(tier=turn.tier)] if turn.tier in due else []
             due -= set(run.record.sharing[turn.tier]["apps"] if point else ())
-            if point and turn.kind != CHORE:
-                found.append([Turn(CHORE, turn.tier, turn.hosts[:1], point, subject=turn.tier)])
-            # In the migration's own turn, nothing comes between the two.
-            kept.append(dataclasses.replace(turn, steps=[*point, *turn.steps]) if turn.kind == CHORE else turn)
+            # In the migration's own turn, only its check of the lock comes between the two.
+            is_joined = is_expansion(turn)
+            if point and not is_joined:
+                found.append([Turn(CHORE, turn.tier, turn.hosts[:1], [*point, LOCK], subject=turn.tier)])
+            kept.append(dataclasses.replace(turn, steps=[*point, *turn.steps]) if is_joined else turn)
         found.append(kept)
     return found
 

@@ -20,10 +20,7 @@ from .record import Record
 def perform(task: Task, calls: t.Iterable[Call]) -> t.Generator[Call, Values, Values]:
     """Gives each call, also after one has failed. The result has the lines for people in `said`."""
     if isinstance(task.step, steps.RecoveryPoint):
-        made = None
-        for call in calls:
-            made = yield call
-        return {"notes": [points.note(task.step.tier, made)]}
+        return (yield from make_point(task.step.tier, list(calls)))
     answers: list[Values] = []
     failed: list[Values] = []
     silent, said, ids = [], [], {}
@@ -31,13 +28,15 @@ def perform(task: Task, calls: t.Iterable[Call]) -> t.Generator[Call, Values, Va
         if call.after_failure and not any(answer.get("verdict") == FAIL for answer in failed):
             continue
         answer = yield call
-        if answer.get("lost") and (call.host or call.optional or task.step.unchecked):
+        if isinstance(task.step, steps.Lock) and task.step.vital and answer.get("lost"):
+            failed.append(unconfirmed(call, answer))
+        elif answer.get("lost") and (call.host or call.optional or task.step.unchecked):
             silent.append(call.host or task.host)
             said.append(call.warning or f"{silent[-1]} cannot be reached. The rollout goes on without it.")
         elif answer.get("failed") and call.optional:
             said += filter(None, [call.warning])
         elif answer.get("failed") or answer.get("refused"):
-            failed.append(answer)
+            failed.append({**answer, "failed": True})
         else:
             answers.append(answer)
             said += answer.get("stdout", "").splitlines()
@@ -55,12 +54,34 @@ def perform(task: Task, calls: t.Iterable[Call]) -> t.Generator[Call, Values, Va
     return {**(answers[0] if answers else {}), **found}
 
 
+def make_point(app: str, calls: t.Sequence[Call]) -> t.Generator[Call, Values, Values]:
+    """Only a run that cannot confirm its lock fails here. Without a point, the rollout warns and goes on."""
+    if not calls:
+        return {"notes": [points.note(app, None)]}
+    made = yield calls[0]
+    if made.get("lost"):
+        held = yield calls[1]
+        if held.get("failed") or held.get("refused"):
+            return unconfirmed(calls[1], held)
+        made = yield calls[2]
+    return {"notes": [points.note(app, made)]}
+
+
+def unconfirmed(call: Call, answer: Values) -> Values:
+    """The failure of a check of the lock that a migration depends on."""
+    cause = answer["msg"]
+    if answer.get("lost"):
+        cause = f"The lock on {call.host} cannot be checked, so no migration was started. Deploy again when it answers."
+    return {"failed": True, "msg": cause}
+
+
 def events(task: Task, result: Values, record: Record, now: float) -> dict[str, t.Any]:
     """For Record.apply."""
     step, turn = task.step, task.turn
     found: dict[str, t.Any] = {name: result[name] for name in ("silent", "notes") if result.get(name)}
     match step:
-        case steps.Begin():
+        # The check of the lock after a recovery point is in the middle of its turn.
+        case steps.Begin() if steps.RecoveryPoint.name not in task.earlier:
             found["begins"] = [turn.subject, now]
         case steps.End():
             _subject, begun = record.begun.get(task.host, ("", now))

@@ -165,7 +165,7 @@ def change_turns(run: Run, tier: str) -> list[Turn]:
     changing = [host for host in changing if not run.staged(tier, host).get("only_scales")]
     if changing and (expand := migration(run, entry, "expand", vital=True)):
         notices = after_migration(run, entry)
-        found.append(turn(CHORE, tier, changing[:1], expand, subject=tier + EXPANSION, always=notices))
+        found.append(turn(CHORE, tier, changing[:1], [points.LOCK, *expand], subject=tier + EXPANSION, always=notices))
     if new:
         # They start together, as a new cluster needs it. Nothing runs there that could be taken down.
         taken = [steps.Lock(), release.switch(entry, way)]
@@ -200,7 +200,7 @@ def cluster_turns(run: Run, tier: str, configures: bool) -> list[Turn]:
     migrate = migration(run, entry, "migrate", vital=True)
     # Members outside --limit may still run the old release.
     if migrate and not run.is_limited(tier):
-        found.append(turn(MIGRATION, tier, answering[:1], migrate, **about))
+        found.append(turn(MIGRATION, tier, answering[:1], [points.LOCK, *migrate], **about))
     return found
 
 

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The engine against modelled hosts: every fault at every call. simulated_hosts.py has the promises."""
 
+import dataclasses
+
 import pytest
 import simulation
 from simulated_hosts import CRASHES, ERRS, UNMIGRATED, UNREADY, Broken
@@ -10,8 +12,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout imp
     calls,
     engine,
     release,
+    results,
     steps,
     turns,
+    updating,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
 
@@ -51,6 +55,7 @@ def test_every_fault_at_every_call(platform, wanted, covered):
         ("one host", CRASHES, "release reverted"),
         ("one host", UNREADY, "release reverted"),
         ("one host", UNMIGRATED, "app_command"),
+        ("all commands", "new", "app_command"),
         ("stop first", "new", "alert_silence expired"),
         ("stop first", CRASHES, "release reverted"),
         ("stop first", ROLLBACK, "app_gate before"),
@@ -98,9 +103,50 @@ def test_the_entry_page_learns_what_became_of_a_release(hosts, wanted, outcome):
     assert wanted in found["image"] and found["outcome"] == outcome
 
 
+def number_of(platform, text):
+    """Of the first call that has the text."""
+    return next(number for number, call in enumerate(simulation.simulate(platform, "new", 0).made) if text in str(call))
+
+
+@pytest.mark.parametrize("platform", ["one host", "three hosts", "all commands"])
+@pytest.mark.parametrize("fault", ["sleep", "take over"])
+def test_a_run_that_loses_the_lock_during_the_recovery_point_does_not_migrate(platform, fault):
+    world = simulation.World(simulation.catalog_of(platform), [])
+    run = simulation.Attempt(world, 0, fault, number_of(platform, "platform-backup")).run("new")
+    assert "new" not in world.migrated and world.running() == {"old"}
+    assert "lock" in run.problems()[0] and not updating.has_failed(run)
+
+
+def test_a_backup_host_that_is_down_does_not_stop_a_migration():
+    world = simulation.World(simulation.catalog_of("three hosts"), [])
+    run = simulation.Attempt(world, 0, "hang", number_of("three hosts", "platform-backup")).run("new")
+    assert "new" in world.migrated and "the backup host cannot be reached" in run.notes()[0]
+
+
+def test_after_deploy_has_a_recovery_point_although_the_image_stays():
+    run = simulation.Attempt(simulation.World(simulation.catalog_of("a backfill"), []), 0).run("new")
+    run.staged("web", "a")["release_images"] = {"old": ["web:1"], "new": ["web:1"]}
+    assert turns.points.may_migrate(run, "web")
+
+
+def without_lock(planned):
+    def faulty(*given, **options):
+        found = planned(*given, **options)
+        for place, turn in enumerate(found):
+            if isinstance(turn.steps[-1], steps.Migrate):
+                found[place] = dataclasses.replace(turn, steps=turn.steps[-1:])
+        return found
+
+    return faulty
+
+
 def without(kind):
     planned = release.member_steps
     return lambda *given: [step for step in planned(*given) if not isinstance(step, kind)]
+
+
+def asking_once(app, made):
+    return {"notes": [turns.points.note(app, (yield made[0]))]}
 
 
 def without_undrain(decide):
@@ -121,6 +167,9 @@ def rolling_back_for_lost_hosts(decide):
         (release, "after_failure", rolling_back_for_lost_hosts(release.after_failure), "lost host has caused"),
         (turns, "migration", lambda *_given, **_fields: [], "before its migration"),
         (turns.points, "may_migrate", lambda _run, _app: False, "one recovery point first"),
+        (turns, "change_turns", without_lock(turns.change_turns), "migration began without a check of the lock"),
+        (turns.points, "LOCK", steps.Lock(), "without a check of the lock"),
+        (results, "make_point", asking_once, "cost a migration its recovery point"),
         (turns, "to_roll_back", lambda _run, _tier: {}, "failed run has left"),
         (Run, "passed", lambda _run, _host: [], "not the last known good"),
         (engine.Engine, "repair", lambda *_given, **_options: (yield from ()), "left a drain"),
@@ -133,6 +182,9 @@ def rolling_back_for_lost_hosts(decide):
         "blame",
         "no migration",
         "no recovery point",
+        "a migration without the lock",
+        "a lock that nobody confirms",
+        "no second try of the recovery point",
         "no rollback",
         "no record",
         "no repair",

@@ -56,7 +56,7 @@ def forward(run, **options):
 
 
 def words(steps):
-    return ", ".join(" ".join(filter(None, ["lock" if each == kinds.Lock() else each.name, detail(each)])) for each in steps)
+    return ", ".join(" ".join(filter(None, ["lock" if isinstance(each, kinds.Lock) else each.name, detail(each)])) for each in steps)
 
 
 def detail(step):
@@ -126,12 +126,12 @@ def test_the_steps_of_a_revert(tier, staged, steps):
 def test_an_application_migrates_before_its_first_member_and_watches_its_canary_itself():
     run = run_of({"my-shop": {"a": FIRST, "b": FIRST, "c": NEW}})
     assert told(forward(run)) == [
-        "my-shop c: migrate expand",
+        "my-shop c: lock, migrate expand",
         "my-shop c: lock, switch active",
         "my-shop a: lock, switch active, gate after, canary, retire",
         "my-shop b: lock, switch active, gate after, retire",
         "my-shop a: lock, gate final",
-        "my-shop a: migrate migrate",
+        "my-shop a: lock, migrate migrate",
     ]
     canary = forward(run)[2].steps[3]
     assert (canary.hook, canary.role, canary.prefix) == ("canary", "any.role", "app_my_shop")
@@ -557,7 +557,7 @@ def test_a_new_application_that_fails_does_not_hold_up_the_other_changes_of_the_
     assert turns.restaged(run_of(tiers, {"a": {"rollout_restaged": True, **ended(web="failed")}})) == [], "one member would differ from the other"
     planned = turns.restaged(after({}, {}))
     reloads = [f"edge {host}: lock, gate before, switch active, gate after" for host in "ab"]
-    assert told(planned) == [*reloads, "edge a: lock, gate final", "edge a: migrate migrate"]
+    assert told(planned) == [*reloads, "edge a: lock, gate final", "edge a: lock, migrate migrate"]
     assert turns.is_due(after({}, {}), planned[0]) and not turns.is_due(after({"edge": "back"}, {}), planned[1])
 
     done = after({"edge": "done", "edge_whole": "done"}, {"edge": "done"})
