@@ -76,6 +76,11 @@
       when: update_findings | length > 0
       run_once: true
 
+    - name: Record that the rollout of this image begins
+      novacorrente.platform.image_update: {do: roll}
+      delegate_to: "{{ lock_keeper }}"
+      run_once: true
+
 - name: Leave out the rollout if there is no update
   hosts: "{{ lookup('novacorrente.platform.hosts', 'end without update') }}"
   gather_facts: false

@@ -31,11 +31,16 @@
 
     - *compare
 
-    - name: Configure the operating system and Docker
-      ansible.builtin.include_role: {name: "novacorrente.platform.{{ service }}", rolespec_validate: false}
-      loop: [host, docker]
-      loop_control: {loop_var: service}
-      when: inventory_hostname not in fast_path.systems and not rollout_renews | default(false)
+    - name: Set up the host
+      block:
+        - name: Configure the operating system and Docker
+          ansible.builtin.include_role: {name: "novacorrente.platform.{{ service }}", rolespec_validate: false}
+          loop: [host, docker]
+          loop_control: {loop_var: service}
+          when: inventory_hostname not in fast_path.systems and not rollout_renews | default(false)
+      rescue:
+        - name: Record the failure
+          ansible.builtin.include_tasks: ../../roles/rollout/tasks/failed.yml
 
     - name: Provide the image registry
       ansible.builtin.import_tasks: tasks/service.yml

@@ -88,7 +88,7 @@ class ActionModule(RolloutAction):
         if file := self.variables.get("update_file"):
             pathlib.Path(file).expanduser().write_text(f"{key}\n", encoding="utf-8")
         if is_resumed:
-            update = change.Update(**found.results[key]["update"])
+            update = change.for_entry(change.Update(**found.results[key]["update"]), due.entry)
         else:
             # If the build fails, the next run begins with another image.
             self.store(key, state=offers.BEGUN)
@@ -100,7 +100,7 @@ class ActionModule(RolloutAction):
         if absent:
             self._display.warning(f"The image is not scanned, since the controller lacks {', '.join(absent)}.")
         variables = {**change.variables_for(update, self.inventory), "__update": dataclasses.asdict(update)}
-        variables["__update_images"] = {**found.pins(), **({update.followed: update.image} if update.apps else {})}
+        variables["__update_images"] = found.images(due.entry, update)
         # A copy has only one of them, and the others need its migration.
         migrating = [app for app in update.apps if self.inventory.application(app, ()).get("before_deploy")]
         tested = (migrating or update.apps) if self.inputs.groups.get("backup") and not is_resumed else []
@@ -111,14 +111,21 @@ class ActionModule(RolloutAction):
         self.conclude(offers.FAILED, f"is skipped, because {cause}", cause=cause)
         return {"failed": True, "msg": "Nothing was changed."}
 
+    def do_roll(self) -> Result:
+        """Before the rollout, since a run that is killed after its migration stores no result."""
+        update = self.update
+        key = f"{update.name} {update.reference} rollout"
+        failure = self.store(key, state=offers.ROLLED, update=dataclasses.asdict(update))
+        return {"failed": True, "msg": f"Nothing was changed. {failure}"} if failure else {}
+
     def do_end(self) -> Result:
         """While the rollout has its lock. It never fails, so that the lock is released."""
         run = self.inputs.run
         outages = updating.outages_of(run.plan, self.variables["platform_update_outages"])
         if updating.has_failed(run):
-            cause = "its rollout has failed: " + "".join(run.verdict()["causes"][:1])
+            cause = f"{offers.ROLLOUT_FAILED}: " + "".join(run.verdict()["causes"][:1])
             self.conclude(offers.FAILED, f"is skipped, because {cause}", cause=cause)
-        elif outages and not updating.other_changes(run.plan, self.update.apps):
+        elif outages and not updating.other_changes(run, run.plan, self.inputs.raw["__update"]):
             cause = updating.outage_text(outages)
             self.conclude(offers.WAITING, f"waits, because {cause}.", cause=cause, outages=outages)
         elif run.succeeded():

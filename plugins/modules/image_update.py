@@ -42,6 +42,16 @@ running:
   returned: success
   type: list
   elements: str
+tiers:
+  description: The same images by tier.
+  returned: success
+  type: dict
+  version_added: 0.5.0
+earlier:
+  description: By tier, the images of each release that a rollout has begun to deploy. Only the lock host has any.
+  returned: success
+  type: dict
+  version_added: 0.5.0
 tried:
   description: The stored results. Only the lock host has any.
   returned: success
@@ -55,9 +65,23 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import read_json, write_json
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.locks import locked
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.listed_images import images_below
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.deployments import Deployments
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.listed_images import (
+    current_images,
+    images_below,
+    releases_below,
+)
 
 KEPT = 1000
+
+
+def earlier_releases(root: str) -> dict[str, list[list[str]]]:
+    found: dict[str, list[list[str]]] = {}
+    for run in Deployments(root).history():
+        for tier, images in run.get("tiers", {}).items():
+            if images not in found.setdefault(tier, []):
+                found[tier].append(images)
+    return found
 
 
 def main() -> None:
@@ -69,7 +93,13 @@ def main() -> None:
         with locked(file.parent):
             results = {**read_json(file, {}), **{key: {**result, "time": time.time()} for key, result in new.items()}}
             write_json(file, dict(sorted(results.items(), key=lambda item: item[1]["time"])[-KEPT:]))
-    module.exit_json(changed=bool(new), running=sorted(images_below(root)[0]), tried=read_json(file, {}))
+    module.exit_json(
+        changed=bool(new),
+        running=sorted(images_below(root)[0]),
+        tiers={tier: current_images(releases) for tier, releases in releases_below(root).items()},
+        earlier=earlier_releases(root),
+        tried=read_json(file, {}),
+    )
 
 
 if __name__ == "__main__":

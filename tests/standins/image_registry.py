@@ -64,6 +64,11 @@ def docker_hub(home: pathlib.Path, tags: dict[str, str]) -> t.Iterator[list[str]
         def do_GET(self) -> None:
             known = {digest(blob): blob for text in tags.values() for blob in blobs_of(text)}
             known.update({f"/v2/{tag.replace(':', '/manifests/')}": blobs_of(text)[0] for tag, text in tags.items()})
+            path = self.path.partition("?")[0]
+            if path.endswith("/tags/list"):
+                name = path.removeprefix("/v2/").removesuffix("/tags/list")
+                own = [tag.partition(":")[2] for tag in tags if tag.startswith(f"{name}:")]
+                known[self.path] = json.dumps({"name": name, "tags": own}).encode()
             body = b"{}" if self.path == "/v2/" else known.get(self.path) or known.get(self.path.rpartition("/")[2])
             self.send_response(200 if body else 404)
             self.send_header("Content-Type", f"{OCI}.manifest.v1+json")

@@ -69,7 +69,7 @@ def validate(site: Site) -> list[Finding]:
     answers = answers_to(asked)
     for host, answer in answers.items():
         if "findings" not in answer:
-            raise Unsuited(f"{host} does not answer")
+            raise Unsuited(f"{host} does not answer" if answer.get("lost") else f"the checks of {host} have failed")
         site.register(host, validate_asked={**answer, **drift.get(host, {})})
     result = validation.with_hosts(checked, answers)
     if result["error_count"]:

@@ -15,16 +15,24 @@ from .on_disk import Releases
 SERVICES = "/opt/platform-*/current/.image"
 
 
+def releases_below(root: str) -> dict[str, Releases]:
+    """Of the tiers that have a current release."""
+    tiers = os.listdir(root) if os.path.isdir(root) else []
+    return {tier: Releases(root, tier) for tier in tiers if os.path.islink(os.path.join(root, tier, "current"))}
+
+
+def current_images(releases: Releases) -> list[str]:
+    return list(releases.recorded(releases.here().release).get("images", []))
+
+
 def images_below(root: str) -> tuple[set[str], set[str]]:
     """Those of the current releases, and of the last known good ones."""
     current: set[str] = set()
     good: set[str] = set()
-    for tier in os.listdir(root) if os.path.isdir(root) else []:
-        if os.path.islink(os.path.join(root, tier, "current")):
-            releases = Releases(root, tier)
-            current.update(releases.recorded(releases.here().release).get("images", []))
-            for entry in releases.known_good():
-                good.update(releases.recorded(entry["release"]).get("images", []))
+    for releases in releases_below(root).values():
+        current.update(current_images(releases))
+        for entry in releases.known_good():
+            good.update(releases.recorded(entry["release"]).get("images", []))
     for path in glob.glob(SERVICES):
         current.add((read_file(path) or b"").decode())
     return current, good

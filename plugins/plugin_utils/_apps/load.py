@@ -149,14 +149,19 @@ class Inventory:
             if isinstance(locked, t.Mapping) and builds.image_name(name) in locked:
                 found["image"] = builds.Built(locked[builds.image_name(name)])
         elif "image" in keys and isinstance(found.get("image"), str):
-            found["image"] = self.updated(found["image"])
+            found["image"] = self.updated(found["image"], name)
         if "uses" in keys:
             found["uses"] = with_named(found.get("uses"), entry.get("env"), applications)
         return found
 
-    def updated(self, image: str) -> str:
-        """update.yml deploys an application's newer image before the inventory names it."""
-        return t.cast(str, self.variables.get("__update_images", {}).get(image, image))
+    def updated(self, image: str, name: str = "") -> str:
+        """update.yml deploys an application's newer image before the inventory names it.
+
+        Without a ``name``, it is the image that all applications with this reference get, if they get the same.
+        """
+        by_name: t.Mapping[str, str] = self.variables.get("__update_images", {}).get(image, {})
+        chosen = {each for app, each in by_name.items() if name in ("", app)}
+        return chosen.pop() if len(chosen) == 1 else image
 
     def resolved(self, value: t.Any) -> t.Any:
         """The error of a template may quote a secret, so only the name of an undefined variable is kept."""

@@ -74,6 +74,10 @@ def way_to_keep(name: str, old: Values, new: Values, host: str, items: t.Sequenc
     return f"set {' and '.join(dict.fromkeys(item['keep'] for item in items))} in the entry of {name}"
 
 
+def or_rename(former_name: str, name: str) -> str:
+    return f", or change its name back and run corrente rename {former_name} {name}"
+
+
 def both_ways(keep: str, names: str) -> str:
     leave = f"corrente deploy --leave-data {names}, or site.yml -e leave_data={names}"
     return f"To keep the data, {keep}. To go on without them, run {leave}. Nothing is deleted."
@@ -96,6 +100,7 @@ def suspicions(former_name: str, old: Values, running: Running, wanted: Wanted) 
         if name == former_name or (is_new(name, running) and tiers and tiers - {VOLUMES} <= set(old["uses"])):
             subject = "would" if name == former_name else f"may replace {former_name}, and would"
             way = f"set data_name: {former_name} in the entry of {name}"
+            way += "" if name == former_name else or_rename(former_name, name)
             yield refusal(name, subject, f"the data of {former_name}", way)
 
 
@@ -104,7 +109,10 @@ def losses(former_name: str, old: Values, host: str, running: Running, wanted: W
     if name and (items := left_behind(old, wanted[name], host, wanted)):
         subject = "would" if name == former_name else f"replaces {former_name}, and would"
         data = ", ".join(described(item, host) for item in items)
-        yield refusal(name, subject, data, way_to_keep(name, old, wanted[name], host, items))
+        way = way_to_keep(name, old, wanted[name], host, items)
+        if name != former_name and wanted[name]["data_name"] == name != old["data_name"]:
+            way += or_rename(former_name, name)
+        yield refusal(name, subject, data, way)
 
 
 def clashes(former_name: str, old: Values, wanted: Wanted) -> t.Iterator[AppProblem]:

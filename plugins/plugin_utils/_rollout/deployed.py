@@ -132,9 +132,12 @@ class Deployed:
             return found
         apps = self.applications.outlines
         empty = [name for name in changing if name not in apps and self.starts_empty(name)]
-        if not empty and not apps.keys() & changing:
+        # They cannot be staged. One that has got another name is among them, since its image has the old one.
+        unbuilt = [name for name in plan["tiers"] if name in apps and apps[name]["build"] and not apps[name]["image"]]
+        if not empty and not unbuilt and not apps.keys() & changing:
             return found
         wanted = {name: self.applications.wanted(name, None) for name in apps}
+        found += [self.not_built(name, wanted) for name in unbuilt]
         asked = {*self.option("leave_data"), *self.held, *filter(self.is_resumed, apps)}
         found += ownership.emptied(empty, self.running, wanted, asked)
         for name in wanted.keys() & changing:
@@ -142,9 +145,19 @@ class Deployed:
             with contextlib.suppress(AnsibleError):
                 wanted[name] = self.applications.wanted(name, self.applications.image_of(name).volumes)
         for problem, _host in ownership.problems(self.running, wanted, self.option("leave_data")):
-            if problem.app in changing:
+            if problem.app in (*changing, *unbuilt):
                 found.append(f"{problem.variable} {problem.problem}. {problem.fix}")
         return list(dict.fromkeys(found))
+
+    def not_built(self, name: str, wanted: ownership.Wanted) -> str:
+        """The plan of a single application has not asked the hosts which ones they run."""
+        former_name = "OLD_NAME"
+        for apps in self.running.values():
+            for former, old in apps.items():
+                if former not in wanted and "data" in old and ownership.successor_of(old, self.running, wanted) == name:
+                    former_name = former
+        rename = f"change it back and run `corrente rename {former_name} {name}`"
+        return f"{name} is not built yet. `corrente deploy` builds it. If you have changed its name, {rename}."
 
     def remarks(self, plan: Plan) -> list[str]:
         """Why an application stays as it is, or changes although `deploy_app` names another one."""

@@ -114,16 +114,16 @@ class Inputs(Variables):
         zones = Lazy(facts, lambda host: facts[host].get("platform_zone", ""))
         policy = self.variables.get("rollout_policy") or "strict"
         outages = list(self.variables.get("rollout_accept_outages") or ())
-        run = self.run
+        run, failed = self.run, members.failed_hosts(self.tiers, facts, self.reported)
 
         def planned(*refused: str) -> Plan:
             given = (self.tiers, self.reported, gates, zones, leaders, policy)
-            return plan.plan(*given, run.dry, run.apart, outages, run.record.tests, refused)
+            return plan.plan(*given, run.dry, run.apart, outages, run.record.tests, refused, failed)
 
         found = planned()
         refused = list(self.deployed.refusals(found))
         if update := self.raw.get("__update"):
-            refused += updating.refusals(found, update["apps"], self.variables.get("platform_update_outages") or ())
+            refused += updating.refusals(run, found, update, self.variables.get("platform_update_outages") or ())
         if refused:
             found = planned(*refused)
         found["table"] += self.deployed.remarks(found)

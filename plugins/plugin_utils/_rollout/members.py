@@ -20,7 +20,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.mod
 # Results of module release by tier and host. A host that did not answer has None.
 Reported = t.Mapping[str, t.Mapping[str, Values | None]]
 
-# The state of a member that did not answer while it was staged.
+# The state of a member without a result of staging: its host did not answer, or a task has failed there.
 SILENT = "silent"
 # The state of a member that --limit excludes.
 OUTSIDE = "outside"
@@ -51,6 +51,8 @@ class Member:
     stays: str = ""
     unfinished: bool = False
     only_scales: bool = False
+    # It is SILENT although its host has answered.
+    has_failed: bool = False
 
     @property
     def named(self) -> str:
@@ -103,6 +105,26 @@ def collected(catalog: t.Mapping[str, Values], hostvars: Values, acts_on: Values
             member = {**told, "state": CURRENT, "certificate_waits": renews(told)} if left else told
             found.setdefault(tier, {})[host] = member if "state" in told else None
     return found
+
+
+def failed_hosts(catalog: t.Mapping[str, Values], hostvars: Values, reported: Reported) -> dict[str, list[str]]:
+    """By tier, the hosts that have answered, and whose member has no result because a task has failed."""
+    found: dict[str, list[str]] = {}
+    for tier, hosts in reported.items():
+        for host in [host for host, told in hosts.items() if told is None]:
+            result = hostvars[host].get(f"{catalog[tier]['prefix']}_release") or {}
+            has_failed = result.get("failed") and not (result.get("lost") or result.get("unreachable"))
+            if has_failed or hostvars[host].get("__rollout_failed"):
+                found.setdefault(tier, []).append(host)
+    return found
+
+
+def with_failures(tier: Tier, hosts: t.Container[str]) -> Tier:
+    members = []
+    for member in tier.members:
+        failed = dataclasses.replace(member, why="could not be prepared", has_failed=True)
+        members.append(failed if member.host in hosts else member)
+    return dataclasses.replace(tier, members=tuple(members))
 
 
 def within_limit(reported: Reported, left_out: t.Container[str]) -> Reported:

@@ -71,6 +71,7 @@ class Entry(t.TypedDict):
     order: int
     hosts: list[str]
     hooks: list[str]
+    images: list[str]
     uses: list[str]
     clients: list[str]
     ports: list[Values]

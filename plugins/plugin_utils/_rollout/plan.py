@@ -17,7 +17,14 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contra
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import plan_text
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, Member, Reported, Tier, tier_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import (
+    OUTSIDE,
+    Member,
+    Reported,
+    Tier,
+    tier_of,
+    with_failures,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, PlannedTier, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.refusals import refusals, shortage, unsupported
 
@@ -37,12 +44,14 @@ def plan(
     outages: t.Container[str] = (),
     tests: Values | None = None,
     objections: t.Sequence[str] = (),
+    failed: t.Mapping[str, t.Sequence[str]] | None = None,
 ) -> Plan:
     """The plan of a rollout, see the filter rollout_plan. A tier that `catalog` does not have gets the defaults of a descriptor."""
     if policy not in POLICIES:
         raise ValueError(f"policy is {policy!r}; accepted is {', '.join(POLICIES)}.")
     tiers = [tier_of(name, catalog.get(name) or complete({}), hosts, gates.get(name), leaders.get(name) or ()) for name, hosts in members.items()]
     tiers = [dataclasses.replace(tier, tested=(tests or {}).get(tier.name, {})) for tier in tiers]
+    tiers = [with_failures(tier, (failed or {}).get(tier.name, ())) for tier in tiers]
     fixing = {tier.name for tier in tiers if tier.fixed}
     against = {
         tier.name: [*unsupported(tier.name, tier.descriptor, members[tier.name], policy), *refusals(tier, fixing, policy, outages), *split_by_limit(tier)]

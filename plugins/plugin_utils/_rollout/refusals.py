@@ -33,7 +33,9 @@ def refusals(tier: Tier, fixing: t.Collection[str], policy: str, outages: t.Cont
         yield tier.tested["refusal"]
     if policy == STRICT:
         for member in tier.members:
-            if member.state == SILENT:
+            if member.has_failed:
+                yield f"{tier.name} on {member.host} could not be prepared. Fix the reported error, and run again."
+            elif member.state == SILENT:
                 yield f"{tier.name} {member.host} did not answer. Bring the host back, or leave it as it is by -e rollout_policy={NO_WORSE}, and run again."
     for change in tier.descriptor["update"]["refused"]:
         if any(change["difference"] in member.why for member in tier.rolled):
@@ -110,6 +112,15 @@ def is_fixed(reason: Values, tier: Tier, fixing: t.Collection[str]) -> bool:
     return bool(host_of(reason)) and host_of(reason) not in hosts and str(code).startswith("CONTAINER_")
 
 
+def cure(tier: Tier) -> str:
+    """Only a host that did not answer has to be brought back."""
+    silent = [member.host for member in tier.members if member.state == SILENT and not member.has_failed]
+    if silent:
+        return f"Bring {', '.join(silent)} back"
+    broken = [member.host for member in tier.members if member.broken]
+    return f"Repair {tier.name} on {', '.join(broken)}" if broken else "Add members"
+
+
 def shortage(title: str, tier: Tier, result: Values) -> t.Iterator[str]:
     """Whether the cluster cannot lose the members that have to stop, one at a time, even once all is well that is on its way."""
     margin = result.get("margin")
@@ -120,8 +131,6 @@ def shortage(title: str, tier: Tier, result: Values) -> t.Iterator[str]:
     coming = len(tier.members) if "" in late else len(late | tier.fixed)
     if margin + coming < 1:
         names = ", ".join(member.host for member in tier.stopping)
-        away = [member.host for member in tier.members if member.broken]
         state = f"it can lose none of its {len(tier.members)}" if margin == 0 else f"it has {-margin} members too few already"
-        cure = f"Bring {', '.join(away)} back" if away else "Add members"
         always = f" rollout_accept_outages: [{tier.name}] allows that in every run." if len(tier.members) == 1 else ""
-        yield f"{title}: {names} must restart, which takes one member away at a time, and {state}. {cure}, or {FORCE}.{always}"
+        yield f"{title}: {names} must restart, which takes one member away at a time, and {state}. {cure(tier)}, or {FORCE}.{always}"

@@ -95,7 +95,7 @@ def latest(points: t.Sequence[Point], reported: Reported) -> Point:
 def choose(app: str, group: Group, points: t.Sequence[Point], reported: Reported, name: str, held: bool) -> Choice:
     """``points`` has the newest first. The applications are ``held`` if a rollback has not ended. Raises Refusal."""
     if silent := [host for members in reported.values() for host, told in members.items() if not told]:
-        raise Refusal(f"{silent[0]} does not answer, so its applications cannot be stopped.")
+        raise Refusal(f"The releases on {silent[0]} cannot be read, so nothing is stopped. The cause is above.")
     points = [each for each in points if app in each["apps"]]
     if not points:
         raise Refusal(f"{app} has no recovery point. A rollout makes one, and it expires after {KEPT_DAYS} days.")

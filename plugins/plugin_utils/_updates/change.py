@@ -29,10 +29,15 @@ class Update:
     reference: str
     image: str
     locked: Json
+    # The digests that ran when it was chosen, and the applications that get an image of the platform with it.
+    replaces: list[str] = dataclasses.field(default_factory=list)
+    followers: list[str] = dataclasses.field(default_factory=list)
+    # The variables that state ``followed``.
+    origins: list[list[str]] = dataclasses.field(default_factory=list)
 
     @property
     def title(self) -> str:
-        return f"{', '.join(self.apps) or self.name} {short(self.reference)}"
+        return f"{', '.join(dict.fromkeys(self.apps or [self.name, *self.followers]))} {short(self.reference)}"
 
 
 def destination_of(inventory: Inventory) -> images.Destination:
@@ -51,7 +56,14 @@ def prepared(entry: Entry, reference: str, inventory: Inventory) -> Update:
         source = reference if image_of(entry.followed).digest else reference.partition("@")[0]
         locked = {"source": source, "digest": image_of(reference).digest}
     named = images.variables_of({entry.name: locked} if locked else {}, destination_of(inventory))["platform_images"]
-    return Update(entry.name, list(entry.apps), entry.followed, reference, named.get(entry.name, reference), locked)
+    return for_entry(Update(entry.name, [], entry.followed, reference, named.get(entry.name, reference), locked), entry)
+
+
+def for_entry(update: Update, entry: Entry) -> Update:
+    """With what the checkout and the hosts say now. They may have changed since an update was interrupted."""
+    stated = [list(keys) for keys in entry.origins]
+    apps, followers, digests = list(entry.apps), list(entry.followers), sorted(entry.running.digests)
+    return dataclasses.replace(update, apps=apps, replaces=digests, followers=followers, origins=stated)
 
 
 def variables_for(update: Update, inventory: Inventory) -> Json:
@@ -72,7 +84,7 @@ def record(update: Update, inventory: Inventory) -> list[pathlib.Path]:
     directory, written = str(inventory.value("inventory_dir", "")), update.locked.get("source", update.reference)
     changed = []
     if written not in ("build:", update.followed):
-        changed = project_files.replace(directory, update.followed, written)
+        changed = project_files.replace(directory, update.origins, update.followed, written)
     if update.locked:
         file = pathlib.Path(directory, images.LOCK_FILE).resolve()
         locked = images.locked_in(file.read_text(encoding="utf-8"), str(file))[0]

@@ -9,20 +9,23 @@ import dataclasses
 import os
 import typing as t
 
-from ...module_utils._base.files import Json, text_of
+from ...module_utils._base.files import text_of
 from ...module_utils._images.building import bases_of
 from .._apps import spec
 from .._apps.image import image_of
 from .._apps.load import Inventory, survey
 from .._base import readers as v
-from .._base.registries import place_of
 from .._base.values import plain
+from .._catalog.catalog import is_from_preset
 from .._project.images import is_local
 from .._project.images_fetch import DOCKERFILES
-from . import project_files, versions
+from . import origins, project_files, running, versions
+from .origins import Keys
+from .running import Running
 
 # From the strictest.
 POLICIES = ("none", "digest", "patch", "minor")
+NOT_STATED = "no file of the inventory has its whole reference"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -42,59 +45,110 @@ class Entry:
     is_built: bool = False
     # Why it gets no update.
     obstacle: str = ""
-    # The digests that run. Empty on Kubernetes, and for an image that no host needs.
-    digests: t.Sequence[str] = ()
-    differs: bool = False
+    # The variables that state ``followed``, and where the files have them.
+    origins: t.Sequence[Keys] = ()
+    places: t.AbstractSet[project_files.Place] = frozenset()
+    # The applications that get this image of the platform by a variable or an anchor.
+    followers: t.Sequence[str] = ()
+    running: Running = dataclasses.field(default_factory=Running)
+    # Whether the inventory states the policy. A default does not hold back another entry's.
+    states_policy: bool = False
+
+    @property
+    def names(self) -> list[str]:
+        """All that an update of it changes."""
+        return list(dict.fromkeys(self.apps or [self.name, *self.followers]))
 
     @property
     def major(self) -> int:
         return versions.major_length(image_of(self.followed).name) if self.is_database else 0
 
 
-def application_entries(inventory: Inventory, directory: str) -> list[Entry]:
-    sharing: dict[str, list[spec.App]] = {}
+def strictest(*policies: str) -> str:
+    return min(policies, key=POLICIES.index)
+
+
+def origins_of_application(inventory: Inventory, name: str, reference: str) -> list[list[str]]:
+    if name not in inventory.presets:
+        return origins.origins_of(inventory.variables, [["platform_apps", name, "image"]], reference)
+    variables = inventory.of_preset(name, min(inventory.presets[name].hosts or ())).variables
+    return origins.origins_of(variables, origins.named_in(inventory.applications()[name]["image"]), reference)
+
+
+def application_entry(inventory: Inventory, name: str, directory: str) -> Entry:
     keys = {*spec.SHAPING, "image", "build", "update", "volumes"}
-    for name in inventory.applications():
-        app, problems = spec.parse(name, inventory.application(name, keys), keys)
-        if problems:
-            raise problems[0]
-        sharing.setdefault(str(app["image"]), []).append(app)
-    found = []
-    for reference, apps in sharing.items():
-        has_data = any(app["uses"] or app["volumes"] for app in apps)
-        obstacles = {
-            "it is built here, which `corrente deploy --rebuild` does with new base images": apps[0]["build"],
-            "the deploy workflow moves its tag": image_of(reference).tag == os.path.basename(directory),
-            "no file of the inventory has its whole reference": not project_files.files_with(directory, reference),
-            "its test needs a host in the group backup": has_data and not inventory.groups.get("backup"),
-        }
-        obstacle = next((text for text, holds in obstacles.items() if holds), "")
-        names, policy = [app["name"] for app in apps], min((app["update"] for app in apps), key=POLICIES.index)
-        is_database = any(app["stateful"] and not app["routes"] for app in apps)
-        found.append(Entry(names[0], reference, reference, policy, names, is_database, obstacle=obstacle))
-    return found
+    given = inventory.application(name, keys)
+    app, problems = spec.parse(name, given, keys)
+    if problems:
+        raise problems[0]
+    reference = str(app["image"])
+    stated = origins_of_application(inventory, name, reference)
+    places = project_files.places_of(directory, stated, reference)
+    has_data = app["uses"] or app["volumes"]
+    obstacles = {
+        "it is built here, which `corrente deploy --rebuild` does with new base images": app["build"],
+        "the deploy workflow moves its tag": image_of(reference).tag == os.path.basename(directory),
+        NOT_STATED: not places,
+        "its test needs a host in the group backup": has_data and not inventory.groups.get("backup"),
+    }
+    obstacle = next((text for text, holds in obstacles.items() if holds), "")
+    entry = Entry(name, reference, reference, app["update"], [name], bool(app["stateful"] and not app["routes"]))
+    states_policy = given.get("update") is not None
+    return dataclasses.replace(entry, obstacle=obstacle, origins=stated, places=places, states_policy=states_policy)
 
 
-def platform_entry(name: str, used: str, locked: Json | None, policy: str, directory: str) -> Entry:
+def joined(entries: t.Sequence[Entry]) -> Entry:
+    """Applications with one reference are updated together, so what holds back one holds back all."""
+    return dataclasses.replace(
+        entries[0],
+        apps=[entry.name for entry in entries],
+        policy=strictest(*(entry.policy for entry in entries)),
+        is_database=any(entry.is_database for entry in entries),
+        obstacle=next((entry.obstacle for entry in entries if entry.obstacle), ""),
+        origins=[keys for entry in entries for keys in entry.origins],
+        places={place for entry in entries for place in entry.places},
+    )
+
+
+def platform_entry(inventory: Inventory, name: str, used: str, policy: str, directory: str) -> Entry:
+    locked = plain(inventory.value("registry_locked", {})).get(name)
     entry = Entry(name, locked["source"] if locked else used, used, policy, is_locked=bool(locked))
-    only_digest = min(policy, "digest", key=POLICIES.index)
+    only_digest = strictest(policy, "digest")
     if entry.followed == "build:" and (bases := bases_of(text_of(f"{DOCKERFILES}/{name}/Dockerfile"), {})):
         return dataclasses.replace(entry, followed=bases[-1], is_built=True, policy=only_digest)
     if is_local(entry.followed):
         return dataclasses.replace(entry, obstacle="its source is a directory")
-    if project_files.files_with(directory, entry.followed):
-        return entry
+    variable = "registry_sources" if locked else "platform_images"
+    stated = origins.origins_of(inventory.variables, [[variable, name]], entry.followed)
+    if places := project_files.places_of(directory, stated, entry.followed):
+        return dataclasses.replace(entry, origins=stated, places=places)
     if locked:
         return dataclasses.replace(entry, policy=only_digest)
-    return dataclasses.replace(entry, obstacle="no file of the inventory has its whole reference")
+    return dataclasses.replace(entry, obstacle=NOT_STATED)
 
 
-def with_running(entry: Entry, running: t.Iterable[str]) -> Entry:
-    own = image_of(entry.used)
-    others = [image for image in map(image_of, filter(None, running)) if place_of(image) == place_of(own)]
-    same = [image for image in others if own.version in (image.digest, image.tag)]
-    digests = sorted({image.digest for image in same or others if image.digest})
-    return dataclasses.replace(entry, digests=digests, differs=bool(others) and not same)
+def follows(app: Entry, entry: Entry) -> bool:
+    """Whether a variable or an anchor gives an application the image of the platform's ``entry``."""
+    return bool(app.places & entry.places) if app.places else app.used == entry.used
+
+
+def with_followers(entry: Entry, apps: dict[str, Entry], is_theirs: bool) -> Entry:
+    """Changes the entries of ``apps`` that follow it. The image of a preset ``is_theirs``."""
+    followers = [app for app in apps.values() if follows(app, entry)]
+    if not followers:
+        return entry
+    names = [app.name for app in followers]
+    stated = [each.policy for each in (entry, *followers) if each.states_policy]
+    if is_theirs and not entry.is_locked:
+        # The update of an application has a test on a copy.
+        for app in followers:
+            apps[app.name] = dataclasses.replace(app, policy=strictest(*stated or [app.policy]))
+        return dataclasses.replace(entry, obstacle=entry.obstacle or f"it is updated as {', '.join(names)}")
+    for app in followers:
+        apps[app.name] = dataclasses.replace(app, obstacle=f"it follows the platform's image {entry.name}")
+    policy = strictest(entry.policy, *stated)
+    is_database = entry.is_database or (not entry.is_built and any(app.is_database for app in followers))
+    return dataclasses.replace(entry, followers=names, policy=policy, is_database=is_database)
 
 
 def obstacle_of(entry: Entry) -> str:
@@ -108,17 +162,39 @@ def obstacle_of(entry: Entry) -> str:
     return ""
 
 
-def entries_of(inventory: Inventory, running: t.Collection[str]) -> list[Entry]:
-    """``running`` has the images of all hosts. Raises Problem and ImageError."""
-    directory, catalog = str(inventory.value("inventory_dir", "")), survey(inventory)[0]
-    named, locked = (plain(inventory.value(name, {})) for name in ("platform_images", "registry_locked"))
+def platform_entries(inventory: Inventory, apps: dict[str, Entry], hosts: running.Hosts, directory: str) -> list[Entry]:
+    catalog, named = survey(inventory)[0], plain(inventory.value("platform_images", {}))
     read = v.dict_of(v.one_of(*named), spec.KEYS["update"].read)
     (policies,) = v.parts([("platform_update_policies", read, inventory.value("platform_update_policies", {}))])
-    found = application_entries(inventory, directory)
+    found = []
     for name, used in named.items():
-        if tiers := [tier for tier in catalog.values() if name in "|".join(tier["images"]).split("|")]:
-            entry = platform_entry(name, used, locked.get(name), policies.get(name, "patch"), directory)
-            has_data = any(tier["backup"]["driver"] for tier in tiers if tier["kind"] != "application")
-            found.append(dataclasses.replace(entry, is_database=has_data and not entry.is_built))
-    checked = [dataclasses.replace(entry, obstacle=entry.obstacle or obstacle_of(entry)) for entry in found]
-    return [with_running(entry, running) for entry in checked]
+        tiers = [tier for tier in catalog.values() if name in "|".join(tier["images"]).split("|")]
+        if not tiers:
+            continue
+        # The edge's descriptor has the image of the preset frontend too, for a platform without that preset.
+        presets = [tier for tier in tiers if is_from_preset(tier) and tier["images"][0] == name]
+        others = [] if presets else [tier for tier in tiers if tier["kind"] != "application"]
+        entry = platform_entry(inventory, name, used, policies.get(name, "patch"), directory)
+        is_database = any(tier["backup"]["driver"] for tier in others) and not entry.is_built
+        now = running.of_platform(hosts, [tier["name"] for tier in presets or others or tiers], used)
+        entry = dataclasses.replace(entry, is_database=is_database, running=now, states_policy=name in policies)
+        found.append(with_followers(entry, apps, bool(presets)))
+    for place, entry in enumerate(found):
+        if twins := [other.name for other in found if other.name != entry.name and other.places & entry.places]:
+            found[place] = dataclasses.replace(entry, obstacle=f"{twins[0]} has its reference from the same line")
+    return found
+
+
+def entries_of(inventory: Inventory, hosts: running.Hosts) -> list[Entry]:
+    """Raises Problem and ImageError."""
+    directory = str(inventory.value("inventory_dir", ""))
+    apps = {name: application_entry(inventory, name, directory) for name in inventory.applications()}
+    platform = platform_entries(inventory, apps, hosts, directory)
+    following = {name for entry in platform for name in entry.followers}
+    sharing: dict[tuple[str, bool], list[Entry]] = {}
+    for app in apps.values():
+        sharing.setdefault((app.used, app.name in following), []).append(app)
+    found = []
+    for entry in map(joined, sharing.values()):
+        found.append(dataclasses.replace(entry, running=running.of_applications(hosts, entry.apps, entry.used)))
+    return [dataclasses.replace(entry, obstacle=entry.obstacle or obstacle_of(entry)) for entry in [*found, *platform]]

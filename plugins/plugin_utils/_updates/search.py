@@ -14,7 +14,9 @@ from .._apps.load import Inventory
 from .._base.problem import Problem
 from .._project.locking import access_in
 from . import offers
+from .change import Update
 from .entries import Entry, entries_of
+from .running import Hosts
 
 
 @dataclasses.dataclass(frozen=True)
@@ -39,24 +41,45 @@ class Search:
 
     def undeployed(self, due: Entry) -> list[str]:
         """The entries that a rollout would change without a test."""
-        resumed = due if offers.unrecorded(due, self.results) else None
-        return [entry.name for entry in self.entries if entry.differs and entry is not resumed]
+        differing = [entry for entry in self.entries if entry.running.differs]
+        if offers.unrecorded(due, self.results):
+            differing = [entry for entry in differing if entry is not due and not changes_with(entry, due)]
+        return [entry.name for entry in differing]
 
-    def pins(self) -> dict[str, str]:
-        """A tag that has moved must wait for its own update."""
-        loose = [entry for entry in self.entries if entry.apps and not image_of(entry.used).digest]
-        tags = {entry.used: "" if image_of(entry.used).tag else ":latest" for entry in loose}
-        return {entry.used: f"{entry.used}{tags[entry.used]}@{entry.digests[0]}" for entry in loose if entry.digests}
+    def images(self, due: Entry, update: Update) -> dict[str, dict[str, str]]:
+        """By its reference and name, the image that an application gets in the rollout of an update.
+
+        A tag that has moved must wait for its own update, so each other application keeps the digest that it runs.
+        """
+        found: dict[str, dict[str, str]] = {}
+        for entry in self.entries:
+            used = image_of(entry.used)
+            for app in entry.apps:
+                digests = sorted(entry.running.by_tier[app])
+                if app in update.apps:
+                    image = update.image
+                elif app in due.followers and entry.places:
+                    image = update.reference
+                elif not used.digest and len(digests) == 1 and app not in due.followers:
+                    image = f"{entry.used}{'' if used.tag else ':latest'}@{digests[0]}"
+                else:
+                    image = entry.used
+                found.setdefault(entry.used, {})[app] = image
+        return found
+
+
+def changes_with(entry: Entry, due: Entry) -> bool:
+    return bool(entry.places & due.places or set(entry.apps) & set(due.followers))
 
 
 def search(inventory: Inventory, answers: t.Iterable[Json], only: t.Collection[str], retry: bool) -> Search:
     """``answers`` are those of the module image_update on all hosts. Raises Problem and ImageError."""
-    running: set[str] = set()
+    hosts = Hosts()
     results: dict[str, Json] = {}
     for answer in answers:
-        running.update(answer["running"])
+        hosts.add(answer)
         results.update(answer["tried"])
-    entries = entries_of(inventory, running)
+    entries = entries_of(inventory, hosts)
     names = [name for entry in entries for name in entry.apps or [entry.name]]
     if unknown := sorted(set(only) - set(names)):
         raise Problem("update_only", unknown[0], "is no application and no image", f"any of {', '.join(names)}")

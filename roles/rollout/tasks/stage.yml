@@ -12,3 +12,7 @@
   rescue:
     - name: Record that the member is not staged
       novacorrente.platform.rollout_run: {do: rescue, what: "{{ rollout_do.tier }} on {{ inventory_hostname }}"}
+
+    - name: Record that the host has answered
+      ansible.builtin.set_fact: {__rollout_failed: true}
+      when: not ansible_failed_result.lost | default(false)

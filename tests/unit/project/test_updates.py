@@ -3,17 +3,21 @@
 
 import dataclasses
 import hashlib
+import re
 
+import owner_system
 import pytest
+import yaml
 from plays import NOWHERE, write_files
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._images import client
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import load
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import updating
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._updates import (
     change,
     offers,
+    origins,
     project_files,
     versions,
 )
@@ -47,15 +51,35 @@ def test_a_policy_allows_some_tags(tag, policy, major, allowed, beyond):
 @pytest.mark.parametrize(
     ("reference", "text", "expected"),
     [
-        ("shop:1", "\ufeffa: 'shop:1' # é\r\nb: [shop:1.2, my/shop:1]", "\ufeffa: 'N' # é\r\nb: [shop:1.2, my/shop:1]"),
-        ("shop", "shop: {image: shop, uses: [shop]}", "shop: {image: N, uses: [shop]}"),
-        ("shop", "\"{{ release_image | default('shop', true) }}\"", "\"{{ release_image | default('N', true) }}\""),
+        ("shop:1", "\ufeffb: é # shop:1\r\na: 'shop:1'\r\nc: shop:1", "\ufeffb: é # shop:1\r\na: 'N'\r\nc: shop:1"),
+        ("shop", "a: &shop shop\nuses: [shop]", "a: &shop N\nuses: [shop]"),
+        ("shop", "a: \"{{ b['shop'] | default('shop') }}\"", "a: \"{{ b['shop'] | default('N') }}\""),
+        ("shop:1", "b: &b shop:1\na: *b", "b: &b N\na: *b"),
+        ("shop:1", "b: &b {a: shop:1}\n<<: *b", "b: &b {a: N}\n<<: *b"),
+        ("shop:1", "b: &b {a: shop:1}\n<<: *b\na: shop:1", "b: &b {a: shop:1}\n<<: *b\na: N"),
+        ("shop:1", "a: >-\n  shop:1\n", "a: >-\n  N\n"),
     ],
 )
 def test_only_the_reference_is_replaced(tmp_path, reference, text, expected):
     write_files(tmp_path, {"group_vars/all.yml": text})
-    (file,) = project_files.replace(str(tmp_path), reference, "N")
+    (file,) = project_files.replace(str(tmp_path), [["a"]], reference, "N")
     assert file.read_bytes().decode() == expected
+
+
+@pytest.mark.parametrize(
+    ("variables", "expected"),
+    [
+        ({"a": {"image": "shop:1"}, "b": "shop:1"}, ["a.image"]),
+        ({"a": {"image": "{{ given | default(b.c, true) }}"}, "b": {"c": "shop:1", "d": "shop:1"}}, ["b.c"]),
+        ({"a": {"image": "{{ b['c-d'] }}"}, "b": {"c-d": "{{ e | trim }}"}, "e": "shop:1"}, ["e"]),
+        ({"a": {"image": "{{ b.get(stage) }}"}, "b": {"prod": "shop:1", "test": "shop:2"}}, ["b.prod"]),
+        ({"a": "{{ b | combine(c) }}", "b": {"other": "shop:1"}, "c": {"image": "shop:1"}}, ["c.image"]),
+        ({"a": {"image": "shop:{{ 1 }}"}, "b": "shop:1"}, []),
+        ({"a": "{{ a.b }}"}, []),
+    ],
+)
+def test_templates_lead_to_the_variable_with_the_reference(variables, expected):
+    assert [".".join(keys) for keys in origins.origins_of(variables, [["a", "image"]], "shop:1")] == expected
 
 
 def digest(tag):
@@ -88,8 +112,24 @@ def project(tmp_path, monkeypatch):
     return lambda: Inventory(Project(tmp_path, "prod")).view("", "registry")
 
 
-def searched(project, *only, running="1.4.2", tried=(), retry=False):
-    return search(project(), [{"running": [shop(running)], "tried": dict(tried)}], only, retry)
+def answer(tiers, tried=(), earlier=()):
+    """Of the module image_update. ``tiers`` has the image of each, and ``earlier`` those of the rollouts of web."""
+    current = {tier: [image] for tier, image in tiers.items()}
+    before = {"web": [[image] for image in earlier]}
+    return {"running": list(tiers.values()), "tiers": current, "earlier": before, "tried": dict(tried)}
+
+
+def searched(project, *only, running="1.4.2", tried=(), earlier=(), retry=False):
+    return search(project(), [answer(dict.fromkeys(["web", "worker"], shop(running)), tried, earlier)], only, retry)
+
+
+def in_rollout(project, found):
+    """The image of each application in the rollout of the update that is due."""
+    view, update = project(), change.prepared(found.due.entry, found.due.chosen, project())
+    variables = {**view.variables, **change.variables_for(update, view)}
+    variables["__update_images"] = found.images(found.due.entry, update)
+    changed = load.Inventory(variables, view.templar.copy_with_new_env(available_variables=variables))
+    return {name: changed.application(name, ["image"])["image"] for name in view.applications()}
 
 
 def test_the_list(project):
@@ -109,6 +149,11 @@ def result(tag, state, **more):
     return f"web {shop(tag)}", {"state": state, "update": dataclasses.asdict(update), "cause": "c", **more}
 
 
+def rolled(tag, **fields):
+    key, stored = result(tag, "rolled")
+    return f"{key} rollout", {"state": "rolled", "update": {**stored["update"], **fields}}
+
+
 @pytest.mark.parametrize(
     ("tried", "options", "chosen"),
     [
@@ -121,6 +166,20 @@ def result(tag, state, **more):
         ([result("1.4.10", "deployed")], {}, None),
         ([result("1.4.3", "deployed")], {"running": "1.4.3"}, "1.4.3"),
         ([result("1.4.3", "begun")], {"running": "1.4.3"}, "1.4.3"),
+        # A rollout may have migrated the data. It failed, or was killed and the image has failed its test since.
+        ([result("1.4.10", "failed", cause="its rollout has failed: web")], {}, None),
+        ([rolled("1.4.10"), result("1.4.10", "failed")], {}, None),
+        ([rolled("1.4.10"), result("1.4.10", "begun")], {}, "1.4.10"),
+        ([rolled("1.4.10"), result("1.4.10", "failed")], {"retry": True}, "1.4.10"),
+        ([rolled("1.4.3"), result("1.4.3", "failed")], {}, "1.4.10"),
+        # The registry has removed that tag since, or the application had another name.
+        ([rolled("1.4.11")], {}, None),
+        ([rolled("1.4.11", name="old", apps=["old"])], {}, None),
+        ([rolled("1.4.11", name="other", apps=["other"], followed="r.org/shop:1.4.1")], {}, "1.4.10"),
+        # By hand.
+        ([result("1.4.10", "failed")], {"earlier": [shop("1.4.10")]}, None),
+        ([], {"earlier": [shop("1.4.10")]}, None),
+        ([], {"earlier": [shop("1.4.1"), shop("1.4.2"), shop("2.0.0")]}, "1.4.10"),
     ],
 )
 def test_earlier_results_decide(project, tried, options, chosen):
@@ -130,9 +189,123 @@ def test_earlier_results_decide(project, tried, options, chosen):
 
 
 def test_no_other_image_changes_with_an_update(project):
-    assert searched(project, "redis").pins() == {"r.org/shop:1.4.2": shop("1.4.2")}
+    assert in_rollout(project, searched(project, "redis"))["worker"] == shop("1.4.2")
     found = searched(project, "redis", running="1.4.1")
     assert found.undeployed(found.due.entry) == ["web"]
+
+
+MOVED = f"r.org/shop:1.4.2@{digest('before the tag moved')}"
+
+
+@pytest.mark.parametrize("tiers", [{"web": shop("1.4.2"), "worker": MOVED}, {"web": MOVED, "worker": shop("1.4.2")}])
+def test_applications_with_one_tag_keep_their_own_digests(project, tiers):
+    found = search(project(), [answer(tiers)], ["redis"], False)
+    assert not found.undeployed(found.due.entry)
+    assert in_rollout(project, found).items() >= tiers.items()
+
+
+def test_a_tag_that_has_moved_reaches_the_application_that_lacks_it_and_never_moves_one_back(project):
+    def offered(web, worker):
+        found = search(project(), [answer({"web": web, "worker": worker}, earlier=[worker, web])], ["web"], False)
+        (offer,) = found.found
+        offer.newer = [reference for reference in offer.newer if ":1.4.2@" in reference]
+        offers.choose(offer, {}, [], False)
+        return offer.chosen
+
+    assert offered(shop("1.4.2"), MOVED) == shop("1.4.2")
+    assert offered(MOVED, shop("1.4.2")) == ""
+
+
+@pytest.mark.parametrize(
+    ("hosts", "undeployed"),
+    [
+        ([{"web": shop("1.4.3"), "worker": shop("1.4.2")}], "web"),
+        ([{"web": shop("1.4.2")}, {"web": shop("1.4.3")}], "web"),
+        ([{"web": shop("1.4.2")}, {"web": MOVED}], "web"),
+        ([{"web": f"r.org/other:1.4.2@{digest('1')}"}], "web"),
+        ([{"edge": f"haproxy@{digest('newer')}", "x": f"haproxy@{digest('haproxy')}"}], "haproxy"),
+    ],
+    ids=["one application", "one host", "one host with the same tag", "another repository", "the platform"],
+)
+def test_no_update_begins_while_a_member_runs_another_image_than_the_checkout_names(project, hosts, undeployed):
+    found = search(project(), map(answer, hosts), ["redis"], False)
+    assert found.undeployed(found.due.entry) == [undeployed]
+
+
+def test_an_update_that_has_reached_one_host_is_finished_first(project):
+    tried = [result("1.4.3", "begun", time=1)]
+    tried[0][1]["update"]["replaces"] = [digest("1.4.2")]
+    found = search(project(), [answer({"web": shop("1.4.3")}, tried), answer({"web": shop("1.4.2")})], [], False)
+    assert found.due.chosen == shop("1.4.3") and not found.undeployed(found.due.entry)
+    # Somebody has deployed a newer image there since.
+    found = search(project(), [answer({"web": shop("1.4.3")}, tried), answer({"web": shop("1.4.10")})], [], False)
+    assert found.undeployed(found.due.entry) == ["web"]
+
+
+REDIS = "docker.io/library/redis:8.2.1"
+
+
+@pytest.fixture
+def with_cache(project, tmp_path, monkeypatch):
+    """Returns what gives the project an application that has the image of the platform's Redis."""
+    monkeypatch.setattr(client.Repository, "tags", lambda _self: ["8.2.1", "8.2.2"])
+    destination, lock = images.Destination("127.0.0.1:5000"), tmp_path / VARIABLES / "images.lock.yml"
+    locked = {**images.locked_in(lock.read_text(), "")[0], "redis": {"source": REDIS, "digest": digest("8.2.1")}}
+    lock.write_text(images.text_of(locked, destination))
+
+    def write(image, policy):
+        cache = f"{{image: {image}, hosts: app, update: {policy}, env: {{HELPER: {REDIS}}}}}"
+        file = tmp_path / VARIABLES / "apps.yml"
+        file.write_text(f"registry_sources: {{redis: &redis {REDIS}}}\nplatform_apps: {{cache: {cache}}}\n")
+        return file
+
+    return write
+
+
+@pytest.mark.parametrize(("name", "policy"), [("redis", "none"), ("redis", "patch"), ("cache", "patch")])
+def test_an_equal_reference_of_another_entry_stays(project, with_cache, name, policy):
+    file = with_cache(REDIS, policy)
+    expected = yaml.safe_load(file.read_text())
+    found = search(project(), [answer({"cache": f"{REDIS}@{digest('8.2.1')}"})], [name], False)
+    assert in_rollout(project, found)["cache"].endswith(digest("8.2.2" if name == "cache" else "8.2.1"))
+    change.record(change.prepared(found.due.entry, found.due.chosen, project()), project())
+    if name == "redis":
+        expected["registry_sources"]["redis"] = "docker.io/library/redis:8.2.2"
+    else:
+        expected["platform_apps"]["cache"]["image"] = found.due.chosen
+    assert yaml.safe_load(file.read_text()) == expected
+
+
+@pytest.mark.parametrize("image", ["*redis", '"{{ registry_sources.redis }}"', '"{{ platform_images.redis }}"'])
+def test_an_application_that_follows_an_image_of_the_platform_can_hold_it_back(project, with_cache, image):
+    with_cache(image, "none")
+    found = search(project(), [], ["redis", "cache"], False)
+    assert not found.due and re.fullmatch("redis, cache .* its policy is none", offers.table(found.found)[-1])
+    with_cache(image, "patch")
+    found = search(project(), [], ["redis", "cache"], False)
+    assert [offer.entry.name for offer in found.found if offer.chosen] == ["redis"]
+    assert in_rollout(project, found)["cache"].endswith(digest("8.2.2"))
+    assert change.prepared(found.due.entry, found.due.chosen, project()).title.startswith("redis, cache 8.2.2")
+
+
+def test_no_update_is_deployed_that_the_project_could_record_for_only_one_application(project, tmp_path):
+    apps = {"web": {"image": "r.org/shop:1.4.2"}, "worker": {"image": "r.org/shop:1.4.{{ 2 }}"}}
+    entries = {name: {**entry, "hosts": "app"} for name, entry in apps.items()}
+    write_files(tmp_path, {f"{VARIABLES}/apps.yml": {"platform_apps": entries}})
+    assert not searched(project, "web").due
+
+
+def test_presets_are_updated_as_applications(project, tmp_path):
+    hosts = {group: {"hosts": {"node1": NOWHERE}} for group in ("backup", "edge", "frontend")}
+    named = {"platform_images": {**owner_system.IMAGES, "frontend": shop("1.4.2")}}
+    named["platform_update_policies"] = {"frontend": "minor"}
+    write_files(tmp_path, {"inventories/prod/hosts.yml": hosts, f"{VARIABLES}/apps.yml": named})
+    (tmp_path / VARIABLES / "images.lock.yml").unlink()
+    found = search(project(), [], ["frontend"], False)
+    assert [offer.entry.apps for offer in found.found if offer.chosen] == [["frontend"]]
+    assert in_rollout(project, found) == {"frontend": shop("1.5.0")}
+    change.record(change.prepared(found.due.entry, found.due.chosen, project()), project())
+    assert project().value("platform_images", {})["frontend"] == shop("1.5.0")
 
 
 @pytest.mark.parametrize("name", ["web", "redis", "nginx"])
@@ -147,23 +320,6 @@ def test_the_project_gets_what_the_rollout_had(project, monkeypatch, name):
     assert digest({"web": "1.4.10", "redis": "8.2", "nginx": "fresh: True"}[name]) in file.read_text()
     tried = {due.key(due.chosen): {"state": "deployed", "update": dataclasses.asdict(update)}}
     assert not searched(project, name, running="1.4.10", tried=tried).due
-
-
-def planned(state, unavailable=False):
-    return {"new": [], "roll": ["a"], "members": {"a": {"state": state}}, "unavailable": unavailable}
-
-
-@pytest.mark.parametrize(
-    ("tiers", "apps", "accepted", "refusal"),
-    [
-        ({"web": planned("changed"), "edge": planned("reload")}, ["web"], [], ""),
-        ({"web": planned("changed"), "blog": planned("changed")}, ["web"], [], "changes of blog"),
-        ({"web": planned("changed"), "edge": planned("changed", True)}, [], [], "would interrupt edge"),
-        ({"web": planned("changed"), "edge": planned("changed", True)}, [], ["edge"], ""),
-    ],
-)
-def test_a_plan_with_more_than_the_update_is_refused(tiers, apps, accepted, refusal):
-    assert [refusal in text for text in updating.refusals({"tiers": tiers}, apps, accepted)] == [True] * bool(refusal)
 
 
 def test_all_pages_of_tags_are_read(monkeypatch):

@@ -53,6 +53,7 @@ def using(**services):
     ("after", "way"),
     [
         ({"shop": WEB}, "set data_name: web in the entry of shop"),
+        ({"shop": WEB}, "change its name back and run corrente rename web shop"),
         ({"shop": {**WEB, "image": "other:1"}}, "set data_name: web in the entry of shop"),
         ({"shop": {**WEB, "routes": ["/new"]}}, "set data_name: web in the entry of shop"),
         ({"web": {**WEB, "data_name": "other"}}, "set data_name: web in the entry of web"),

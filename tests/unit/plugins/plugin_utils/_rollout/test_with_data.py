@@ -51,7 +51,7 @@ def test_the_point_and_the_release(known, members, name, held, expected, said):
         ([point(3, 1), point(2, 1, problems=["down"])], member("31"), "", "down. Choose one with --point: r3"),
         ([point(2, 1)], member("21"), "r9", "is 'r9'. Accepted"),
         (ROLLED_BACK, member("541"), "r3", "no longer has the release r2"),
-        ([point(2, 1)], {"a": None}, "", "a does not answer"),
+        ([point(2, 1)], {"a": None}, "", "releases on a cannot be read"),
     ],
 )
 def test_refusals(known, members, name, said):
