@@ -24,7 +24,7 @@ CASES = {
 def test_the_turn_of_a_migration(tmp_path, meanwhile, keeper, backup, told):
     """before_deploy fails if it starts, since no release is staged."""
     run = simulation.Attempt(World(simulation.catalog_of("one host"), []), 0).run("new")
-    planned = tasks.round_of(turns.forward(run)[0])
+    planned = tasks.round_of(turns.forward(run, configures=False)[0])
     rollout = {**run.record.rollout, "keeper": keeper, "keeper_root": str(tmp_path)}
     variables = {
         **HERE,
