@@ -28,7 +28,7 @@ class Place(t.NamedTuple):
 @functools.lru_cache(maxsize=16)
 def root_of(text: str) -> yaml.Node | None:
     try:
-        return t.cast(yaml.Node | None, yaml.compose(text, Loader=yaml.SafeLoader))
+        return yaml.compose(text, Loader=yaml.SafeLoader)
     except yaml.YAMLError:
         return None
 
@@ -61,7 +61,8 @@ def text_in(file: pathlib.Path) -> str:
 
 def places_of(directory: str, origins: t.Collection[Keys], reference: str) -> set[Place]:
     """A file that other inventories share is left alone."""
-    root, found = pathlib.Path(directory).resolve(), set()
+    root = pathlib.Path(directory).resolve()
+    found: set[Place] = set()
     files = {pathlib.Path(path).resolve() for path in inventory_files([directory])} - {root / LOCK_FILE}
     for file in files:
         if file.is_relative_to(root) and reference in (text := text_in(file)):
