@@ -7,14 +7,14 @@ import typing as t
 
 import click
 
-from corrente.text import printable
+from corrente.text import inert
 
 
 class Failure(click.ClickException):
     """The cause, and what to do next."""
 
     def __init__(self, cause: str, advice: str = "", status: int = 1) -> None:
-        super().__init__(f"{cause}\n{advice}".rstrip())
+        super().__init__(inert(f"{cause}\n{advice}").rstrip())
         self.status = status
 
 
@@ -30,7 +30,7 @@ class Stale(Failure):
     """The checkout lacks what was deployed last."""
 
     def __init__(self, refusal: str) -> None:
-        super().__init__("\n".join(map(printable, refusal.splitlines())), "", 2)
+        super().__init__(refusal, "", 2)
 
 
 class Unsuited(Exception):

@@ -16,6 +16,7 @@ import click
 from corrente import installation
 from corrente.errors import Failure
 from corrente.project import common_options, find_root
+from corrente.text import inert
 
 
 class Verb(t.NamedTuple):
@@ -117,4 +118,5 @@ def main() -> t.NoReturn:
     except Exception as error:
         if os.environ.get("CORRENTE_TRACEBACK"):
             raise
-        sys.exit(f"Error: {error}\nRun `corrente doctor`. With CORRENTE_TRACEBACK=1 this error shows its traceback.")
+        advice = "Run `corrente doctor`. With CORRENTE_TRACEBACK=1 this error shows its traceback."
+        sys.exit(inert(f"Error: {error}\n{advice}"))

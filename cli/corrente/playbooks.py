@@ -12,6 +12,7 @@ import typing as t
 from corrente import processes
 from corrente.errors import Failure
 from corrente.project import Project
+from corrente.text import inert
 
 # These hold the platform's lock, and do nothing that goes on without them, as a restore does.
 ROLLOUTS = ("site", "update", "rolling_update", "tier", "rollback")
@@ -63,5 +64,5 @@ def play(project: Project, name: str, *words: str, quiet: bool = False, advice: 
             raise
         if status:
             output.seek(0)
-            sys.stderr.write(output.read().decode(errors="replace"))
+            sys.stderr.write(inert(output.read().decode(errors="replace")))
             raise Failure(f"The playbook {name} has failed. The cause is above.", advice, status)

@@ -1,15 +1,29 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads times as people type them, and formats output. Pure."""
+"""Reads times as people type them, and formats output."""
 
 from __future__ import annotations
 
 import datetime
+import importlib.machinery
+import json
 import re
+import types
 import typing as t
 
+from corrente import installation
+
 UNITS = {"d": 86400, "h": 3600, "m": 60, "s": 1}
-# All but tabs and colours. A visitor can put text into a log, and a terminal would obey it.
-CONTROLS = re.compile(r"(?!\t|\x1b\[[0-9;]*m)[\x00-\x1f\x7f-\x9f]")
+
+
+def loaded(path: str) -> types.ModuleType:
+    """A file of the collection. An import would need Ansible, which the quick verbs do not load."""
+    module = types.ModuleType(path)
+    importlib.machinery.SourceFileLoader(path, str(installation.collection() / path)).exec_module(module)
+    return module
+
+
+SHARED = loaded("plugins/module_utils/_base/inert.py")
+inert: t.Callable[..., str] = SHARED.inert
 
 
 def seconds_of(text: str) -> float:
@@ -36,16 +50,23 @@ def age(seconds: float) -> str:
     return "1s"
 
 
-def printable(text: str) -> str:
-    return CONTROLS.sub(lambda found: f"\\x{ord(found[0]):02x}", text.removesuffix("\r"))
+def printable(text: str, secrets: t.Iterable[str] | None = None) -> str:
+    """`inert` for what has to stay on one line."""
+    return inert(text.removesuffix("\r").replace("\r", "\\x0d").replace("\n", "\\x0a"), secrets)
+
+
+def as_json(value: object, indent: int | None = None) -> str:
+    """JSON escapes all control characters, but not the commands of a CI runner."""
+    return str(SHARED.INLINE_COMMAND.sub(r"\\u0023", json.dumps(value, indent=indent)))
 
 
 def table(rows: t.Sequence[t.Sequence[object]]) -> str:
-    widths = [max(len(str(cell)) for cell in column) for column in zip(*rows, strict=True)]
+    cells = [[printable(str(cell)) for cell in row] for row in rows]
+    widths = [max(map(len, column)) for column in zip(*cells, strict=True)]
     lines = []
-    for row in rows:
-        lines.append("  ".join(str(cell).ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip())
-    return "\n".join(lines)
+    for row in cells:
+        lines.append("  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip())
+    return inert("\n".join(lines))
 
 
 def short_image(image: str) -> str:

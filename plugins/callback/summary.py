@@ -19,16 +19,14 @@ extends_documentation_fragment:
   - ansible.builtin.result_format_callback
 """
 
-import re
 import typing as t
 
 from ansible import constants, context
 from ansible.plugins.callback.default import CallbackModule as Default
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.advice import for_this_user
 
-# Colours and other control sequences in what a host has printed.
-ESCAPES = re.compile(r"\x1b\[[0-9;?]*[ -/]*[@-~]|[\x00-\x08\x0b-\x1f\x7f]")
 SILENT = (
     "v2_playbook_on_play_start",
     "v2_playbook_on_task_start",
@@ -48,7 +46,14 @@ SILENT = (
 
 
 def lines_of(message: t.Any) -> list[str]:
-    return [ESCAPES.sub("", line) for part in (message if isinstance(message, list) else [message]) for line in str(part).splitlines() or [""]]
+    lines: list[str] = []
+    for part in message if isinstance(message, list) else [message]:
+        lines += inert(str(part)).splitlines() or [""]
+    return lines
+
+
+def last_errors(result: t.Mapping[str, t.Any]) -> list[str]:
+    return inert(str(result.get("stderr") or ""), secrets=()).splitlines()[-10:]
 
 
 def causes_of(result: t.Mapping[str, t.Any]) -> list[str]:
@@ -56,7 +61,7 @@ def causes_of(result: t.Mapping[str, t.Any]) -> list[str]:
     items = [item for item in result.get("results") or () if isinstance(item, t.Mapping) and (item.get("failed") or item.get("unreachable"))]
     if items:
         return [line for item in items for line in causes_of(item)]
-    return [*lines_of(result.get("msg") or result.get("censored") or "No reason is known."), *lines_of(result.get("stderr") or [])[-10:]]
+    return [*lines_of(result.get("msg") or result.get("censored") or "No reason is known."), *last_errors(result)]
 
 
 def is_step(task: t.Any) -> bool:

@@ -90,7 +90,8 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import cleaned, secrets_below
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import secrets_below
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_RELEASE, LABEL_SERVICE, PROXY
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
@@ -188,7 +189,7 @@ def main() -> t.NoReturn:
     secrets = secrets_below(root)
     told = json.loads(module.params["told_json"]) if module.params["told_json"] else module.params["told"]
     found = {"told.json": json.dumps(told, indent=1, ensure_ascii=False), **Collector(module).files(tier, root)}
-    files = {name: cleaned(text, secrets) for name, text in found.items()}
+    files = {name: inert(text, secrets) for name, text in found.items()}
     folder = os.path.join(root, "journal")
     os.makedirs(folder, mode=0o755, exist_ok=True)
     path = os.path.join(folder, f"diagnostics-{tier}-{time.strftime('%Y%m%dT%H%M%S', time.gmtime())}.tar.gz")

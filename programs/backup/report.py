@@ -6,8 +6,10 @@ from __future__ import annotations
 import html
 import json
 import pathlib
+import re
 import typing as t
 
+from ...plugins.module_utils._base.inert import inert
 from ...plugins.module_utils._base.times import iso
 from ..backup_base.settings import Json, write
 
@@ -33,7 +35,8 @@ def rows(report: Json) -> list[list[str]]:
         phases = ", ".join(f"{name} {seconds:.0f} s" for name, seconds in system.get("phases", {}).items())
         reach = iso(system["moment"]) if "moment" in system else "-"
         # In one line, as a table's cell must be: it may hold what a server said.
-        compared = " ".join("; ".join([*([*system["wrong"], *system["lost"]] or ["as written down"]), *system.get("notes", [])]).split())
+        said = "; ".join([*([*system["wrong"], *system["lost"]] or ["as written down"]), *system.get("notes", [])])
+        compared = " ".join(inert(said, secrets=()).split())
         lost = f"{report['time'] - system['newest']:.0f} s" if system.get("newest") else "-"
         found.append([tier, reach, lost, size(system.get("bytes", 0)), f"{system['seconds']:.0f} s ({phases})", compared])
     return found
@@ -49,9 +52,15 @@ def verdict(report: Json) -> str:
             found += f" {name} answers on the restored data."
         elif not application["fails"]:
             found += f" {name} is not verified: {application['problem'].rstrip('.')}."
+    found = inert(found, secrets=())
     if report.get("shared"):
         found += f" All restored stores have the ledger's entry of {iso(report['shared'])}."
     return f"{found} All systems can be restored to a moment up to {iso(report['common'])}." if report.get("common") else found
+
+
+def as_text(text: str) -> str:
+    """Markdown would take these for a tag, a link or the end of a cell."""
+    return re.sub(r"<(?!secret>)|\||(?<=\])\(", r"\\\g<0>", text)
 
 
 def markdown(report: Json) -> str:
@@ -59,9 +68,9 @@ def markdown(report: Json) -> str:
     lines = [
         f"# Restore drill of {iso(report['time'])}",
         "",
-        f"{verdict(report)} It took {report['seconds']:.0f} s in all.",
+        f"{as_text(verdict(report))} It took {report['seconds']:.0f} s in all.",
         "",
-        *(f"| {' | '.join(row)} |" for row in table),
+        *(f"| {' | '.join(map(as_text, row))} |" for row in table),
     ]
     return "\n".join(lines) + "\n"
 

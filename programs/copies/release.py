@@ -11,6 +11,8 @@ import subprocess
 import time
 
 from ...plugins.module_utils._base import docker as engine
+from ...plugins.module_utils._base.inert import inert
+from ...plugins.module_utils._base.redaction import SHORTEST, forms_of
 from ..backup_base.containers import docker
 from ..backup_base.settings import Failure
 from . import gateway, pages
@@ -20,7 +22,6 @@ from .recipe import SECRET_VARIABLES, Recipe, with_secrets
 # A process without pages has started if it runs this long.
 LASTING_SECONDS = 5
 LINES = 15
-SHORTEST_SECRET = 6
 LISTENING, LOOPBACKS = "0A", ("00007F", "0" * 24 + "01000000")
 
 
@@ -121,10 +122,7 @@ class Release:
         secrets = [self.place.password]
         for name, content in self.files.items():
             secrets += content.splitlines() if name.startswith("secrets/shared/") else []
-        for secret in sorted(secrets, key=len, reverse=True):
-            if len(secret) >= SHORTEST_SECRET:
-                text = text.replace(secret, "********")
-        return text
+        return inert(text, forms_of(secret for secret in secrets if len(secret) >= SHORTEST))
 
     def exit_status(self, timeout: float) -> int | None:
         """None if it still runs after that time. Raises Failure before it has filled the disk."""

@@ -7,6 +7,7 @@ import dataclasses
 import textwrap
 import typing as t
 
+from ...plugins.module_utils._base.inert import inert
 from .locks import Lock
 from .pages import Answer, is_worse
 
@@ -52,7 +53,8 @@ class Measured:
 
 
 def first_line(text: str) -> str:
-    return text.partition("\n")[0]
+    """Of what an application has said, fit for a finding or a plan."""
+    return inert(text, secrets=()).partition("\n")[0]
 
 
 def fault_of(checked: Checked) -> str:
@@ -162,6 +164,8 @@ def rows_of(found: Measured) -> dict[str, str]:
         rows["new release"] = "\n".join([state, *differences(before["answers"], found.new["answers"])])
         if found.before and "visited" in found.new and (found.new["answers"] or found.new["visited"]):
             rows["visited pages"] = visits_of(found.before, found.new)
+    # Results that an earlier version has stored are as the application printed them.
+    rows = {name: inert(text, secrets=()) for name, text in rows.items()}
     if found.notes:
         rows["notes"] = "\n".join(found.notes)
     return rows
@@ -173,7 +177,7 @@ def report(found: Measured, limits: Limits) -> str:
         lines.append(f"  {name:<15}{textwrap.indent(text, ' ' * 17).strip()}")
     reasons = findings(found, limits)
     lines.append(f"Failed: {'; '.join(reasons.values())}." if reasons else f"Passed in {found.seconds:.0f} s.")
-    return "\n".join(lines)
+    return inert("\n".join(lines))
 
 
 def summary(found: Measured) -> str:

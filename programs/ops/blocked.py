@@ -19,27 +19,35 @@ MATCH = re.compile(r'\{"waf":"match","request_id":"([\w-]+)"')
 BAN = re.compile(r'\{"time": *"?\d+"?, *"banned": *"([0-9a-fA-F.:]+)"')
 
 
+class Entry(t.NamedTuple):
+    number: int
+    request_id: str
+    text: str
+
+
 def selected(nginx: t.Iterable[Line], haproxy: t.Iterable[Line], request_id: str) -> dict[str, t.Any]:
-    requests: dict[str, collections.deque[tuple[str, str]]] = {}
-    matches: collections.deque[tuple[str, str]] = collections.deque(maxlen=KEPT_LINES)
+    """The lines keep their order, which tells apart requests that have the same ID."""
+    requests: dict[str, collections.deque[Entry]] = {}
+    matches: collections.deque[Entry] = collections.deque(maxlen=KEPT_LINES)
     cut = False
-    for _moment, _service, text in nginx:
+    for number, (_moment, _service, text) in enumerate(nginx):
         found = REQUEST.match(text) or MATCH.match(text)
         if not found or request_id not in ("", found[1]):
             continue
         if found.re is MATCH:
-            matches.append((found[1], text))
+            matches.append(Entry(number, found[1], text))
         elif request_id or found[2] in ("413", "429") or '"refused":"waf"' in text:
             kept = requests.setdefault(found[2], collections.deque(maxlen=KEPT_REQUESTS))
             cut = cut or len(kept) == KEPT_REQUESTS
-            kept.append((found[1], text))
+            kept.append(Entry(number, found[1], text))
     chosen = [each for kept in requests.values() for each in kept]
-    ids = dict(chosen)
+    ids = {each.request_id for each in chosen}
+    lines = [each.text for each in sorted([*chosen, *matches]) if each.request_id in ids]
     bans: collections.deque[tuple[float, str]] = collections.deque(maxlen=KEPT_REQUESTS)
     for moment, _service, text in haproxy if "429" in requests else ():
         if found := BAN.match(text):
             bans.append((moment / NANO, found[1]))
-    return {"lines": [text for name, text in (*chosen, *matches) if name in ids], "bans": list(bans), "cut": cut}
+    return {"lines": lines, "bans": list(bans), "cut": cut}
 
 
 def blocked(since: float, request_id: str) -> dict[str, t.Any]:

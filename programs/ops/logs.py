@@ -7,6 +7,7 @@ The lines up to now come first, in order, and then `null`. New lines follow, als
 from __future__ import annotations
 
 import collections
+import functools
 import heapq
 import json
 import queue
@@ -30,6 +31,14 @@ FURTHER_LINES = (100, 5000, 100000)
 
 def seconds(nanoseconds: int) -> str:
     return f"{nanoseconds // NANO}.{nanoseconds % NANO:09}"
+
+
+@functools.cache
+def own_addresses() -> list[str]:
+    try:
+        return subprocess.check_output(["hostname", "--all-ip-addresses"], text=True).split()
+    except (OSError, subprocess.CalledProcessError):
+        return []
 
 
 def container_lines(output: t.Iterable[bytes], service: str) -> t.Iterator[Line]:
@@ -76,7 +85,7 @@ class Reader:
         return container_lines(self.output(*docker.command("logs", "--timestamps", *options, container)), service)
 
     def is_shown(self, container: str, line: Line) -> bool:
-        return self.checks or not is_passed_check(line[2], self.health[container])
+        return self.checks or not is_passed_check(line[2], self.health[container], own_addresses())
 
     def earlier(self, container: str, service: str) -> t.Iterator[Line]:
         """The tail counts the lines that are shown, so it reads further back while too many are hidden."""

@@ -23,6 +23,7 @@ import typing as t
 
 import jinja2
 
+from ...plugins.module_utils._base.inert import inert
 from . import measures
 
 LEFT, WIDTH = 8, 944  # where the plot begins and how wide it is, in units of the picture
@@ -157,7 +158,8 @@ def main(question: dict[str, t.Any]) -> dict[str, t.Any]:
     (home / "report.json").write_text(json.dumps(summary, indent=1) + "\n", encoding="utf-8")
     facts = {"report": summary, "picture": Picture(summary, samples), "date": time.strftime("%Y-%m-%d", time.gmtime(summary["begin"]))}
     for name, template in templates().items():
-        (home / name).write_text(template.render(**facts, LEFT=LEFT, WIDTH=WIDTH, STRIP=STRIP, LANE=LANE), encoding="utf-8")
+        text = template.render(**facts, LEFT=LEFT, WIDTH=WIDTH, STRIP=STRIP, LANE=LANE)
+        (home / name).write_text(inert(text), encoding="utf-8")
     return {**summary, "directory": str(home)}
 
 

@@ -4,14 +4,14 @@
 from __future__ import annotations
 
 import concurrent.futures
-import json
 import re
 import time
 import typing as t
 
 import click
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.exclusions import read_log, stable_path
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.exclusions import scope_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.log import read_log
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.refusals import Policy, Refusal, refusals
 from corrente import text
 from corrente.cache import layout_of
@@ -49,25 +49,29 @@ def report(found: t.Iterable[Refusal]) -> str:
     """Requests with the same cause and cure are shown once, by the latest of them."""
     groups: dict[tuple[str, ...], list[Refusal]] = {}
     for each in found:
-        subject = stable_path(each.request["path"]) if each.kind in ("waf", "size") else each.request["client"]
+        subject = scope_of(each.request["path"]).path if each.kind in ("waf", "size") else each.request["client"]
         groups.setdefault((each.why, each.request["application"], subject), []).append(each)
     lines = []
     for *earlier, last in sorted(groups.values(), key=lambda group: group[-1].request["time"]):
-        # Visitors choose the path, so not even colours are left to the terminal.
-        head = "{time}  {status}  {method} {host}{path:.200}  from {client}".format(**last.request)
-        lines.append(head.encode("unicode_escape").decode())
+        lines.append("{time}  {status}  {method} {host}{path:.200}  from {client}".format(**last.request))
         more = f", and {len(earlier)} more like it" if earlier else ""
         lines += [f"  Request {last.request['request_id']}{more}.", f"  {last.why}"]
         for variable, entries in last.allow.items():
             lines += [f"  If it is legitimate, add to {variable}:", *(f"    {entry}" for entry in entries)]
+        lines += [f"  Warning: {warning}" for warning in last.warnings]
         lines.append("")
-    return "\n".join(lines).rstrip()
+    return "\n".join(map(text.printable, lines)).rstrip()
+
+
+def row_of(found: Refusal) -> dict[str, t.Any]:
+    return {**found.request, "kind": found.kind, "why": found.why, "allow": found.allow, "warnings": found.warnings}
 
 
 def not_refused(project: Project, request_id: str, logs: t.Iterable[t.Any]) -> str:
     for log in logs:
-        if requests := read_log(log["lines"])[0]:
-            return f"No rule, limit or ban refused {request_id}. Its answer had the status {requests[-1]['status']}."
+        if requests := read_log(log["lines"]):
+            status = requests[-1].fields["status"]
+            return f"No rule, limit or ban refused {request_id}. Its answer had the status {status}."
     advice = f"The log begins again when the edge restarts. Repeat the request, and run {project.command('blocked')}."
     raise Failure(f"The edge's log has no request {request_id}.", advice)
 
@@ -104,8 +108,7 @@ def blocked_command(project: Project, request_id: str | None, since: float | Non
             click.echo(f"{host} has more requests than these. Only the latest are shown.", err=True)
     found.sort(key=lambda each: each.request["time"])
     if as_json:
-        rows = [{**each.request, "kind": each.kind, "why": each.why, "allow": each.allow} for each in found]
-        click.echo(json.dumps(rows, indent=2))
+        click.echo(text.as_json(list(map(row_of, found)), indent=2))
     elif found:
         click.echo(report(found))
     if missing := [host.name for host in hosts if host.name not in logs]:

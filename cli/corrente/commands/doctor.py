@@ -20,6 +20,7 @@ from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.project import Project, chosen, common_options, find_root
 from corrente.remote import SSH_FAILED, Remote
+from corrente.text import inert
 
 COLOURS = {OK: "green", WARNING: "yellow", FAULT: "red"}
 # By a part of ssh's message, since its exit status is the same for all.
@@ -113,7 +114,7 @@ def doctor_command() -> None:
     """
     faults = 0
     for check in checks():
-        click.echo(click.style(f"{check.level:8}", fg=COLOURS[check.level]) + check.text)
+        click.echo(click.style(f"{check.level:8}", fg=COLOURS[check.level]) + inert(check.text))
         if check.fix:
             click.echo(f"{'':8}{check.fix}")
         faults += check.level == FAULT

@@ -7,7 +7,10 @@ import contextlib
 import dataclasses
 import datetime
 import json
+import os
+import re
 import subprocess
+import sys
 import tempfile
 import time
 
@@ -24,6 +27,7 @@ from corrente.project import Project, pass_project
 from corrente.remote import VIEW, Remote
 
 DEFAULT_TAIL = 100
+COLOUR = re.compile(r"(\x1b\[[0-9;]*m)")
 
 
 class HostLog:
@@ -57,12 +61,22 @@ class HostLog:
                 self.remote.failure(VIEW, status, self.errors.read().decode(errors="replace")).show()
 
 
+def in_colours(logged: str) -> str:
+    """The application's colours end with its line."""
+    parts = [part if COLOUR.fullmatch(part) else text.printable(part) for part in COLOUR.split(logged)]
+    return "".join(parts) + ("\x1b[0m" if len(parts) > 1 else "")
+
+
 def shown(line: Line, as_json: bool) -> str:
+    """Many people can read the log of a CI job, so credentials are hidden there."""
+    is_job = os.environ.get("CI", "").lower() not in ("", "0", "false")
+    logged = text.printable(line.text, secrets=()) if is_job else line.text
     moment = datetime.datetime.fromtimestamp(line.nanoseconds // 10**9, datetime.UTC)
     stamp = f"{moment:%Y-%m-%dT%H:%M:%S}.{line.nanoseconds // 10**6 % 1000:03}Z"
     if as_json:
-        return json.dumps({"time": stamp, "origin": line.origin, "text": line.text})
-    return f"{click.style(stamp, dim=True)} {click.style(line.origin, fg='cyan')} {text.printable(line.text)}"
+        return text.as_json({"time": stamp, "origin": line.origin, "text": logged})
+    logged = in_colours(logged) if sys.stdout.isatty() else text.printable(logged)
+    return f"{click.style(stamp, dim=True)} {click.style(line.origin, fg='cyan')} {logged}"
 
 
 @click.command()

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import concurrent.futures
 import dataclasses
-import json
 import time
 import typing as t
 
@@ -54,8 +53,7 @@ def rows_of(answers: t.Sequence[t.Any], names: t.Container[str]) -> list[Row]:
 def cells_of(row: Row) -> list[str]:
     when = time.strftime("%Y-%m-%d %H:%M", time.gmtime(row.time))
     outcome = f"{row.outcome} to {row.to[-4:]}" if row.outcome == "rolled back" else row.outcome
-    cells = [row.release[-4:], when, row.person, row.name, text.short_image(row.image), row.commit, outcome, row.state]
-    return list(map(text.printable, cells))
+    return [row.release[-4:], when, row.person, row.name, text.short_image(row.image), row.commit, outcome, row.state]
 
 
 @click.command()
@@ -83,7 +81,7 @@ def releases_command(project: Project, name: str | None, everything: bool, as_js
     )
     rows = rows_of(answers, [tier.name for tier in tiers])
     if as_json:
-        click.echo(json.dumps(list(map(dataclasses.asdict, rows)), indent=2))
+        click.echo(text.as_json(list(map(dataclasses.asdict, rows)), indent=2))
     else:
         shown = [row for number, row in enumerate(rows) if everything or number < SHOWN or row.state]
         heading = ["RELEASE", "TIME (UTC)", "BY", "NAME", "IMAGE", "COMMIT", "OUTCOME", "STATE"]

@@ -27,6 +27,7 @@ from corrente.pods import Pods
 from corrente.project import Project, pass_project
 from corrente.remote import RUN, first_answer
 from corrente.secret_store import Store
+from corrente.text import inert
 from corrente.variables import for_env, looks_secret
 
 Release = t.Mapping[str, t.Any]
@@ -151,7 +152,7 @@ def with_data(children: Children, name: str, point: str, yes: bool) -> list[str]
         with contextlib.suppress(Failure):
             before[app] = release_of(project, app)
     if choice["done"]:
-        click.echo(choice["text"])
+        click.echo(inert(choice["text"]))
     else:
         if not yes:
             confirm(choice["text"], platform)

@@ -18,7 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.mod
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Finding
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import accepted_risks
-from corrente.text import printable
+from corrente.text import inert, printable
 
 # The name of a rollback in stored timelines.
 BACK = "take back"
@@ -83,10 +83,10 @@ class Display:
 
     def say(self, text: str) -> None:
         minutes, seconds = divmod(int(time.monotonic() - self.began), 60)
-        click.echo(f"[{minutes:02d}:{seconds:02d}] {printable(text)}")
+        click.echo(f"[{minutes:02d}:{seconds:02d}] {inert(text)}")
 
     def warn(self, text: str) -> None:
-        click.echo(text, err=True)
+        click.echo(inert(text), err=True)
 
     def findings(self, findings: t.Sequence[Finding], doctor: str) -> None:
         """Those about an application have a line each, and the others share one."""

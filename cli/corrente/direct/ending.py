@@ -26,7 +26,7 @@ from corrente.direct.session import Answer, Session
 from corrente.direct.site import Site
 from corrente.errors import Failure, Stale
 from corrente.summary import addresses_of, version_of
-from corrente.text import printable
+from corrente.text import inert
 
 
 def record_converged(site: Site) -> None:
@@ -119,7 +119,7 @@ def changing(site: Site) -> list[str]:
 def say_success(driver: Driver) -> None:
     site, run = driver.site, driver.site.run
     if not run.plan["changes"]:
-        click.echo("\n".join(run.plan["table"]))
+        click.echo(inert("\n".join(run.plan["table"])))
         return
     seconds = f"{time.monotonic() - driver.display.began:.0f} s"
     lines = [f"{'Rolled back' if run.back_to else 'Deployed'} in {seconds}."]
@@ -130,7 +130,7 @@ def say_success(driver: Driver) -> None:
         else:
             image = site.context().deployed.applications.image_of(tier).reference
         lines.append(" ".join([f"  {tier} {version_of(image)}", *addresses_of(site.inventory, tier)]))
-    click.echo("\n".join(map(printable, [*lines, *measured(driver.engine.report)])))
+    click.echo(inert("\n".join([*lines, *measured(driver.engine.report)])))
 
 
 def failure(driver: Driver, findings: t.Sequence[str], advice: str) -> Failure:
@@ -148,7 +148,7 @@ def failure(driver: Driver, findings: t.Sequence[str], advice: str) -> Failure:
     if FAILED in run.ends():
         advice = f"Check with {site.project.command('status')}. {advice}"
     title = run.verdict()["title"] if run.ends() & {BACK, FAILED} else "The rollout has not succeeded"
-    return Failure("\n".join(map(printable, [f"{title}.", *lines])), advice, 2)
+    return Failure("\n".join([f"{title}.", *lines]), advice, 2)
 
 
 def update_escrow(site: Site) -> None:

@@ -13,6 +13,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values
 from corrente.direct.site import Site
 from corrente.errors import Failure
 from corrente.progress import Progress
+from corrente.text import inert
 
 
 @dataclasses.dataclass
@@ -23,7 +24,7 @@ class Pushing:
     check_mode: bool = False
 
     def warn(self, warning: str) -> None:
-        click.echo(f"Warning: {warning}", err=True)
+        click.echo(inert(f"Warning: {warning}"), err=True)
 
 
 def push(site: Site) -> None:

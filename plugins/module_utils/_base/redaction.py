@@ -15,19 +15,11 @@ import stat
 import typing as t
 import urllib.parse
 
+from .inert import inert
 from .tree import list_files, read_file
 
-ESCAPES = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
-REMOVED = "<secret>"
 # Shorter values than this are words that occur everywhere, unless they are all that is in a file.
 SHORTEST = 6
-# What looks like a credential, wherever it came from; the first group stays.
-CREDENTIALS = (
-    re.compile(r"(://)[^/\s@]+(?=@)"),
-    re.compile(r"(\b(?:basic|bearer)\s+)[\w.~+/=-]{8,}", re.IGNORECASE),
-    re.compile(r"""((?:password|passwd|secret|token|api_?key)["'\\]*\s*[=:]\s*["'\\]*)[^\s"',}\\&]+""", re.IGNORECASE),
-    re.compile(r"()\beyJ[\w-]+\.[\w-]+\.[\w-]+"),
-)
 
 
 def values_of(content: str) -> set[str]:
@@ -43,8 +35,16 @@ def values_of(content: str) -> set[str]:
     return {value for value in found if len(value) >= SHORTEST or [value] == lines}
 
 
+def forms_of(values: t.Iterable[str]) -> list[str]:
+    """The values, and each as JSON and addresses write it. The longest is first."""
+    found = set()
+    for value in values:
+        found |= {value, json.dumps(value)[1:-1], urllib.parse.quote(value, safe="", errors="surrogateescape")}
+    return sorted(found, key=len, reverse=True)
+
+
 def secrets_below(root: str) -> list[str]:
-    """All secret values of the platform on this host, those of earlier releases too, the longest first; each as JSON and addresses write it as well."""
+    """All secret values of the platform on this host, those of earlier releases too."""
     found = set()
     for tier in os.listdir(root) if os.path.isdir(root) else ():
         for folder in ("releases", "live", "staged-live"):
@@ -53,21 +53,12 @@ def secrets_below(root: str) -> list[str]:
                 if not os.path.islink(path) and ("/secrets/mounted/" in path or not os.stat(path).st_mode & stat.S_IROTH):
                     found |= values_of((read_file(path) or b"").decode("utf-8", "replace"))
     # A value that is part of the path is public.
-    plain = {value for value in found if value not in root}
-    return sorted({form for value in plain for form in (value, json.dumps(value)[1:-1], urllib.parse.quote(value, safe=""))}, key=len, reverse=True)
-
-
-def cleaned(text: str, secrets: t.Iterable[str]) -> str:
-    for value in secrets:
-        text = text.replace(value, REMOVED)
-    for pattern in CREDENTIALS:
-        text = pattern.sub(rf"\g<1>{REMOVED}", text)
-    return text
+    return forms_of(value for value in found if value not in root)
 
 
 def shown(log: str, root: str) -> str:
-    """A container's log without the secrets below ``root`` and without terminal escapes."""
-    return cleaned(ESCAPES.sub("", log), secrets_below(root)) if log else ""
+    """A container's log as inert text, without the secrets below ``root``."""
+    return inert(log, secrets_below(root)) if log else ""
 
 
 def excerpt(log: str, lines: int = 12) -> str:

@@ -22,6 +22,8 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import CONTAINERD_CONFIG, EngineError, engine_directories
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import shown
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import (
     AFTER,
@@ -280,6 +282,7 @@ def read_container(document: t.Mapping[str, t.Any], digests: tuple[str, ...] | N
     # ["NONE"] switches off a health check that the image has.
     checked = (config.get("Healthcheck") or {}).get("Test") not in (None, [], ["NONE"])
     probes = health.get("Log") or []
+    complaint = (probes[-1].get("Output") or "") if probes and probes[-1].get("ExitCode") else ""
     name = document["Name"].lstrip("/")
     said = health.get("Status")
     return Container(
@@ -296,7 +299,7 @@ def read_container(document: t.Mapping[str, t.Any], digests: tuple[str, ...] | N
         restarts=int(document.get("RestartCount") or 0),
         health=(said or None) if checked else "",
         failing_streak=int(health.get("FailingStreak") or 0),
-        health_output=" ".join((probes[-1].get("Output") or "").split())[:300] if probes and probes[-1].get("ExitCode") else "",
+        health_output=" ".join(inert(complaint, secrets=()).split())[:300],
         release=labels.get(LABEL_RELEASE, ""),
         image=document["Image"],
         digests=digests,
@@ -315,7 +318,7 @@ class Fetcher:
     def __init__(self, tier: str, root: str, containers: t.Sequence[str], images: t.Sequence[str], full: bool, log_lines: int) -> None:
         self.tier, self.names, self.images, self.log_lines = tier, list(containers), list(dict.fromkeys(images)), log_lines
         self.environment = os.path.join(root, tier, "current", ".env")
-        self.full = full
+        self.full, self.root = full, root
         self.digests: dict[str, tuple[str, ...]] = {}
         self.logs: dict[tuple[t.Any, ...], str] = {}
 
@@ -368,7 +371,7 @@ class Fetcher:
         key = (document["Id"], state["Status"], state.get("StartedAt"), health)
         if key not in self.logs:
             _code, out, err = self.call("logs", "--tail", str(self.log_lines), document["Id"])
-            self.logs[key] = "\n".join((out + err).splitlines()[-self.log_lines :])[-2000:]
+            self.logs[key] = "\n".join(shown(out + err, self.root).splitlines()[-self.log_lines :])[-2000:]
         return self.logs[key]
 
     def host_facts(self) -> dict[str, t.Any]:

@@ -12,7 +12,8 @@ import base64
 import dataclasses
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import ESCAPES, advice, cleaned, excerpt, values_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import advice, excerpt, forms_of, values_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL, UNKNOWN, WAIT, Evaluation, Question, Reason
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import (
@@ -255,9 +256,9 @@ def without_secrets(api: Api, labels: t.Mapping[str, str], pods: t.Sequence[Obje
     named = {each["valueFrom"]["secretKeyRef"]["name"] for each in variables if "secretKeyRef" in each.get("valueFrom", {})}
     secrets = [*api.find("Secret", labels), *filter(None, (api.get("Secret", name) for name in named))]
     texts = [base64.b64decode(data) for each in secrets for key, data in (each.get("data") or {}).items() if not key.endswith((".cfg", ".lua", ".gz"))]
-    values = sorted({value for text in texts for value in values_of(text.decode(errors="replace"))}, key=len, reverse=True)
+    values = forms_of(value for text in texts for value in values_of(text.decode(errors="replace")))
     for state in ended:
-        state["message"] = cleaned(ESCAPES.sub("", state["message"]), values)
+        state["message"] = inert(state["message"], values)
 
 
 def fetch(api: Api, name: str) -> Snapshot:

@@ -10,15 +10,16 @@ Private to this collection.
 
 from __future__ import annotations
 
-import collections
 import dataclasses
-import json
+import math
+import posixpath
 import re
 import typing as t
 
 import yaml
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.protection import TARGET
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge import spelling
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.log import Matches, read_log
 
 # The platform's rules on bodies that cannot be parsed. Each blocks by itself.
 UNPARSED = {10, 11, 12}
@@ -27,11 +28,20 @@ VERDICT = 949110
 # The rules that add to the score.
 SCORING = range(910000, 949000)
 APPLICATION = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")
-SEGMENT = re.compile(r"(?!\.+$)[A-Za-z0-9._~-]{1,100}")
 # A number, a UUID or a hash: the next request has another one.
-IDENTIFIER = re.compile(r"[0-9]+|[0-9a-fA-F-]{16,}")
-# Rules that have matched a request, each with its target or an empty text.
-Matches = list[tuple[int, str]]
+IDENTIFIER = re.compile(rb"[0-9]+|[0-9a-fA-F-]{16,}")
+HEADER = (
+    "# Proposals. An attack that an application accepted is among them: "
+    "copy only those into the inventory that you recognise.\n"
+)
+TOO_LONG = f"is longer than the {spelling.PATH_BYTES} bytes that an exclusion can name"
+
+
+class Scope(t.NamedTuple):
+    """``cut`` says why ``path`` is shorter than the request's. ``path`` is empty if no part can be named."""
+
+    path: str
+    cut: str = ""
 
 
 @dataclasses.dataclass
@@ -39,54 +49,47 @@ class Proposal:
     """Without a ``target``, the rules are off for the whole request."""
 
     application: str
-    path: str
+    scope: Scope
     target: str
     rules: set[int] = dataclasses.field(default_factory=set)
-    requests: set[str] = dataclasses.field(default_factory=set)
+    requests: int = 0
     clients: set[str] = dataclasses.field(default_factory=set)
 
     def exclusion(self) -> dict[str, t.Any]:
         targets = {"targets": [self.target]} if self.target else {}
-        reason = f"Proposed from the log. Requests: {len(self.requests)}. Client addresses: {len(self.clients)}."
-        return {"application": self.application, "path": self.path, "rules": sorted(self.rules), **targets, "reason": reason}
+        reason = f"Proposed from the log. Requests: {self.requests}. Client addresses: {len(self.clients)}."
+        place = {"application": self.application, "path": self.scope.path}
+        return {**place, "rules": sorted(self.rules), **targets, "reason": reason}
+
+    def warnings(self) -> list[str]:
+        """In what the exclusion is wider than the request."""
+        found = []
+        if self.scope.path == "/":
+            found.append(f"This covers every path of {self.application}, because all of them are below /.")
+        if self.scope.cut:
+            found.append(f"This covers every path below {self.scope.path}, because the rest {self.scope.cut}.")
+        if not self.target:
+            numbers = ", ".join(map(str, sorted(self.rules)))
+            found.append(f"This turns {numbers} off for the whole request, because the log names no field.")
+        return found
 
 
-def events(lines: t.Iterable[str]) -> t.Iterator[dict[str, t.Any]]:
-    for line in lines:
-        try:
-            event = json.loads(line, strict=False)
-        except ValueError:
-            continue
-        if isinstance(event, dict) and isinstance(event.get("request_id"), str):
-            yield event
-
-
-def stable_path(path: str) -> str:
-    """The path up to its first segment that is an identifier, or that an exclusion cannot name."""
-    kept = []
-    for segment in path.split("/")[1:13]:
-        if not SEGMENT.fullmatch(segment) or IDENTIFIER.fullmatch(segment):
-            break
-        kept.append(segment)
-    return "/" + "/".join(kept)
+def scope_of(path: str) -> Scope:
+    """The path as the firewall compares it, up to an identifier. The first segment always stays."""
+    normal = posixpath.normpath(b"/" + spelling.path_bytes(path.partition("#")[0]).lstrip(b"/"))
+    kept = b""
+    for segment in normal.split(b"/")[1:]:
+        if kept and IDENTIFIER.fullmatch(segment):
+            return Scope(spelling.written_path(kept), "begins with an identifier")
+        if len(kept) + 1 + len(segment) > spelling.PATH_BYTES:
+            return Scope(spelling.written_path(kept), TOO_LONG)
+        kept += b"/" + segment
+    return Scope(spelling.written_path(kept))
 
 
 def was_accepted(request: t.Mapping[str, t.Any]) -> bool:
     """Whether an application took it. What scanners send mostly gets an error."""
     return request["status"] in range(200, 400) and bool(APPLICATION.fullmatch(str(request.get("application"))))
-
-
-def read_log(lines: t.Iterable[str]) -> tuple[list[dict[str, t.Any]], dict[str, Matches]]:
-    """The requests, and the matches by a request's ID."""
-    matches: dict[str, Matches] = collections.defaultdict(list)
-    requests = []
-    for event in events(lines):
-        if event.get("waf") == "match" and isinstance(event.get("rule"), int):
-            target = str(event.get("target"))
-            matches[event["request_id"]].append((event["rule"], target if re.fullmatch(TARGET, target) else ""))
-        elif "status" in event:
-            requests.append(event)
-    return requests, matches
 
 
 def rules_by_target(matched: Matches, blocking: t.Container[int]) -> dict[str, set[int]]:
@@ -103,18 +106,28 @@ def rules_by_target(matched: Matches, blocking: t.Container[int]) -> dict[str, s
 
 def proposals(lines: t.Iterable[str]) -> list[Proposal]:
     """One for each application, path and target, from the requests that were accepted and that the mode `block` would have refused."""
-    requests, matches = read_log(lines)
     found: dict[tuple[str, str, str], Proposal] = {}
-    for request in filter(was_accepted, requests):
-        for target, rules in rules_by_target(matches[request["request_id"]], UNPARSED).items():
-            key = (request["application"], stable_path(str(request.get("path"))), target)
-            proposal = found.setdefault(key, Proposal(*key))
+    for request, matches in read_log(lines):
+        scope = scope_of(str(request.get("path") or "/"))
+        if not (was_accepted(request) and scope.path):
+            continue
+        for target, rules in rules_by_target(matches, UNPARSED).items():
+            application = request["application"]
+            proposal = found.setdefault((application, scope.path, target), Proposal(application, scope, target))
+            proposal.scope = scope if scope.cut else proposal.scope
             proposal.rules.update(rules)
-            proposal.requests.add(request["request_id"])
+            proposal.requests += 1
             proposal.clients.add(str(request.get("client")))
     return [found[key] for key in sorted(found)]
 
 
-def as_yaml(proposed: t.Iterable[Proposal]) -> str:
-    header = "# Proposals. An attack that an application accepted is among them: copy only those into the inventory that you recognise.\n"
-    return header + yaml.safe_dump({"edge_waf_exclusions": [each.exclusion() for each in proposed]}, sort_keys=False, default_flow_style=None, width=160)
+def dumped(value: t.Any, flow: bool | None) -> str:
+    return yaml.safe_dump(value, default_flow_style=flow, sort_keys=False, allow_unicode=True, width=math.inf)
+
+
+def as_yaml(proposed: t.Sequence[Proposal]) -> str:
+    parts = [HEADER, "edge_waf_exclusions:\n" if proposed else "edge_waf_exclusions: []\n"]
+    for each in proposed:
+        parts += [f"# {warning}\n" for warning in each.warnings()]
+        parts.append(dumped([each.exclusion()], flow=None))
+    return "".join(parts)

@@ -13,13 +13,20 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge import spelling
 
 Values = t.Mapping[str, t.Any]
 
 # ModSecurity's word for each mode.
 ENGINES = {"off": "Off", "detect": "DetectionOnly", "standard": "On", "block": "On"}
-PATH = r"/[A-Za-z0-9._~/-]*"
-TARGET = r"(ARGS|REQUEST_COOKIES|REQUEST_HEADERS):[A-Za-z0-9_.\[\]-]{1,100}"
+PATHS = (
+    f"a path of up to {spelling.PATH_BYTES} bytes that begins with /, with control characters and "
+    f"{' '.join(spelling.RESERVED_IN_PATH)} percent-encoded"
+)
+TARGETS = (
+    f"a list of ARGS:name, REQUEST_COOKIES:name or REQUEST_HEADERS:name, with names of up to {spelling.NAME_BYTES} "
+    f"bytes that have control characters and {' '.join(spelling.RESERVED_IN_NAME)} in the form \\x7b"
+)
 # A good password looks like anything.
 PASSWORDS = ("ARGS:password", "ARGS:json.password")
 # Below the numbers of the Core Rule Set, and above those of rules.conf.
@@ -52,8 +59,8 @@ def problems(settings: Values, applications: t.Collection[str]) -> t.Iterator[Pr
     for where, entry in (*entries(settings, "edge_waf_exclusions"), *entries(settings, "edge_limits")):
         if str(entry.get("application")) not in applications:
             yield Problem(f"{where}.application", entry.get("application"), "", known)
-        if entry.get("path") and not re.fullmatch(PATH, str(entry["path"])):
-            yield Problem(f"{where}.path", entry["path"], "", "a path of letters, digits and . _ ~ - /, which begins with /")
+        if entry.get("path") and not spelling.is_path(str(entry["path"])):
+            yield Problem(f"{where}.path", entry["path"], "", PATHS)
     for where, entry in entries(settings, "edge_waf_exclusions"):
         yield from exclusion_problems(where, entry)
     seen = set()
@@ -66,22 +73,18 @@ def problems(settings: Values, applications: t.Collection[str]) -> t.Iterator[Pr
 
 
 def exclusion_problems(where: str, entry: Values) -> t.Iterator[Problem]:
-    for key, pattern, accepted in (
-        ("rules", "[1-9][0-9]{0,8}", "a list of rule numbers"),
-        ("targets", TARGET, "a list of ARGS:name, REQUEST_COOKIES:name or REQUEST_HEADERS:name"),
+    for key, is_valid, accepted in (
+        ("rules", re.compile("[1-9][0-9]{0,8}").fullmatch, "a list of rule numbers"),
+        ("targets", spelling.is_target, TARGETS),
     ):
         given = entry.get(key) or []
-        if not isinstance(given, list) or not all(re.fullmatch(pattern, str(item)) for item in given):
+        if not isinstance(given, list) or not all(is_valid(str(item)) for item in given):
             yield Problem(f"{where}.{key}", given, "", accepted)
     if not str(entry.get("reason") or "").strip():
         yield Problem(f"{where}.reason", entry.get("reason"), "", "a text that says why the exclusion is needed")
-    if not (entry.get("rules") or entry.get("targets") or str(entry.get("path") or "").strip("/")):
+    path = spelling.path_bytes(str(entry.get("path") or "")).strip(b"/")
+    if not (entry.get("rules") or entry.get("targets") or path):
         yield Problem(where, dict(entry), "", "an exclusion with rules, targets or a path; edge_waf_applications turns all rules off")
-
-
-def path_pattern(path: str) -> str:
-    """A path matches whole segments, as a route does."""
-    return "^" + path.rstrip("/").replace(".", "[.]") + "(?:/|$)"
 
 
 def greater_than(number: int) -> str:
@@ -92,10 +95,40 @@ def greater_than(number: int) -> str:
 
 
 def controls(exclusion: Values) -> list[str]:
+    """The actions that apply an exclusion to one request. `field_updates` has the targets that they cannot name."""
     rules, targets = exclusion.get("rules") or [], exclusion.get("targets") or []
-    if rules and targets:
-        return [f"ruleRemoveTargetById={rule};{target}" for rule in rules for target in targets]
-    return [f"ruleRemoveById={rule}" for rule in rules] + [f"ruleRemoveTargetByTag=OWASP_CRS;{target}" for target in targets] or ["ruleEngine=Off"]
+    if not targets:
+        return [f"ruleRemoveById={rule}" for rule in rules] or ["ruleEngine=Off"]
+    plain = list(filter(spelling.PLAIN_TARGET.fullmatch, targets))
+    if rules:
+        return [f"ruleRemoveTargetById={rule};{target}" for rule in rules for target in plain]
+    return [f"ruleRemoveTargetByTag=OWASP_CRS;{target}" for target in plain]
+
+
+def field_updates(exclusion: Values) -> list[str]:
+    """Directives that take fields of any name out of the rules, for all requests of a location."""
+    subjects = [f"ById {rule}" for rule in exclusion.get("rules") or ()] or ["ByTag OWASP_CRS"]
+    found = []
+    for target in exclusion.get("targets") or ():
+        if not spelling.PLAIN_TARGET.fullmatch(target):
+            collection, _colon, name = target.partition(":")
+            pattern = rf"\A{spelling.literal(spelling.name_bytes(name))}\z"
+            found += [f'SecRuleUpdateTarget{subject} "!{collection}:/{pattern}/"' for subject in subjects]
+    return found
+
+
+def places_of(exclusions: t.Iterable[Values]) -> list[dict[str, t.Any]]:
+    """Paths that need locations of their own for `field_updates`. The longest is first, since nginx takes the first."""
+    updates: dict[bytes, list[str]] = {}
+    for exclusion in filter(field_updates, exclusions):
+        path = spelling.path_bytes(exclusion.get("path") or "/").rstrip(b"/") + b"/"
+        updates.setdefault(path, []).extend(field_updates(exclusion))
+    places = []
+    for path in sorted(updates, key=len, reverse=True):
+        inherited = [update for parent, given in updates.items() if path.startswith(parent) for update in given]
+        pattern = spelling.path_pattern(spelling.written_path(path))
+        places.append({"pattern": pattern, "directives": list(dict.fromkeys(inherited))})
+    return places
 
 
 def checks_of(mode: str, settings: Values) -> str:
@@ -112,7 +145,9 @@ def checked_body_mib(settings: Values) -> int:
 
 def directives(mode: str, exclusions: t.Iterable[Values]) -> list[str]:
     """For ModSecurity, in a location. The rules of a location run before the inherited ones."""
-    found = [(path_pattern(exclusion.get("path") or "/"), control) for exclusion in exclusions for control in controls(exclusion)]
+    found = []
+    for exclusion in exclusions:
+        found += [(spelling.path_pattern(exclusion.get("path") or "/"), control) for control in controls(exclusion)]
     rules = [
         f'SecRule REQUEST_FILENAME "@rx {pattern}" "id:{number},phase:1,pass,nolog,t:none,t:normalizePath,ctl:{control}"'
         for number, (pattern, control) in enumerate(found, FIRST_RULE)
@@ -128,7 +163,7 @@ def limit_of(given: Values) -> dict[str, t.Any]:
     rate = int(given.get("rate") or 0)
     return {
         "name": limit_name(given),
-        "pattern": path_pattern(given.get("path") or "/"),
+        "pattern": spelling.path_pattern(given.get("path") or "/"),
         "rate": f"{rate}r/{'m' if given.get('per') == 'minute' else 's'}" if rate else "",
         "burst": rate if given.get("burst") is None else int(given["burst"]),
         "connections": int(given.get("connections") or 0),
@@ -137,7 +172,7 @@ def limit_of(given: Values) -> dict[str, t.Any]:
 
 def reaches(path: str, routes: t.Iterable[Values]) -> bool:
     """Whether a request below the path can match one of the routes."""
-    return any(re.match(path_pattern(path), route["path"]) or f"{path.rstrip('/')}/".startswith(f"{route['path'].rstrip('/')}/") for route in routes)
+    return any(spelling.is_below(route["path"], path) or spelling.is_below(path, route["path"]) for route in routes)
 
 
 def application_of(name: str, entry: Values, settings: Values) -> dict[str, t.Any]:
@@ -157,6 +192,7 @@ def application_of(name: str, entry: Values, settings: Values) -> dict[str, t.An
     return {
         "name": name,
         "directives": rules,
+        "places": places_of(own["edge_waf_exclusions"]) if rules else [],
         "streams": mode != "off" and (entry["backend"]["max_body_mib"] or int(settings["edge_max_body_mib"])) > checked_body_mib(settings),
         "limits": [limit_of(each) for each in own["edge_limits"]],
     }

@@ -8,17 +8,16 @@ Private to this collection.
 
 from __future__ import annotations
 
+import bisect
 import dataclasses
 import datetime
 import ipaddress
-import math
 import re
 import typing as t
 
-import yaml
-
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge import exclusions
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.protection import Values, path_pattern
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge import exclusions, spelling
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.log import Matches, read_log
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.protection import Values
 
 # The rules of roles/edge/templates/release/config/nginx/waf. Each blocks by itself.
 OWN_RULES = {
@@ -70,12 +69,13 @@ class Policy:
 
 @dataclasses.dataclass(frozen=True)
 class Refusal:
-    """``allow`` has lines of YAML, by the list variable to which they are added."""
+    """``allow`` has lines of YAML, by the list variable to which they are added. ``warnings`` are about them."""
 
     request: Values
     kind: str
     why: str
     allow: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+    warnings: list[str] = dataclasses.field(default_factory=list)
 
 
 def address_of(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address:
@@ -83,13 +83,24 @@ def address_of(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address:
     return getattr(address, "ipv4_mapped", None) or address
 
 
-def is_banned(request: Values, bans: t.Iterable[tuple[float, str]], seconds: int) -> bool:
-    moment, client = datetime.datetime.fromisoformat(request["time"]).timestamp(), address_of(request["client"])
-    return any(int(begin) <= moment <= begin + seconds and address_of(banned) == client for begin, banned in bans)
+def by_address(bans: t.Iterable[tuple[float, str]]) -> dict[object, list[float]]:
+    """When each address was banned, in order."""
+    found: dict[object, list[float]] = {}
+    for begin, address in sorted(bans):
+        found.setdefault(address_of(address), []).append(begin)
+    return found
 
 
-def by_firewall(request: Values, matched: exclusions.Matches) -> Refusal:
-    reasons, lines = [], []
+def is_banned(request: Values, bans: t.Mapping[object, t.Sequence[float]], seconds: int) -> bool:
+    moment = datetime.datetime.fromisoformat(request["time"]).timestamp()
+    begins = bans.get(address_of(request["client"]), ())
+    # nginx logs whole seconds.
+    earlier = bisect.bisect_right(begins, moment, key=int)
+    return earlier > 0 and moment <= begins[earlier - 1] + seconds
+
+
+def by_firewall(request: Values, matched: Matches) -> Refusal:
+    reasons, lines, warnings = [], [], []
     for rule, target in dict.fromkeys(matched):
         if rule in OWN_RULES or rule in exclusions.SCORING:
             name = OWN_RULES.get(rule) or FAMILIES.get(rule // 1000, "Core Rule Set")
@@ -97,11 +108,15 @@ def by_firewall(request: Values, matched: exclusions.Matches) -> Refusal:
     why = f"The firewall matched {', '.join(reasons) or 'a rule that the log does not name'}."
     if not request["application"]:
         return Refusal(request, "waf", f"{why} No application has this path.")
+    scope = exclusions.scope_of(request["path"])
+    if not scope.path:
+        return Refusal(request, "waf", f"{why} The path {scope.cut}.")
     for target, rules in exclusions.rules_by_target(matched, OWN_RULES).items():
-        proposal = exclusions.Proposal(request["application"], exclusions.stable_path(request["path"]), target, rules)
+        proposal = exclusions.Proposal(request["application"], scope, target, rules)
         entry = {**proposal.exclusion(), "reason": f"Blocked request {request['request_id']}."}
-        lines.append("- " + yaml.safe_dump(entry, default_flow_style=True, sort_keys=False, width=math.inf).strip())
-    return Refusal(request, "waf", why, {"edge_waf_exclusions": lines} if lines else {})
+        lines.append(f"- {exclusions.dumped(entry, flow=True).strip()}")
+        warnings += proposal.warnings()
+    return Refusal(request, "waf", why, {"edge_waf_exclusions": lines} if lines else {}, list(dict.fromkeys(warnings)))
 
 
 def exemption(request: Values) -> dict[str, list[str]]:
@@ -112,7 +127,7 @@ def by_limit(request: Values, kind: str, limits: t.Sequence[Values]) -> Refusal:
     """An edge without firewall, bans and edge_limits logs no ``kind``."""
     names = []
     for number, limit in enumerate(limits):
-        below = re.match(path_pattern(limit.get("path") or "/"), request["path"], re.IGNORECASE)
+        below = spelling.is_below(request["path"], limit.get("path") or "/", re.IGNORECASE)
         if below and limit.get("application") == request["application"] and limit.get(kind):
             names.append(f"edge_limits[{number}].{kind}")
     names += LIMITS.get(kind) or [*LIMITS["rate"], *LIMITS["connections"]]
@@ -121,16 +136,15 @@ def by_limit(request: Values, kind: str, limits: t.Sequence[Values]) -> Refusal:
 
 def refusals(lines: t.Iterable[str], bans: t.Sequence[tuple[float, str]], policy: Policy) -> list[Refusal]:
     """``lines`` are nginx's. ``bans`` has the time and the address of each ban in HAProxy's log."""
-    requests, matches = exclusions.read_log(lines)
-    found = []
-    for event in requests:
+    found, banned = [], by_address(bans)
+    for event, matches in read_log(lines):
         request, kind = {key: event.get(key, "") for key in SHOWN}, event.get("refused", "")
         by_nginx = str(event["status"]) not in event["upstream_status"]
         if kind == "waf":
-            found.append(by_firewall(request, matches[event["request_id"]]))
+            found.append(by_firewall(request, matches))
         elif event["status"] == 429 and by_nginx:
             found.append(by_limit(request, kind, policy.limits))
-        elif event["status"] == 429 and is_banned(request, bans, policy.ban_seconds):
+        elif event["status"] == 429 and is_banned(request, banned, policy.ban_seconds):
             why = f"The address reached edge_ban_after refused requests, and was banned for {policy.ban_seconds} s."
             found.append(Refusal(request, "ban", why, exemption(request)))
         elif event["status"] == 413 and by_nginx:

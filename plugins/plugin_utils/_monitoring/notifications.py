@@ -11,6 +11,7 @@ import os
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import mail
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import typed_scalar
 
 Values = t.Mapping[str, t.Any]
@@ -89,7 +90,7 @@ def send_mail(variables: Values, to: t.Sequence[str], title: str, text: str) -> 
 def send(variables: Values, run: str, event: str, text: str, subject: str = "") -> str:
     """Returns a sentence if a channel was not reached."""
     platform, happened = variables["platform_name"], event.replace("_", " ")
-    title = f"[{platform}] {subject or f'rollout {run} {happened}'}"
+    title, text = inert(f"[{platform}] {subject or f'rollout {run} {happened}'}"), inert(text)
     silent, causes = [], ""
     for channel in channels(variables):
         wanted = posts(channel, title, {"platform": platform, "run": run, "event": event, "text": text})

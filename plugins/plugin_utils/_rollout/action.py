@@ -9,7 +9,9 @@ import os
 import typing as t
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.utils.display import Display
 
+from ...module_utils._base.inert import inert
 from .._base.module_cache import LOST, CachedModuleAction
 from .._catalog.sources import COLLECTION, ROLES, role_variables
 from .calls import Call
@@ -20,11 +22,25 @@ Result = dict[str, t.Any]
 DEFAULTS = ("platform", "rollout")
 
 
+class InertDisplay:
+    """Ansible's display for text that may quote an application, a migration or a commit."""
+
+    def display(self, msg: str, **options: t.Any) -> None:
+        Display().display(inert(msg), **options)
+
+    def warning(self, msg: str, **options: t.Any) -> None:
+        Display().warning(inert(msg), **options)
+
+    def __getattr__(self, name: str) -> t.Any:
+        return getattr(Display(), name)
+
+
 class RolloutAction(CachedModuleAction):
     """Each method `do_<name>` is one task. A lost connection is an answer, and never ends the play."""
 
     def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
         result = super().run(tmp, task_vars)
+        self._display = InertDisplay()
         variables: Result = {}
         for role in DEFAULTS:
             variables.update(role_variables(self._loader, os.path.join(ROLES, role)))
@@ -32,7 +48,10 @@ class RolloutAction(CachedModuleAction):
         self.inputs = Inputs(variables, self._templar.copy_with_new_env(available_variables=variables))
         self.variables, self.host = self.inputs.variables, self.inputs.host
         arguments = dict(self._task.args)
-        return {**result, "changed": False, **getattr(self, f"do_{arguments.pop('do')}")(**arguments)}
+        result = {**result, "changed": False, **getattr(self, f"do_{arguments.pop('do')}")(**arguments)}
+        if isinstance(result.get("msg"), str):
+            result["msg"] = inert(result["msg"])
+        return result
 
     def execute(self, call: Call, given: bytes | None = None) -> Result:
         """``given`` is the input of a command. It is in no log."""

@@ -239,7 +239,7 @@ argument_specs:
             description: Name of an application or tier with routes.
           path:
             type: str
-            description: Path below which it applies. By default all routes of the application.
+            description: Path below which it applies, in any script or percent-encoded. By default all routes of the application.
           rules:
             type: list
             elements: int
@@ -247,7 +247,7 @@ argument_specs:
           targets:
             type: list
             elements: str
-            description: Parts of the request that these rules skip, as the log has them, such as C(ARGS:json.text). By default all.
+            description: Parts of the request that these rules skip, as the log has them, such as C(ARGS:json.text) or C(ARGS:descrição). By default all.
           reason:
             type: str
             required: true

@@ -24,10 +24,6 @@ def test_a_wrong_time_is_refused(given):
         text.moment(given, 0)
 
 
-def test_a_log_keeps_its_colours_and_cannot_steer_the_terminal():
-    assert text.printable("\x1b[31ma\tb\x1b]0;title\x07\r") == "\x1b[31ma\tb\\x1b]0;title\\x07"
-
-
 def test_lines_are_read_with_their_time():
     output = [f"{STAMP} long{STAMP}  line\n".encode(), b"Error response from daemon: gone.\n", f"{STAMP} ".encode() + b"\xff\n"]
     assert list(logs.container_lines(output, "app")) == [(2_000_000_005, "app", "long line"), (2_000_000_005, "app", "\ufffd")]

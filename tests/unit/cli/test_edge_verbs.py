@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The verbs blocked and maintenance, without hosts."""
 
+import ipaddress
 import json
 from unittest import mock
 
@@ -46,7 +47,46 @@ def test_a_flood_hides_no_blocked_request_and_a_path_stays_text():
     log = log_of([MATCH, line(403, refused="waf", path="/a/{{x}}\x1b[8m\n"), *[line(429)] * (KEPT_REQUESTS + 1)])
     shown = blocked.report(refusals(log["lines"], [], Policy([], 600)))
     assert log["cut"] and f"{KEPT_REQUESTS - 1} more like it" in shown and "\x1b" not in shown
-    assert "- {application: shop, path: /a, rules: [100], targets: ['ARGS:q']," in shown
+    assert "- {application: shop, path: '/a/%7B%7Bx%7D%7D%1B[8m%0A', rules: [100], targets: ['ARGS:q']," in shown
+
+
+def shown_for(*lines):
+    return blocked.report(refusals(log_of(lines)["lines"], [], Policy([], 600)))
+
+
+def test_a_request_in_portuguese_gets_a_narrow_exclusion():
+    match = MATCH.replace("ARGS:q", r"ARGS:descri\\xc3\\xa7\\xc3\\xa3o")
+    shown = shown_for(match, line(403, refused="waf", path="/promo%C3%A7%C3%B5es/busca"))
+    assert "path: /promoções/busca, rules: [100], targets: ['ARGS:descrição']" in shown and "Warning" not in shown
+
+
+@pytest.mark.parametrize(
+    ("path", "target", "said"),
+    [
+        ("/", "ARGS:q", "Warning: This covers every path of shop"),
+        ("/a/7/edit", "ARGS:q", "Warning: This covers every path below /a,"),
+        ("/a/" + "x" * 900, "ARGS:q", "Warning: This covers every path below /a, because the rest is longer"),
+        ("/a", "", "Warning: This turns 100 off for the whole request"),
+        ("/" + "x" * 900, "ARGS:q", "The path is longer than the 800 bytes"),
+    ],
+    ids=["root", "identifier", "long end", "no field", "long start"],
+)
+def test_an_exclusion_is_never_silently_wider_than_its_request(path, target, said):
+    shown = shown_for(MATCH.replace("ARGS:q", target), line(403, refused="waf", path=path))
+    assert said in shown and ("edge_waf_exclusions" in shown) == said.startswith("Warning")
+
+
+def test_requests_with_one_id_keep_their_own_matches():
+    first, second = (line(403, refused="waf", path=path) for path in ("/a", "/b"))
+    shown = shown_for(MATCH, first, MATCH.replace("100", "110"), second)
+    assert "path: /a, rules: [100]," in shown and "path: /b, rules: [110]," in shown
+
+
+def test_an_address_is_compared_only_with_its_own_bans():
+    bans = [(3000 + number, f"198.51.100.{number}") for number in range(200)]
+    with mock.patch("ipaddress.ip_address", wraps=ipaddress.ip_address) as parsed:
+        assert refusals([line(429, "429")] * 200, bans, Policy([], 600)) == []
+    assert parsed.call_count == 400
 
 
 @pytest.fixture(autouse=True)

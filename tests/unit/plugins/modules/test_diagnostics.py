@@ -12,7 +12,8 @@ import tarfile
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import cleaned, values_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import values_of
 from ansible_collections.novacorrente.platform.plugins.modules.diagnostics import HEADERS, LARGEST, archive
 
 # Planted where the platform keeps its secrets, by the file that holds them.
@@ -106,4 +107,4 @@ def test_an_archive_has_a_largest_size_whatever_is_in_it():
 def test_the_language_of_a_secret_file_is_no_secret():
     found = values_of("user health on nopass resetkeys\nuser admin on >hidden-one resetkeys\n")
     assert "hidden-one" in found and "resetkeys" not in found
-    assert cleaned("resetkeys hidden-one", found) == "resetkeys <secret>"
+    assert inert("resetkeys hidden-one", found) == "resetkeys <secret>"

@@ -52,15 +52,57 @@ def test_nothing_is_proposed(lines):
 @pytest.mark.parametrize(
     ("path", "kept"),
     [
-        ("/a/{{ 1 }}/b", "/a"),
-        ("/a/../b", "/a"),
-        ("/a/b\n- c", "/a"),
+        ("/promo%C3%A7%C3%B5es/busca", "/promoções/busca"),
+        ("/promoções/busca", "/promoções/busca"),
+        ("/promo%E7%F5es", "/promo%E7%F5es"),
+        ("/%E6%A4%9C%E7%B4%A2", "/検索"),
+        ("/@maria/c++/Special:Search/[a]/(b)/d'%C3%A1gua", "/@maria/c++/Special:Search/[a]/(b)/d'água"),
+        ("/meus%20arquivos/50%25/%2541", "/meus arquivos/50%25/%2541"),
+        ("/a/%E2%80%AEb/%3F%23", "/a/%E2%80%AEb/%3F%23"),
+        ("/a/{{ 1 }}/b", "/a/%7B%7B 1 %7D%7D/b"),
+        ("//a/../b//c/", "/b/c"),
+        ("/a/b\n- c", "/a/b%0A- c"),
         ("/a/%2e", "/a"),
         ("/a/123e4567-e89b-12d3-a456-426614174000", "/a"),
+        ("/2026/05/post", "/2026"),
+        ("/a" * 20, "/a" * 20),
         ("/", "/"),
         (None, "/"),
     ],
 )
-def test_only_text_that_an_exclusion_accepts_is_kept(path, kept):
-    (exclusion,) = proposed(logged({11: "ARGS:{{ 1 }}"}, path=path))
-    assert (exclusion["path"], exclusion["rules"], "targets" in exclusion) == (kept, [11], False)
+def test_a_path_is_kept_as_text_that_an_exclusion_accepts(path, kept):
+    (exclusion,) = proposed(logged(SQL, path=path))
+    assert exclusion["path"] == kept
+
+
+@pytest.mark.parametrize(
+    ("target", "kept"),
+    [
+        (r"ARGS:descri\xc3\xa7\xc3\xa3o", ["ARGS:descrição"]),
+        (r"ARGS:descri\xe7\xe3o", [r"ARGS:descri\xe7\xe3o"]),
+        ("ARGS:json.@type", ["ARGS:json.@type"]),
+        ("ARGS:form:nome completo (%)", ["ARGS:form:nome completo (%)"]),
+        ("ARGS:{{ 1 }}", [r"ARGS:\x7b\x7b 1 \x7d\x7d"]),
+        ("TX:score", None),
+    ],
+)
+def test_a_field_is_kept_as_text_that_an_exclusion_accepts(target, kept):
+    (exclusion,) = proposed(logged({11: target}))
+    assert exclusion.get("targets") == kept
+
+
+def test_a_wider_proposal_has_a_warning():
+    assert "# This covers every path below /pages" in as_yaml(proposals(logged(SQL, path="/pages/3/edit")))
+
+
+@pytest.mark.parametrize("order", ["MMAH", "HMMA", "AMMH", "MMHA", "AHMM"])
+def test_a_harmless_request_does_not_get_the_matches_of_another_with_its_id(order):
+    *matches, attack = logged(SQL, path="/a%C3%A7")
+    lines = {"A": [attack], "H": logged({}, path="/harmless")}
+    lines["M"] = [json.dumps({**json.loads(match), "uri": r"/a\xc3\xa7"}) for match in matches]
+    assert [each["path"] for each in proposed([lines[letter].pop() for letter in order])] == ["/aç"]
+
+
+def test_each_match_belongs_to_one_request_so_that_work_grows_with_the_log():
+    lines = [line for number in range(100) for line in logged({11: f"ARGS:a{number}"})]
+    assert [each.requests for each in proposals(lines)] == [1] * 100
