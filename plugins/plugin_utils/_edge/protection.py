@@ -113,7 +113,8 @@ def field_updates(exclusion: Values) -> list[str]:
         if not spelling.PLAIN_TARGET.fullmatch(target):
             collection, _colon, name = target.partition(":")
             pattern = rf"\A{spelling.literal(spelling.name_bytes(name))}\z"
-            found += [f'SecRuleUpdateTarget{subject} "!{collection}:/{pattern}/"' for subject in subjects]
+            # Without the last blank, ModSecurity's lexer takes the next directive for the rest of this one.
+            found += [f'SecRuleUpdateTarget{subject} "!{collection}:/{pattern}/" ' for subject in subjects]
     return found
 
 
