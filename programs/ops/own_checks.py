@@ -109,7 +109,7 @@ def is_private(address: ipaddress.IPv4Address | ipaddress.IPv6Address) -> bool:
 
 
 def names_outsider(line: str, own: t.Container[str]) -> bool:
-    addresses = filter(None, map(address_of, WORD.findall(line)))
+    addresses = [address for address in map(address_of, WORD.findall(line)) if address]
     return not all(is_private(address) or str(address) in own for address in addresses)
 
 
