@@ -6,6 +6,7 @@
 # - If the controller is lost too, restore its secrets from the escrow with `secrets.yml`.
 # - If no backup host has a repository, copy one into `<backup_directory>/repositories` on the first backup host, or name one in `backup_extra_repositories`.
 #
+# The backups of stores that still serve are loaded into temporary servers and checked before anything stops.
 # Applications start only once all their data are back. Until then, their visitors get the maintenance page.
 # You can run it again: tiers that are already restored are left alone. A tier is not backed up until its data is restored, so that an empty backup never
 # becomes the newest. To abandon a recovery, remove `<backup_directory>/recovery.json`.
@@ -14,6 +15,7 @@
 # - `restore_confirm` (required): the value of `platform_name`.
 # - `restore_tier`: the tiers to restore, separated by commas. `volumes` is one of them. Default: all, including those that still serve.
 # - `restore_to`: a time in UTC, such as `2026-12-17T14:30:00Z`. Default: `newest`.
+# - `restore_check`: `false` skips that check, as when the backup host needs the recovery's own set-up to restore.
 - name: Check the options
   import_playbook: internal/options.yml
 
@@ -44,23 +46,6 @@
       register: recovery_before
       failed_when: false
 
-- name: Find the tiers that still have data
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
-  gather_facts: false
-  become: true
-  roles: [novacorrente.platform.platform]
-  tasks:
-    # Hosts may be as empty as to have no Python.
-    - name: Look which members the host has
-      ansible.builtin.raw: "ls -d {{ platform_root | quote }}/*/current 2>/dev/null || true"
-      register: recovery_members
-      changed_when: false
-      when: inventory_hostname in lookup('novacorrente.platform.backups').values() | map(attribute='hosts') | flatten
-
-    - name: Note the names of their tiers
-      ansible.builtin.set_fact:
-        recovery_tiers: "{{ recovery_members.stdout | default('') | regex_findall('([^/]+)/current') }}"
-
 - name: Record which tiers to restore
   hosts: backup[0]
   gather_facts: false
@@ -72,13 +57,11 @@
     # attempt has brought it back, however long ago, or it has members, and nobody asked for it. What is lost again has no members.
     - name: Record which tiers to restore
       ansible.builtin.copy:
-        content: "{{ lookup('novacorrente.platform.backups', 'recovery', tiers=restore_tiers, running=recovery_running, before=recovery_back) | to_json }}"
+        content: "{{ lookup('novacorrente.platform.backups', 'record', tiers=restore_tiers, running=recovery_running, before=recovery_back) | to_json }}"
         dest: "{{ backup_home }}/recovery.json"
         mode: "0600"
       vars:
         recovery_back: "{{ recovery_before.content | default('e30=') | b64decode | from_json }}"
-        recovery_hosts: "{{ lookup('novacorrente.platform.hosts', 'names') }}"
-        recovery_running: "{{ dict(recovery_hosts | zip(recovery_hosts | map('extract', hostvars, 'recovery_tiers') | map('default', []))) }}"
 
     - &missing
       name: Read which tiers have no data

@@ -9,7 +9,7 @@
 # - `restore_tier` (required): the tiers, separated by commas.
 # - `restore_confirm` (required): the value of `platform_name`.
 # - `restore_to`: a time in UTC, such as `2026-12-17T14:30:00Z`. Default: `newest`.
-#   A time that no backup reaches is refused before a member stops.
+# - `restore_check`: `false` skips loading and checking the backup in temporary servers before a member stops.
 - name: Check the options
   import_playbook: internal/options.yml
   vars: {options_whole: true}
@@ -41,34 +41,7 @@
 
 - name: Check that a backup can be restored
   import_playbook: internal/recovery_check.yml
-
-- name: Check that the restore would accept the options
-  hosts: backup[0]
-  gather_facts: false
-  become: true
-  vars_files: [backup.yml]
-  roles: [novacorrente.platform.platform]
-  tasks:
-    - name: Refuse what the restore would refuse
-      ansible.builtin.fail:
-        msg: Nothing was changed. {{ restore_plan.problems | join(' ') }}
-      when: restore_plan.problems | length > 0
-
-    # An empty backup host cannot answer yet. The recovery sets it up.
-    - name: Ask the backup host
-      ansible.builtin.raw: >-
-        platform-backup reach {{ restore_tiers | map('quote') | join(' ') }} --to {{ restore_to | quote }} 2>&1
-      register: rebuild_reach
-      changed_when: false
-      failed_when: false
-      when: restore_to | default('newest', true) != 'newest'
-
-    - name: Refuse a point in time that no backup reaches
-      ansible.builtin.fail:
-        msg: >-
-          Nothing was changed. restore_to is {{ restore_to }}. {{ rebuild_reach.stdout | trim }}
-          Give one of those times, or newest. If the tier still serves, backup.yml adds its latest writes.
-      when: "'OUT_OF_REACH' in rebuild_reach.stdout | default('')"
+  vars: {recovery_rebuilds: true}
 
 - name: Take the lock of the platform
   import_playbook: internal/open.yml

@@ -2,8 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Replaces live data with the data of a backup.
 #   ansible-playbook playbooks/restore.yml -i inventories/prod -e restore_tier=mongodb -e restore_to=2026-12-17T14:30:00Z -e restore_confirm=<platform_name>
-# The backup is first restored into temporary servers and checked. If the check fails, nothing is changed. The data to be replaced is backed up first.
-# Meanwhile the applications that use the data are stopped, and their visitors get the maintenance page.
+# While the applications serve, the backup is restored into temporary servers and checked, and so are the logins, the
+# space and the safety copy. If that fails, nothing is stopped or changed.
+# Then the applications that use the data are stopped, their visitors get the maintenance page, and the data to be
+# replaced is backed up.
 # A collection is replaced at once; keys and objects are replaced one at a time. Neo4j is unavailable while its graph is replaced.
 # PostgreSQL restarts once if all of it is restored. Containers that mount a restored volume are stopped for the exchange.
 # If you repeat an interrupted restore within a day, it uses the same backup. To copy single items by hand, use `restore_beside.yml`.
@@ -18,6 +20,7 @@
 # - `restore_safety_copy`: `false` skips the backup of the data to be replaced.
 # - `restore_accept_damage`: `true` restores even if the check finds damage.
 # - `restore_online`: `true` lets the applications run. What they write during the restore may be replaced.
+# - `restore_check`: `false` skips the check before the applications stop, which saves loading the backup twice.
 # - `restore_json`: `true` prints the report as JSON instead of sentences.
 - name: Check the inventory
   import_playbook: internal/inventory.yml
@@ -45,13 +48,13 @@
   # A restore goes on when its controller dies.
   vars: {options_whole: true, lock_heartbeat: 0}
 
-- name: Hold the applications that use the data
+- name: Find the applications that use the data
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
   # The play would end the run with its last host, before the lock is released.
   ignore_unreachable: true
-  vars_files: [backup.yml, ../roles/rollout/vars/main.yml]
+  vars_files: [backup.yml]
   roles: [novacorrente.platform.platform]
   tasks:
     # A recovery holds them itself.
@@ -65,9 +68,68 @@
 
     - name: Find the applications that use the data
       ansible.builtin.set_fact:
-        restore_held: >-
+        restore_users: >-
           {{ lookup('novacorrente.platform.backups', 'users', tiers=restore_tiers,
                     only=restore_only | default('', true)) }}
+      run_once: true
+
+- name: Check the restore while the applications serve
+  hosts: backup[0]
+  gather_facts: false
+  become: true
+  ignore_unreachable: true
+  vars_files: [backup.yml]
+  roles: [novacorrente.platform.platform]
+  tasks:
+    # One restore at a time: nobody should have to wait for a drill.
+    - name: End a drill that runs  # noqa command-instead-of-module -- the module takes no patterns
+      ansible.builtin.command:
+        argv: [systemctl, stop, platform-backup-drill*.service]
+      changed_when: true
+      # Where it cannot be ended it is waited for.
+      failed_when: false
+      register: restore_drill
+
+    # The restore of a single store checks it too, which is early enough if nothing has to stop.
+    - name: Restore beside the platform, and check that the stores would take the data
+      ansible.builtin.command:
+        argv: "{{ ['platform-backup', 'check'] + restore_tiers + restore_arguments }}"
+        stdin: "{{ lookup('novacorrente.platform.backups', 'logins', tiers=restore_tiers) | to_json }}"
+      register: restore_checked
+      changed_when: false
+      failed_when: false
+      no_log: true
+      when:
+        - restore_drill is not unreachable and restore_check | default(true) | bool
+        - not restore_recovers | default(false)
+        - restore_users | default([]) | length > 0 or restore_tiers | length > 1
+
+    - name: Note why the restore cannot begin
+      ansible.builtin.set_fact:
+        restore_refusal: >-
+          {{ inventory_hostname ~ ' cannot be reached, so that no restore was begun. Run this again once it answers.'
+             if restore_is_silent else 'Nothing was stopped or restored. ' ~ restore_cause }}
+      vars:
+        restore_is_silent: "{{ restore_drill is unreachable or restore_checked is unreachable }}"
+        restore_cause: "{{ restore_checked.stderr | default('') or restore_checked.msg | default('') }}"
+      # The program of an earlier version has no such check.
+      when: restore_is_silent or (restore_checked.rc | default(0) != 0 and "invalid choice" not in restore_cause)
+
+- name: Hold the applications that use the data
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  # The play would end the run with its last host, before the lock is released.
+  ignore_unreachable: true
+  vars_files: [backup.yml, ../roles/rollout/vars/main.yml]
+  roles: [novacorrente.platform.platform]
+  tasks:
+    - name: Go on if nothing has to stop
+      ansible.builtin.meta: end_play
+      when: restore_users | default([]) | length == 0 or 'restore_refusal' in hostvars[groups['backup'] | first]
+
+    - name: Note which applications have to start again
+      ansible.builtin.set_fact: {restore_held: "{{ restore_users }}"}
       run_once: true
 
     - name: Hold them, or keep the restore from starting
@@ -91,23 +153,11 @@
     restore_obstacles: "{{ groups['all'] | map('extract', hostvars, 'restore_not_held') | select('defined') | list }}"
   roles: [novacorrente.platform.platform]
   tasks:
-    # One restore at a time: nobody should have to wait for a rehearsal.
-    - name: End a drill that runs  # noqa command-instead-of-module -- the module takes no patterns
-      ansible.builtin.command:
-        argv: [systemctl, stop, platform-backup-drill*.service]
-      changed_when: true
-      # Where it cannot be ended it is waited for.
-      failed_when: false
-      ignore_unreachable: true
-      register: restore_drill
-
     - name: Restore beside the platform, compare, and put it into place
       ansible.builtin.command:
         argv: >-
-          {{ ['platform-backup', 'restore'] + restore_tiers + ['--into-place'] + (['--to', restore_to | string] if restore_to != 'newest' else [])
-             + (['--only', restore_only] if restore_only | default('') else [])
-             + (['--accept-damage'] if restore_accept_damage | default(false, true) | bool else [])
-             + ([] if restore_safety_copy | default(true) | bool else ['--no-safety-copy']) + (['--recovery'] if restore_recovers | default(false) else []) }}
+          {{ ['platform-backup', 'restore'] + restore_tiers + ['--into-place'] + restore_arguments
+             + (['--recovery'] if restore_recovers | default(false) else []) }}
         # Who may write. The backup host itself has only what it needs to read.
         stdin: "{{ lookup('novacorrente.platform.backups', 'logins', tiers=restore_tiers) | to_json }}"
       environment:
@@ -118,8 +168,7 @@
       # Not as a background job: that would write the passwords into a file.
       no_log: true
       ignore_unreachable: true
-      # Of a host that was silent before, nobody has to ask whether a restore goes on there.
-      when: restore_drill is not unreachable and restore_obstacles | length == 0
+      when: restore_refusal is undefined and restore_obstacles | length == 0
 
     # The first has each store that may be half replaced, and the second null for each that is still empty.
     - name: Read which stores are not whole
@@ -129,7 +178,7 @@
       register: restore_records
       failed_when: false
       ignore_unreachable: true
-      when: restore_held | default([]) | length > 0 and restore_drill is not unreachable
+      when: restore_held | default([]) | length > 0
 
     - name: Find the applications that have to wait for them
       ansible.builtin.set_fact:
@@ -152,11 +201,10 @@
     # playbooks/internal/close.yml ends the run with it, once the lock is released.
     - name: Keep what went wrong for the end
       ansible.builtin.set_fact:
-        rollout_problems: ["{{ restore_silent if restore_drill is unreachable else restore_lost if restore_done is unreachable
+        rollout_problems: ["{{ restore_refusal if restore_refusal is defined else restore_lost if restore_done is unreachable
           else restore_obstacles | join(' ') or restore_done.stderr | default(restore_done.msg, true) }}"]
       when: restore_done.rc | default(1) != 0
       vars:
-        restore_silent: "{{ inventory_hostname }} cannot be reached, so that no restore was begun. Run this again once it answers."
         restore_lost: >-
           The connection to {{ inventory_hostname }} was lost during the restore, which may go on there: as long as it does, `pgrep -fa into-place` on that
           host shows it. The platform stays locked for four hours. Once the restore has ended, release the lock by

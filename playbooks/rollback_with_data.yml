@@ -3,12 +3,14 @@
 # Returns an application to the release and the data that it had before its last migration.
 #   ansible-playbook playbooks/rollback_with_data.yml -i inventories/prod -e rollback_app=shop -e restore_confirm=<platform_name>
 # Applications that share the data go with it. They are stopped meanwhile, and their visitors get the maintenance page.
+# Before that, the point is restored into temporary servers and checked, and so are the space and the old images.
 # Later writes are set aside, and the run says how to get them back. If it is interrupted, run it again.
 # The inventory still describes the newer release. Change it before the next `site.yml`.
 #
 # Options:
 # - `rollback_app` (required): the application.
 # - `restore_confirm`: the value of `platform_name`. Without it, the run only says which writes it would set aside, and fails.
+# - `restore_check`: `false` skips the check of the data before the applications stop, which saves loading them twice.
 # - `rollback_point`: another recovery point, or its last four characters. A point has the name of the run that made it.
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml
@@ -26,9 +28,21 @@
   ignore_unreachable: true
   vars_files: [backup.yml, ../roles/rollout/vars/main.yml]
   vars: &held
-    hold_apps: "{{ rollback_choice.releases | list }}"
+    hold_apps: "{{ __platform_applications | select('in', rollback_choice.releases) }}"
   roles: [novacorrente.platform.platform]
   tasks:
+    - name: Check that the hosts have the images of the point's releases
+      novacorrente.platform.recovery_point: {do: images}
+
+    - name: Restore the point beside the platform, and check that the stores would take the data
+      novacorrente.platform.recovery_point: {do: check}
+      vars: &logins
+        rollback_logins: >-
+          {{ lookup('novacorrente.platform.backups', 'logins', tiers=rollback_choice.point.data | list) }}
+      delegate_to: "{{ groups['backup'][0] | default(omit) }}"
+      run_once: true
+      when: restore_check | default(true) | bool
+
     - name: Release the lock and fail if the rollback is refused
       novacorrente.platform.rollout_run: {do: abort}
       delegate_to: "{{ rollout.keeper }}"
@@ -47,8 +61,7 @@
 
     - name: Set the newer writes aside, and restore the data
       novacorrente.platform.recovery_point: {do: restore}
-      vars:
-        rollback_logins: "{{ lookup('novacorrente.platform.backups', 'logins', tiers=rollback_choice.point.data | list) }}"
+      vars: *logins
       delegate_to: "{{ groups['backup'][0] }}"
       run_once: true
       register: rollback_restored

@@ -37,10 +37,13 @@
   tasks:
     - name: Stop this host's members
       block:
+        # With a task for each tier, callers have stopped on all hosts before what they use.
         - name: Stop the members
           ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: stop.yml}
           vars:
-            stop_members: "{{ lookup('novacorrente.platform.teardown', 'stop', tiers=stop_tier | default(tier | default(''), true)).tiers }}"
+            stop_members: ["{{ stop_member }}"]
+          loop_control: {loop_var: stop_member}
+          loop: "{{ lookup('novacorrente.platform.teardown', 'stop', tiers=stop_tier | default(tier | default(''), true)).tiers }}"
       rescue:
         - name: Note the failure
           ansible.builtin.set_fact:

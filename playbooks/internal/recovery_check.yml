@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Refuses a recovery that is not confirmed, or for which there is no backup repository.
+# Refuses a recovery that is not confirmed, or that would fail. It changes nothing.
 - name: Find the backup repositories
   hosts: backup
   gather_facts: false
@@ -37,3 +37,23 @@
           -e restore_confirm={{ platform_name | default('novacorrente') }}. The backup is looked for in {{ backup_home }}/repositories on
           {{ groups['backup'] | join(', ') }} ({{ 'there it is' if recovery_repositories else 'there is none' }}) and in backup_extra_repositories.
         quiet: true
+
+- name: Find the tiers that still have data
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  gather_facts: false
+  become: true
+  roles: [novacorrente.platform.platform]
+  tasks:
+    # Hosts may be as empty as to have no Python.
+    - name: Look which members the host has
+      ansible.builtin.raw: "ls -d {{ platform_root | quote }}/*/current 2>/dev/null || true"
+      register: recovery_members
+      changed_when: false
+      when: inventory_hostname in lookup('novacorrente.platform.backups').values() | map(attribute='hosts') | flatten
+
+    - name: Note the names of their tiers
+      ansible.builtin.set_fact:
+        recovery_tiers: "{{ recovery_members.stdout | default('') | regex_findall('([^/]+)/current') }}"
+
+- name: Check what the recovery would refuse later
+  import_playbook: recovery_dry_run.yml

@@ -5,6 +5,15 @@ backup_home: "{{ backup_directory | default((platform_root | default('/srv/platf
 # The options of a restore, and what follows from them. The lookup needs the role platform.
 restore_tiers: "{{ restore_tier | default('') | split(',') | select | list }}"
 restore_plan: "{{ lookup('novacorrente.platform.backups', 'restore', tiers=restore_tiers, only=restore_only | default('', true)) }}"
+restore_time: "{{ ['--to', restore_to | string] if restore_to | default('newest', true) != 'newest' else [] }}"
+restore_arguments: >-
+  {{ restore_time + (['--only', restore_only] if restore_only | default('') else [])
+     + (['--accept-damage'] if restore_accept_damage | default(false, true) | bool else [])
+     + ([] if restore_safety_copy | default(true) | bool else ['--no-safety-copy']) }}
+# For a recovery: by host, the tiers that have a member there. internal/recovery_check.yml finds them.
+recovery_hosts: "{{ lookup('novacorrente.platform.hosts', 'names') }}"
+recovery_running: >-
+  {{ dict(recovery_hosts | zip(recovery_hosts | map('extract', hostvars, 'recovery_tiers') | map('default', []))) }}
 # Why internal/tasks/hold.yml has failed. Over SSH, the errors of a raw command are part of its output.
 hold_cause: >-
   {{ ansible_failed_result.stdout | default('') | trim or ansible_failed_result.stderr | default('') | trim

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import os
 import pathlib
+import shlex
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds
@@ -15,9 +16,19 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import points, record, with_data
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import Reported
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 
 STAY_HELD = "The applications keep their maintenance page. Remove the cause, and run this again."
+
+
+def images_of(releases: t.Mapping[str, t.Mapping[str, str]], reported: Reported, host: str) -> list[str]:
+    """``releases`` are by application and host."""
+    found = []
+    for app, hosts in releases.items():
+        if host in hosts:
+            found += (reported[app][host] or {}).get("release_images", {}).get(hosts[host], ())
+    return list(dict.fromkeys(found))
 
 
 class ActionModule(RolloutAction):
@@ -75,16 +86,45 @@ class ActionModule(RolloutAction):
             record.add(self.host, problems=[f"Nothing was changed. {advice}"])
         return found
 
+    def do_images(self) -> Result:
+        """Pulls those that this host lacks. The old releases could not start on the restored data without them."""
+        if not self.inputs.run.succeeded():
+            return {}
+        chosen = plain(self.variables["rollback_choice"]["releases"])
+        # A cluster pulls its own.
+        releases = {app: hosts for app, hosts in chosen.items() if not self.inputs.catalog[app]["remote"]}
+        for image in images_of(releases, self.inputs.reported, self.host):
+            name = shlex.quote(image)
+            result = self.execute(Call(command=f"docker image inspect {name} >/dev/null 2>&1 || docker pull -q {name}"))
+            if result.get("failed") or result.get("lost"):
+                cause = (result.get("stdout", "").strip() or result.get("msg", "").strip()).rpartition("\n")[2]
+                record.add(self.host, problems=[f"Nothing was changed. {self.host} cannot get {image}: {cause}"])
+                break
+        return {}
+
+    def request(self, do: str) -> Result:
+        """Has the backup host work on the chosen point."""
+        # A drill or a release test would make it wait.
+        self.execute(Call(command="systemctl stop 'platform-backup-drill*.service'"))
+        aside = {**points.described(self.inputs.run, self.app), "name": self.variables["rollout"]["run"]}
+        point = plain(self.variables["rollback_choice"]["point"])
+        command = points.command(do, point=point, aside=aside, resumes=self.was_held)
+        return self.execute(Call(command=command), json.dumps(plain(self.variables["rollback_logins"])).encode())
+
+    def do_check(self) -> Result:
+        """On the backup host. Applications that an interrupted rollback holds have no visitors to spare."""
+        if self.was_held or not self.inputs.run.succeeded():
+            return {}
+        if problem := points.answer_in(self.request("try")).get("problem"):
+            record.add(self.host, problems=[f"Nothing was stopped or changed. {problem}"])
+        return {}
+
     def do_restore(self) -> Result:
         """On the backup host. The playbook `resumes` the applications if nothing has happened to their data."""
         run, name = self.inputs.run, self.variables["rollout"]["run"]
         if not run.succeeded():
             return {"resumes": not self.was_held, "goes_on": False}
-        # A drill or a release test would make the restore wait.
-        self.execute(Call(command="systemctl stop 'platform-backup-drill*.service'"))
-        point, aside = plain(self.variables["rollback_choice"]["point"]), points.described(run, self.app)
-        command = points.command("return", point=point, aside={**aside, "name": name}, resumes=self.was_held)
-        result = self.execute(Call(command=command), json.dumps(plain(self.variables["rollback_logins"])).encode())
+        point, result = plain(self.variables["rollback_choice"]["point"]), self.request("return")
         answer = points.answer_in(result)
         found = {"resumes": "unchanged" in answer and not self.was_held, "goes_on": bool(result.get("lost"))}
         if "undo" not in answer:

@@ -19,9 +19,11 @@ options:
       - V(restore) tells whether O(tiers) can be restored, and which tiers must act afterwards.
       - V(logins) gives the logins that may write to O(tiers). They are secret.
       - V(recovery) tells by tier since when its data are back after a disaster, or null where they are missing.
+        V(record) is that answer as it is stored.
+      - V(checks) names the tiers that a recovery will restore, as C(serving) or C(lost).
       - V(users) names what has to wait for O(tiers), and for the tiers that are null in O(before).
       - V(closing), V(stopping), V(unmarking) and V(opening) give this host's command for a step in holding O(apps).
-        V(in clusters) names those that it stops in a cluster.
+        V(in clusters) names those that it stops in a cluster. V(stop order) lists O(apps) with callers first.
     type: list
     elements: str
   apps:
@@ -99,6 +101,8 @@ class LookupModule(LookupBase):
                 return [(hold.closing if step == "closing" else hold.opening)(catalog, host, root, apps)]
             case ["stopping"]:
                 return [hold.stopping(catalog, host, apps)]
+            case ["stop order"]:
+                return [hold.stop_order(catalog, apps)]
             case ["in clusters"]:
                 return [hold.in_clusters(catalog, host, apps)]
             case ["unmarking"]:
@@ -120,6 +124,7 @@ class LookupModule(LookupBase):
             return known["hostvars"][host].get(name) if name else None
 
         found = stores.backups(catalog, holds, variable)
+        running, before = self.get_option("running"), self.get_option("before")
         match terms:
             case []:
                 return [found]
@@ -127,7 +132,11 @@ class LookupModule(LookupBase):
                 return [{"problems": stores.restore_problems(found, tiers, only), "after": stores.after_restore(catalog, found, tiers, only)}]
             case ["logins"]:
                 return [stores.logins(catalog, tiers, variable)]
-            case ["recovery"]:
-                return [stores.recovery(found, self.get_option("running"), self.get_option("before"), tiers, time.time())]
-        accepted = "restore, logins, recovery, users, closing, stopping, in clusters, unmarking, opening, or none"
+            case ["recovery" | "record" as form]:
+                notes = stores.recovery(found, running, before, tiers, time.time())
+                return [notes if form == "recovery" else stores.record_of(notes, before, tiers, time.time())]
+            case ["checks"]:
+                return [stores.recovery_checks(found, running, before, tiers)]
+        accepted = "restore, logins, recovery, record, checks, users, closing, stop order, stopping, in clusters, "
+        accepted += "unmarking, opening, or none"
         raise AnsibleError(f"The lookup backups has no question {terms!r}. Accepted are {accepted}.")

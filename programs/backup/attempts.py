@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The record of restores that have begun and not ended, in restoring.json."""
+"""The record of restores that have begun and not ended, in restoring.json, and of their checks, in checked.json."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from ..backup_base.settings import Failure, Json, Settings, read, write
 from .restore import Found
 
 REPEATED = 86400.0  # seconds for which a restore that was interrupted is taken up where somebody asks for the newest backup
+CHECKED = 3600.0  # seconds for which a restore of the newest backup takes the one that its check has taken
 
 
 class Attempt:
@@ -21,6 +22,29 @@ class Attempt:
         self.file, self.asked = settings.directory / "restoring.json", {"only": only, "named": named}
         self.before = {tier: one for tier, one in (read(self.file) or {}).items() if abs(time.time() - one["time"]) < REPEATED}
         self.chosen: Json = {}
+        self.checks_file = settings.directory / "checked.json"
+        self.checks = read(self.checks_file) or {}
+
+    def moment_of_newest(self, tier: str, recovers: bool) -> float | None:
+        """The end of the backup that was the newest when this restore began; None if it begins now. Raises Failure."""
+        if recovers and not self.is_partial(tier):
+            return None
+        only, check = self.asked["only"], self.checks.get(tier)
+        if tier not in self.before and check and check["only"] == only and abs(time.time() - check["time"]) < CHECKED:
+            return float(check["moment"])
+        return repeated(tier, self.before, only)
+
+    def note_checked(self, found: t.Mapping[str, Found]) -> None:
+        for tier, (copies, _unread) in found.items():
+            self.checks[tier] = {"moment": copies[0][1].end, "time": time.time(), "only": self.asked["only"]}
+        write(self.checks_file, json.dumps(self.checks))
+
+    def forget_checked(self, tiers: t.Container[str]) -> None:
+        if left := {tier: check for tier, check in self.checks.items() if tier not in tiers}:
+            write(self.checks_file, json.dumps(left))
+        else:
+            self.checks_file.unlink(missing_ok=True)
+        self.checks = left
 
     def save(self) -> None:
         write(self.file, json.dumps({**self.before, **self.chosen}))
@@ -31,6 +55,7 @@ class Attempt:
             self.chosen[tier] = {"moment": copies[0][1].end, "time": time.time(), **self.asked}
             self.chosen[tier]["partial"] = self.is_partial(tier)
         self.save()
+        self.forget_checked(found)
 
     def is_partial(self, tier: str) -> bool:
         """Whether an earlier attempt may have left the store half replaced. Format version 2 did not record that."""

@@ -12,9 +12,10 @@ import typing as t
 from ...plugins.module_utils._base.locks import locked
 from ...plugins.module_utils._base.times import iso
 from ..backup_base import ledger
+from ..backup_base.containers import Scratch
 from ..backup_base.settings import Failure, Json, Settings, read, write
 from . import restore
-from .attempts import Attempt, repeated
+from .attempts import Attempt
 from .jobs import back_up, backed_up, recovery, source_of, store_rest, system_of
 from .repository import Repository
 from .restore import Found, Restored, damage_of, room, scratch_in, timed
@@ -65,6 +66,8 @@ def never_backed_up(settings: Settings, tier: str) -> bool:
 
 def predates(settings: Settings, tier: str) -> bool:
     """Whether the backups are from before this system had any. Without a backup of another one, the repositories are more likely the wrong ones."""
+    if not getattr(system_of(settings, tier), "MAY_HAVE_NO_BACKUP", False):
+        return False
     return never_backed_up(settings, tier) and not all(never_backed_up(settings, other) for other in backed_up(settings))
 
 
@@ -81,7 +84,7 @@ def begin_recovery(settings: Settings, tiers: t.Sequence[str]) -> dict[str, str]
     for tier in tiers:
         if when := recovery(settings).get(tier):
             skipped[tier] = f"left as it is: the recovery has brought it back at {iso(when)}"
-        elif getattr(system_of(settings, tier), "MAY_HAVE_NO_BACKUP", False) and predates(settings, tier):
+        elif predates(settings, tier):
             skipped[tier] = f"no repository has a backup of {tier}, so nothing was restored"
             note_recovered(settings, tier)
         else:
@@ -89,16 +92,24 @@ def begin_recovery(settings: Settings, tiers: t.Sequence[str]) -> dict[str, str]
     return skipped
 
 
-def out_of_reach(settings: Settings, tiers: t.Sequence[str], moment: float | None) -> list[str]:
-    """Why a recovery would find no backup for this moment."""
-    problems = []
-    for tier in tiers:
-        try:
-            store_last_writes(settings, tier)
-            restore.find(settings, tier, moment)
-        except Failure as exc:
-            problems.append(f"{tier}: {exc}")
-    return problems
+def refuse_options(settings: Settings, tiers: t.Sequence[str], only: str) -> None:
+    if only and "neo4j" in tiers:
+        raise Failure("WHOLE", "Nothing was changed. The graph is restored as a whole. `platform-backup beside neo4j` gives a server to copy parts from.")
+    if any(source_of(settings, tier) != tier for tier in tiers):
+        raise Failure("FOLLOWS", "Nothing was changed. The graph follows from MongoDB: restore that by playbooks/restore.yml, which rebuilds the graph.")
+
+
+def find_all(settings: Settings, moments: t.Mapping[str, float | None]) -> dict[str, Found]:
+    return {tier: restore.find(settings, tier, moment, all_answer=moment is None) for tier, moment in moments.items()}
+
+
+def bring_all_back(
+    settings: Settings,
+    found: t.Mapping[str, Found],
+    moment: float | None,
+    scratch: Scratch,
+) -> dict[str, Restored]:
+    return {tier: restore.bring_back(settings, tier, one, moment, scratch) for tier, one in found.items()}
 
 
 def refuse_damage(restored: t.Mapping[str, Restored], only: str) -> None:
@@ -140,10 +151,7 @@ def into_place(
     accept_damage: bool = False,
 ) -> Json:
     """Replace the platform's data by the backup's, unless the restored data are damaged. `safety` backs up first what is there."""
-    if only and "neo4j" in tiers:
-        raise Failure("WHOLE", "Nothing was changed. The graph is restored as a whole. `platform-backup beside neo4j` gives a server to copy parts from.")
-    if any(source_of(settings, tier) != tier for tier in tiers):
-        raise Failure("FOLLOWS", "Nothing was changed. The graph follows from MongoDB: restore that by playbooks/restore.yml, which rebuilds the graph.")
+    refuse_options(settings, tiers, only)
     with locked(settings.directory / "restore.lock"), room(settings), scratch_in(settings) as scratch:
         context = {"recovery": recovers, "began": time.time()}
         skipped = begin_recovery(settings, tiers) if recovers else {}
@@ -152,20 +160,16 @@ def into_place(
         if recovers:
             # The newest backup of these is good, whatever became of an earlier restore.
             attempt.complete([tier for tier in tiers if not attempt.is_partial(tier)])
-        moments = {tier: moment if moment is not None else repeated(tier, attempt.before, only) for tier in tiers}
-
-        def find_all() -> dict[str, Found]:
-            return {tier: restore.find(settings, tier, moments[tier], all_answer=moments[tier] is None) for tier in tiers}
-
+        moments = {tier: attempt.moment_of_newest(tier, recovers) if moment is None else moment for tier in tiers}
         # The safety copy would be the newest. It may also be what reaches to a moment that was named.
-        found = find_all() if moment is None else {}
+        found = find_all(settings, moments) if moment is None else {}
         attempt.choose(found)
         advice = how_to_repeat(settings, found) if safety else ""
         try:
             for tier in tiers if safety else ():
                 safety_copy(settings, tier)
-            found = found or find_all()
-            restored = {tier: restore.bring_back(settings, tier, found[tier], moment, scratch) for tier in tiers}
+            found = found or find_all(settings, moments)
+            restored = bring_all_back(settings, found, moment, scratch)
             if not accept_damage:
                 refuse_damage(restored, only)
         except Failure as exc:

@@ -5,6 +5,7 @@ Every driver has REPLAYS, REACHED, clock, collect, tidy, check, revive and bring
 
     enter(config, ca_file, number, entry, oldest)          write the ledger's entry; those below `oldest` may go
     dry_run(scratch, config, ca_file, home, revived)       in a drill: do what `bring` does, without changing the platform; raises Failure
+    check_target(config, ca_file, home, revived, login, only)    while the platform serves: refuse what `bring` would
     after_backup(config, ca_file, manifest)                a backup has succeeded, so data that a restore has replaced before it may go
     collect_rest(config, ca_file, home, previous)          the last manifest of a log that cannot be continued, or None
     present(config, ca_file)                               with REPLAYS: a moment between earlier and later writes
@@ -16,8 +17,9 @@ Every driver has REPLAYS, REACHED, clock, collect, tidy, check, revive and bring
     MERGES = True                                          a restore leaves keys alone that the backup does not have
     STAYS_AS_FILES = True                                  a restore beside the platform leaves a directory, and no server
 
-`bring` and `dry_run` may return notes for the report. The `config` of `bring` also has "recovery", which is true in a disaster recovery, "began", the time
-at which the restore began, and "lock", the path of the set's lock. With "exact", `only` names whole databases, and what
+`bring` and `dry_run` may return notes for the report. The `config` of `bring` and `check_target` also has
+"recovery", which is true in a disaster recovery, and "began", the time at which the restore began. That of `bring` has
+"lock", the path of the set's lock. With "exact", `only` names whole databases, and what
 the backup lacks is removed from them. The `config` of `collect` may have "parts": no others need to be up to date.
 """
 

@@ -14,6 +14,8 @@
     platform-backup beside [TIER ...] [--to TIME] [--hours N]    restore into servers on this host that stay for some hours, to copy from them by hand
     platform-backup try-upgrade --version N      upgrade a restored copy of PostgreSQL to that major version, and remove it
     platform-backup end                          remove these servers now
+    platform-backup check TIER ... [--to TIME] [--only NAME] < logins.json    refuse what that restore would refuse
+    platform-backup check TIER ... [--to TIME] --recovery                     the same for stores that are rebuilt first
     platform-backup restore TIER ... [--to TIME] [--only NAME] --into-place < logins.json
 
 TIME is UTC, as 2026-12-17T14:30:00Z; what was written before that second is there. Ends with 1, and a word for the cause, where anything is wrong.
@@ -30,12 +32,12 @@ import sys
 import typing as t
 
 from ...plugins.module_utils._base.times import iso
-from ..backup import escrow, outcome, point_making, point_return, postgresql_upgrade
+from ..backup import checks, escrow, outcome, point_making, point_return, postgresql_upgrade
 from ..backup.beside import beside, end, tidy
 from ..backup.drill import drill
 from ..backup.jobs import SYSTEMS, back_up, backed_up, enter, renew, state_of, system_of
 from ..backup.points import check, load
-from ..backup.replacement import into_place, out_of_reach
+from ..backup.replacement import into_place
 from ..backup.restore import everywhere
 from ..backup.retention import make_room, prune
 from ..backup_base.settings import FILE, Failure, Json, Settings
@@ -43,7 +45,7 @@ from ..backup_base.space import mark_if_full
 from ..copies.drill import start_applications, with_running_images
 
 COMMANDS = ["run", "base", "ledger", "status", "reach", "prune", "make-room", "drill", "beside", "end", "restore"]
-COMMANDS += ["try-upgrade", "points", "point"]
+COMMANDS += ["try-upgrade", "points", "point", "check"]
 
 
 def moment(text: str) -> float:
@@ -89,6 +91,8 @@ def point(settings: Settings, request: Json) -> t.Mapping[str, t.Any]:
         case "check":
             check(settings, request["point"])
             return {}
+        case "try":
+            return point_return.try_return(settings, request["point"], request["aside"], json.load(sys.stdin))
         case "return":
             logins = json.load(sys.stdin)
             return point_return.return_to(settings, request["point"], request["aside"], request["resumes"], logins)
@@ -141,7 +145,13 @@ def main(arguments: t.Sequence[str]) -> int:
     elif given.command == "point":
         print(json.dumps(point(settings, given.request)))
     elif given.command == "reach":
-        problems = out_of_reach(settings, tiers, given.to)
+        problems = checks.out_of_reach(settings, tiers, given.to)
+    elif given.command == "check":
+        asked = checks.Request(tiers, given.to, given.only, not given.no_safety_copy, given.accept_damage)
+        if given.recovery:
+            checks.check_recovery(settings, asked)
+        else:
+            checks.check_restore(settings, asked, json.load(sys.stdin))
     elif given.command == "prune":
         tidy(settings)
         for tier in tiers:

@@ -188,21 +188,36 @@ def copy_files(config: Json, ca_file: str, home: pathlib.Path, manifest: Json, b
     return [f"TRUNCATED: {found['objects']} objects of {found['bytes']} bytes, not {wanted['objects']} of {wanted['bytes']}"]
 
 
+def fitting_copies(
+    stack: contextlib.ExitStack,
+    config: Json,
+    server: s3.Client,
+    home: pathlib.Path,
+    buckets: list[str],
+) -> dict[str, Copy]:
+    """Compare the buckets with the server's. Raises Failure if it has no room for the differences."""
+    copies, needed = {}, 0
+    for bucket in buckets:
+        index = stack.enter_context(contextlib.closing(Index(home, bucket)))
+        versioned = bucket not in config["unversioned"]
+        if bucket not in config.get("absent", ()):
+            index.read_listing(server)
+        # Without versions, what clients write during the restore would be in no backup.
+        copies[bucket] = Copy(server, index, math.inf if versioned else config.get("began", math.inf))
+        needed += copies[bucket].growth(versioned)
+    if needed > (free := server.free_bytes()):
+        lack = f"The restore needs {needed >> 20} MiB, and {free >> 20} MiB are free."
+        raise Failure("NO_ROOM", f"MinIO was not changed. {lack}")
+    return copies
+
+
 def copy_buckets(config: Json, ca_file: str, home: pathlib.Path, buckets: list[str]) -> tuple[dict[str, str], list[str]]:
     """Make the buckets at `endpoint` what they were. Returns a finding for each damaged one, and notes. Raises Failure."""
     manifest, server = read(home / "manifest.json") or {}, s3.Client(config, ca_file)
     if not manifest.get("indexed"):
         return findings({bucket: copy_files(config, ca_file, home, manifest, bucket) for bucket in buckets}), []
     with contextlib.ExitStack() as stack:
-        copies, needed, notes = {}, 0, []
-        for bucket in buckets:
-            index, versioned = stack.enter_context(contextlib.closing(Index(home, bucket))), bucket not in config["unversioned"]
-            index.read_listing(server)
-            # Without versions, what clients write during the restore would be in no backup.
-            copies[bucket] = Copy(server, index, math.inf if versioned else config.get("began", math.inf))
-            needed += copies[bucket].growth(versioned)
-        if needed > (free := server.free_bytes()):
-            raise Failure("NO_ROOM", f"MinIO was not changed. The restore needs {needed >> 20} MiB, and {free >> 20} MiB are free.")
+        copies, notes = fitting_copies(stack, config, server, home, buckets), []
         for bucket, copy in copies.items():
             copy.put_all()
             if bucket != config["ledger"]:  # its entries expire by themselves
@@ -236,6 +251,30 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _
     return Revived(address, [], entries, damaged=damaged, repaired=(manifest["failed"],) if "failed" in manifest else ())
 
 
+def restorable_buckets(config: Json, ca_file: str, manifest: Json, only: str) -> tuple[list[str], list[str]]:
+    """All of them, and those that the inventory does not name. Raises Failure if `only` is none of them."""
+    backed_up = manifest["buckets"]
+    unnamed = discovered.chosen(config, backed_up, manifest.get("discovered", {}))
+    there = [bucket for bucket in dict.fromkeys([*buckets_of(config, ca_file), *unnamed]) if bucket in backed_up]
+    if only and only not in there:
+        raise Failure("NOT_THERE", f"The backup has no bucket {only!r}; it has {', '.join(there)}.")
+    return there, unnamed
+
+
+def check_target(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, only: str) -> None:
+    manifest = read(home / "manifest.json") or {}
+    there, unnamed = restorable_buckets(config, ca_file, manifest, only)
+    target = {**reach(config, ca_file)[0], **login}
+    server, buckets = s3.Client(target, ca_file), [only] if only else [*there, config["ledger"]]
+    # The restore creates those that are absent.
+    target["absent"] = set(unnamed) - set(discovered.names_at(server))
+    for bucket in set(unnamed).intersection(buckets) - target["absent"]:
+        target["unversioned"] = unversioned(target, {bucket: discovered.settings_of(server, bucket)})
+    if manifest.get("indexed"):
+        with contextlib.ExitStack() as stack:
+            fitting_copies(stack, target, server, home, buckets)
+
+
 def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, login: Json, only: str) -> list[str]:
     """Make the buckets what they were, the ledger's too, or the one that `only` names. With versioning, what is replaced or removed stays as an older version.
 
@@ -243,10 +282,7 @@ def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, logi
     """
     manifest = read(home / "manifest.json") or {}
     backed_up, settings = manifest["buckets"], manifest.get("discovered", {})
-    unnamed = discovered.chosen(config, backed_up, settings)
-    there = [bucket for bucket in dict.fromkeys([*buckets_of(config, ca_file), *unnamed]) if bucket in backed_up]
-    if only and only not in there:
-        raise Failure("NOT_THERE", f"The backup has no bucket {only!r}; it has {', '.join(there)}.")
+    there, unnamed = restorable_buckets(config, ca_file, manifest, only)
     target = {**reach(config, ca_file)[0], **login}
     for bucket in unnamed:
         if only in ("", bucket):

@@ -382,6 +382,31 @@ def lack_of_space(config: Json, ca_file: str, needed: int) -> list[str]:
     return found
 
 
+def fitting_parts(
+    config: Json,
+    ca_file: str,
+    home: pathlib.Path,
+    server: copying.Client,
+    cluster: copying.Client,
+    only: str,
+) -> list[copying.Part]:
+    """Reduce the restored server to what `only` names. Raises Failure if it lacks that, or a disk has no room."""
+    chosen = copying.select_databases(server, names_in(only)) if config.get("exact") else copying.select(server, only)
+    needed = copying.measure(server, chosen)
+    copying.drop_staged(cluster)
+    if lack := lack_of_space(config, ca_file, needed.disk):
+        advice = "Free space, or restore fewer collections at a time with restore_only."
+        raise Failure("NO_ROOM", f"MongoDB was not changed: {'; '.join(lack)}. {advice}")
+    copying.make_room(home, needed.data * (1 if config["recovery"] else 2))  # the export and its oplog
+    return chosen
+
+
+def check_target(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, login: Json, only: str) -> None:
+    server: copying.Client = pymongo.MongoClient(revived.address, password=revived.password)
+    with server, connect({**config, **login}, ca_file) as cluster:
+        fitting_parts(config, ca_file, home, server, cluster, only)
+
+
 def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, login: Json, only: str) -> None:
     """Replace the platform's collections: all, or those that `only` names (database.collection, with commas between)."""
     uri = f"mongodb://{login['username']}@{','.join(config['members'])}/?replicaSet={config['replica_set']}&tls=true&tlsCAFile=/ca.crt&authSource=admin"
@@ -397,13 +422,7 @@ def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, logi
         # The login is not stored beside the data, where it would outlast a kill.
         target = copying.Target(cluster, uri, login["password"], LOGIN, "host", {ca_file: "/ca.crt:ro"})
         with following(read_oplog):
-            chosen = copying.select_databases(server, exact) if exact else copying.select(server, only)
-            needed = copying.measure(server, chosen)
-            copying.drop_staged(cluster)
-            if lack := lack_of_space(config, ca_file, needed.disk):
-                advice = "Free space, or restore fewer collections at a time with restore_only."
-                raise Failure("NO_ROOM", f"MongoDB was not changed: {'; '.join(lack)}. {advice}")
-            copying.make_room(home, needed.data * (1 if config["recovery"] else 2))  # the export and its oplog
+            chosen = fitting_parts(config, ca_file, home, server, cluster, only)
             copying.export(config["image"], home, server, revived, chosen)
             try:
                 copying.load(config["image"], home, target, chosen)

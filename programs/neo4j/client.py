@@ -9,7 +9,7 @@ import socket
 import ssl
 import typing as t
 
-from ..backup_base.settings import Failure, Json, Problem
+from ..backup_base.settings import Failure, Json, Problem, size
 from .agent.transfer import Stream, hear, say, send
 
 CLIENT = "/etc/platform-backup/neo4j"  # this host's certificate, and the settings of neo4j-admin
@@ -40,6 +40,12 @@ def asked(config: Json, ca_file: str, request: Json) -> t.Iterator[tuple[Stream,
             raise Failure("FAILED", f"{address}: {exc}") from exc
         return
     raise Failure("GONE", f"platform-neo4j.socket answers on no member of Neo4j. {'; '.join(problems)}")
+
+
+def check(config: Json, ca_file: str, folder: pathlib.Path, login: Json) -> None:
+    """Raises Failure unless a member accepts the login, and has room for the graph in this directory."""
+    with asked(config, ca_file, {"do": "check", "password": login["password"], "bytes": size(folder)}):
+        pass
 
 
 def replace(config: Json, ca_file: str, folder: pathlib.Path, login: Json) -> None:

@@ -121,6 +121,10 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _
     return Revived(address, wrong, [], scratch.password, (content + reached,))
 
 
+def check_target(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, _only: str) -> None:
+    neo4j_member.check(config, ca_file, home / DATA, login)
+
+
 def bring(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, _only: str) -> list[str]:
     """Replace the whole graph by the recovered one. The member restarts."""
     neo4j_member.replace(config, ca_file, home / DATA, login)

@@ -21,12 +21,13 @@ from ..backup_base import ledger, order
 from ..backup_base.settings import Failure, Json, demand_space, read, size
 from . import collector, wal
 from .client import DATABASES, TIMEOUT, Endpoint, Server, primary, run, space_of
-from .replace import after_backup, bring, dry_run
+from .replace import after_backup, bring, check_target, dry_run
 from .restore import major_in, revive
 from .spool import Chain, Spool, take
 from .target import Reader
 
-__all__ = ["after_backup", "bring", "check", "clock", "collect", "collect_rest", "dry_run", "enter", "revive", "tidy"]
+__all__ = ["after_backup", "bring", "check", "check_target", "clock", "collect", "collect_rest", "dry_run", "enter"]
+__all__ += ["revive", "tidy"]
 
 BACKS_UP_DURING_RESTORE = True
 REPLAYS = True

@@ -104,13 +104,11 @@ def with_log(data: int) -> int:
     return data + min(data, WAL_SIZE)
 
 
-def bring(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, login: Json, only: str) -> list[str]:
-    """Replace the databases that `only` names, or all that the backup has. Others stay, and so do users and their passwords."""
-    copy: Copy = revived.detail
-    config = {**config, **login}
+def situation_of(config: Json, ca_file: str, copy: Copy, only: str) -> tuple[Situation, Endpoint, dict[str, int]]:
+    """Also returns the primary, and the backup's databases. `config` has the login."""
     members, databases = members_of(config, ca_file), databases_in(copy)
     with primary(config, ca_file, "postgres") as server, copy.endpoint.connect() as restored:
-        live, system = Endpoint.of(server.address, login, ca_file), "SELECT system_identifier FROM pg_control_system()"
+        system = "SELECT system_identifier FROM pg_control_system()"
         logical.drop_databases(server, "-restoring$")
         situation = Situation(
             only=only,
@@ -121,8 +119,28 @@ def bring(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, log
             rebuilt=config["recovery"] and server.value(system) != restored.value(system),
             other_architecture=copy.architecture not in ("", server.architecture()),
         )
+        return situation, Endpoint.of(server.address, config, ca_file), databases
+
+
+def check_target(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, login: Json, only: str) -> None:
+    copy: Copy = revived.detail
+    config = {**config, **login}
+    situation, _live, databases = situation_of(config, ca_file, copy, only)
+    if why_logical(situation):
+        check_databases(config, ca_file, copy, databases, names_in(only) or list(databases))
+    else:
+        demand_room(members_of(config, ca_file), size(copy.home / copy.base))
+
+
+def bring(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, login: Json, only: str) -> list[str]:
+    """Replace the databases that `only` names, or all that the backup has. Others stay, and so do users and their passwords."""
+    copy: Copy = revived.detail
+    config = {**config, **login}
+    situation, live, databases = situation_of(config, ca_file, copy, only)
     if reason := why_logical(situation):
-        kept = replace_databases(config, copy, live, databases, names_in(only) or list(databases))
+        names = names_in(only) or list(databases)
+        check_databases(config, ca_file, copy, databases, names)
+        kept = replace_databases(config, copy, live, names)
         return [f"restored by pg_dump, because {reason}", *(f"the database {name} is kept until the next backup has succeeded" for name in kept)]
     notes = [] if copy.architecture else physical.rebuild_trigram_indexes(copy)
     number = replace_cluster(config, copy, live, situation.newer)
@@ -133,13 +151,17 @@ def bring(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, log
     ]
 
 
-def replace_databases(config: Json, copy: Copy, live: Endpoint, databases: t.Mapping[str, int], names: t.Sequence[str]) -> list[str]:
+def check_databases(config: Json, ca_file: str, copy: Copy, databases: t.Mapping[str, int], names: t.Sequence[str]) -> None:
+    """Raises Failure unless the backup has these databases, and they fit."""
     unknown = [name for name in names if name not in databases or len(name.encode()) > logical.LONGEST]
     if unknown:
         raise Failure("NOT_THERE", f"Nothing was changed. {', '.join(unknown)} cannot be restored. The backup has the databases {', '.join(databases)}.")
     needed = sum(databases[name] for name in names)
-    demand_room(members_of(config, live.ca_file), with_log(needed))
+    demand_room(members_of(config, ca_file), with_log(needed))
     demand_space(copy.home, needed, "The write-ahead log of the restore")
+
+
+def replace_databases(config: Json, copy: Copy, live: Endpoint, names: t.Sequence[str]) -> list[str]:
     try:
         for name in names:
             logical.stage(copy, config["image"], live, name)

@@ -169,14 +169,22 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _
     return Revived(address, wrong, entries, scratch.password)
 
 
+def master_of(config: Json, ca_file: str, login: Json) -> copying.Server:
+    master = members(config, ca_file)[0]
+    return lambda number: connect({**config, **login}, ca_file, master, number, SLOW)
+
+
+def check_target(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, login: Json, only: str) -> None:
+    restored, target = throw_away(revived.address, revived.password), master_of(config, ca_file, login)
+    if config.get("exact"):
+        copying.select_databases(restored, target, list(map(int, only.split(","))))
+    else:
+        copying.demand_memory(restored, target, only)
+
+
 def bring(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, login: Json, only: str) -> list[str]:
     """Copy the keys of every database, all or those of the pattern `only`, to the present master. Others that are there stay."""
-    master = members(config, ca_file)[0]
-
-    def target(number: int) -> Redis:
-        return connect({**config, **login}, ca_file, master, number, SLOW)
-
-    restored = throw_away(revived.address, revived.password)
+    restored, target = throw_away(revived.address, revived.password), master_of(config, ca_file, login)
     if config.get("exact"):
         return [f"{copying.replace_databases(restored, target, list(map(int, only.split(','))))} keys were restored"]
     return [f"{copying.copy(restored, target, only)} keys were restored"]

@@ -45,8 +45,18 @@ def batches(client: t.Any, pattern: str) -> t.Iterator[dict[bytes, int]]:
         yield batch
 
 
-def demand_memory(source: Server, target: Server, pattern: str) -> None:
-    """Raises Failure if the target would refuse keys in the middle of the copy."""
+def surplus(source: Server, target: Server, numbers: t.Iterable[int]) -> int:
+    """The memory of the keys in these databases that only the target has."""
+    total = 0
+    for number in numbers:
+        reader = source(number)
+        for batch in batches(target(number), ""):
+            total += sum(size for size, kept in zip(batch.values(), sizes(reader, batch), strict=True) if not kept)
+    return total
+
+
+def demand_memory(source: Server, target: Server, pattern: str, emptied: t.Iterable[int] = ()) -> None:
+    """Raises Failure if the target would refuse keys in the middle of the copy, after some databases were `emptied`."""
     memory = target(0).info("memory")
     free = memory["maxmemory"] - memory["used_memory"] + memory["mem_not_counted_for_evict"]
     longest = int(target(0).config_get("proto-max-bulk-len")["proto-max-bulk-len"])
@@ -55,6 +65,7 @@ def demand_memory(source: Server, target: Server, pattern: str) -> None:
     if 2 * source(0).info("memory")["used_memory"] < min(free, longest):
         return
     growth = needed = 0
+    free += surplus(source, target, emptied)
     for number in databases(source):
         reader, writer = source(number), target(number)
         for batch in batches(reader, pattern):
@@ -103,11 +114,17 @@ def copy(source: Server, target: Server, pattern: str) -> int:
     return count
 
 
-def replace_databases(source: Server, target: Server, numbers: t.Collection[int]) -> int:
-    """Make these databases what they were. The ledger and the functions belong to all, and stay. Raises Failure."""
+def select_databases(source: Server, target: Server, numbers: t.Collection[int]) -> None:
+    """Reduce the restored server to these. Raises Failure if they do not fit into the target."""
     source(0).delete(ledger.KEY)
     for number in set(databases(source)) - set(numbers):
         source(number).flushdb()
+    demand_memory(source, target, "*", numbers)
+
+
+def replace_databases(source: Server, target: Server, numbers: t.Collection[int]) -> int:
+    """Make these databases what they were. The ledger and the functions belong to all, and stay. Raises Failure."""
+    select_databases(source, target, numbers)
     for writer in map(target, numbers):
         for batch in batches(writer, ""):
             if keys := batch.keys() - {ledger.KEY.encode()}:

@@ -13,10 +13,10 @@ import time
 
 from ..backup_base.settings import Failure, Json, demand_space
 from .client import Agent
-from .restore import bring, check, dry_run, revive
+from .restore import bring, check, check_target, dry_run, revive
 from .sets import Entry, Place, destinations, entries_of, measured
 
-__all__ = ["after_backup", "bring", "check", "clock", "collect", "dry_run", "revive", "tidy"]
+__all__ = ["after_backup", "bring", "check", "check_target", "clock", "collect", "dry_run", "revive", "tidy"]
 
 REPLAYS = False
 MAY_HAVE_NO_BACKUP = True

@@ -85,6 +85,15 @@ def dry_run(_scratch: Scratch, config: Json, ca_file: str, home: pathlib.Path, _
         pass
 
 
+def check_target(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, only: str) -> None:
+    """Volumes may share a disk or not, so only their copies show that all of them fit."""
+    wanted = places_by_agent(config, ca_file, home, only)
+    for agent in wanted:
+        agent.ask("log_in", password=login["password"])
+    with staged(home, wanted):
+        pass
+
+
 def bring(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, only: str) -> list[str]:
     """No volume is replaced before all have arrived. Those of one host are replaced together."""
     wanted, notes = places_by_agent(config, ca_file, home, only), []

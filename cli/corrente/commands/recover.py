@@ -3,10 +3,14 @@
 
 from __future__ import annotations
 
+import contextlib
+import json
 import shlex
+import typing as t
 
 import click
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import stores
 from corrente import builds, playbooks, recovery, summary
 from corrente.confirmation import confirm
 from corrente.direct.children import Children
@@ -25,22 +29,35 @@ def having(children: Children, tests: dict[str, str]) -> list[str]:
     return [host for host, session in sessions.items() if not session.command(tests[host]).get("failed")]
 
 
+def record_on(children: Children, host: str, path: str) -> dict[str, t.Any]:
+    """That of a recovery, a rebuild or a growth that has not ended. Empty if there is none."""
+    with contextlib.suppress(ValueError, TypeError):
+        return dict(json.loads(children.session(host).command(f"cat {shlex.quote(path)}").get("stdout", "")))
+    return {}
+
+
 def check_lost(file: HostsFile, may_go_on: bool) -> None:
-    """A recovery would replace the data of a site that runs, or write to its bucket. One that has begun may go on."""
+    """A recovery would replace the data of a site that runs, or write to its bucket. Its own earlier run goes on."""
     inventory, command = file.inventory, file.inventory.project.command
     first = inventory.groups["backup"][0]
-    record = f"{inventory.value('backup_directory', host=first, role='backup')}/recovery.json"
+    path = f"{inventory.value('backup_directory', host=first, role='backup')}/recovery.json"
     members = {
         host: f"ls -d {shlex.quote(inventory.value('platform_root', host=host))}/*/current" for host in file.names
     }
     with Children(inventory) as children:
         alive = having(children, members)
-        if not alive or (may_go_on and having(children, {first: f"test -e {shlex.quote(record)}"})):
-            return
+        record = record_on(children, first, path) if alive and may_go_on else {}
+    if not alive or stores.is_of_whole_site(record):
+        return
     servers = ", ".join(file.login_of(host).host for host in alive)
     advice = (
         f"{command('restore')} brings back data, and {command('move')} changes the server. To give it up, turn it off."
     )
+    if missing := ",".join(name for name, since in record.items() if since is None):
+        advice = (
+            f"Another playbook has not finished restoring {missing}. Run that one again: minio_grow after a growth, "
+            f"or else {command(f'playbook disaster_recovery -e restore_tier={missing}')}."
+        )
     raise Failure(f"{servers} answers and has a platform, so nothing was restored.", advice)
 
 

@@ -8,13 +8,13 @@
   when: hold_command | length > 0
   changed_when: true
 
-- name: Stop the applications, workers and jobs that use the data
-  ansible.builtin.raw: "{{ hold_command }}"
-  vars:
-    hold_command: "{{ lookup('novacorrente.platform.backups', 'stopping', apps=hold_apps) }}"
-  when: hold_command | length > 0
-  changed_when: true
-
+# They call others, and nobody calls them.
 - name: Stop those that run in a cluster
   novacorrente.platform.kubernetes_release: {state: stopped, tier: "{{ item }}"}
   loop: "{{ lookup('novacorrente.platform.backups', 'in clusters', apps=hold_apps) }}"
+
+# Hosts wait for each other between tasks, and not between the items of one task.
+- name: Stop the applications, workers and jobs that use the data, callers first
+  ansible.builtin.include_tasks: hold_stop.yml
+  loop: "{{ lookup('novacorrente.platform.backups', 'stop order', apps=hold_apps) }}"
+  loop_control: {loop_var: hold_app}

@@ -45,7 +45,7 @@ def reaches_all(catalog: Catalog, item: Values) -> bool:
 def users(catalog: Catalog, tiers: t.Collection[str], only: str, records: Values) -> list[str]:
     """The applications with data in these tiers, and the tiers themselves if visitors reach them directly.
 
-    Without its record, an application may have any data of its services.
+    They are in the order in which they start. Without its record, an application may have any data of its services.
     """
     found = [name for name in catalog if name in tiers and catalog[name]["routes"]]
     for name in data_names_of(catalog):
@@ -58,7 +58,8 @@ def users(catalog: Catalog, tiers: t.Collection[str], only: str, records: Values
             is_user = any(whole or is_named(item["name"], only) or reaches_all(catalog, item) for item in restored)
         if is_user:
             found.append(name)
-    return with_callers(catalog, found)
+    held = with_callers(catalog, found)
+    return [name for name in catalog if name in held]
 
 
 def with_callers(catalog: Catalog, names: list[str]) -> list[str]:
@@ -88,6 +89,11 @@ def applications(catalog: Catalog, host: str, names: t.Container[str]) -> list[s
     return [name for name in data_names_of(catalog) if name in names and host in catalog[name]["hosts"]]
 
 
+def stop_order(catalog: Catalog, names: t.Container[str]) -> list[str]:
+    """Callers come before what they use, so that they can finish their work."""
+    return [name for name in reversed(data_names_of(catalog)) if name in names]
+
+
 def in_clusters(catalog: Catalog, host: str, names: t.Container[str]) -> list[str]:
     return [name for name in applications(catalog, host, names) if catalog[name]["remote"]]
 
@@ -102,7 +108,7 @@ def closing(catalog: Catalog, host: str, root: str, names: t.Collection[str]) ->
 
 def stopping(catalog: Catalog, host: str, names: t.Container[str]) -> str:
     lines = []
-    for name in applications(catalog, host, names):
+    for name in stop_order(catalog, applications(catalog, host, names)):
         entry = catalog[name]
         if entry["remote"]:
             continue

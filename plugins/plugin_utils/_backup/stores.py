@@ -14,6 +14,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE as APP_ROLE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
 
+# In the record of a recovery, beside the tiers: when the recovery of the whole site began.
+WHOLE_SITE = "whole site"
+
 Backups = t.Mapping[str, t.Mapping[str, t.Any]]
 # A variable of a host, by the names of both; None where it is not set.
 Variable = t.Callable[[str, str], t.Any]
@@ -106,9 +109,39 @@ def recovery(
 ) -> dict[str, t.Any]:
     """By tier, the time since which its data are back, or None where they are missing. `running` has the tiers with a release on each host.
 
-    A tier without members has lost its data, whatever was noted `before`. One with members that nobody asked for is left as it is.
+    A tier without members has lost its data, whatever was noted `before`. One with members that nobody asked for is
+    left as it is. Asking for none means all, unless this goes on with an earlier attempt.
     """
     notes = {}
     for name in restorable(found):
-        notes[name] = before.get(name, None if not asked or name in asked else now) if has_data(name, found[name], running) else None
+        is_asked = name in asked if asked else not before
+        notes[name] = before.get(name, None if is_asked else now) if has_data(name, found[name], running) else None
     return notes
+
+
+def record_of(
+    notes: t.Mapping[str, t.Any],
+    before: t.Mapping[str, t.Any],
+    asked: t.Collection[str],
+    now: float,
+) -> dict[str, t.Any]:
+    """What recovery.json gets: the `notes` of `recovery`, and whether they are those of the whole site."""
+    if WHOLE_SITE in before or (not asked and not any(notes.values())):
+        return {**notes, WHOLE_SITE: before.get(WHOLE_SITE, now)}
+    return dict(notes)
+
+
+def is_of_whole_site(record: t.Mapping[str, t.Any]) -> bool:
+    """A rebuild and the growth of a store keep this record too. That of an earlier version has no mark."""
+    return WHOLE_SITE in record or (len(record) > 1 and not any(record.values()))
+
+
+def recovery_checks(
+    found: Backups, running: t.Mapping[str, t.Collection[str]], before: t.Mapping[str, t.Any], asked: t.Collection[str]
+) -> dict[str, list[str]]:
+    """The tiers that a recovery will restore. It replaces the data of the `serving` ones, and the others are `lost`."""
+    checks: dict[str, list[str]] = {"serving": [], "lost": []}
+    for name, since in recovery(found, running, before, asked, 1).items():
+        if since is None and (name in asked or not asked):
+            checks["serving" if name not in before and has_data(name, found[name], running) else "lost"].append(name)
+    return checks

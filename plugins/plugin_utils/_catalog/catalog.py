@@ -78,6 +78,20 @@ def add_extras(entry: Entry, flags: Flags) -> None:
                 entry["certificate"]["usages"] = [*entry["certificate"]["usages"], *extra["usages"]]
 
 
+def in_order(entries: t.Sequence[Entry]) -> list[Entry]:
+    """By `order`. A long chain of calls uses up its values, so among equals an application follows those it uses."""
+    found: list[Entry] = []
+    for order in sorted({entry["order"] for entry in entries}):
+        waiting = {entry["name"]: entry for entry in entries if entry["order"] == order}
+        while waiting:
+            entry = next(iter(waiting.values()))
+            if entry["backup"]["data_name"]:
+                # If all that are left use each other, they keep their order.
+                entry = next((each for each in waiting.values() if waiting.keys().isdisjoint(each["uses"])), entry)
+            found.append(waiting.pop(entry["name"]))
+    return found
+
+
 def build(sources: t.Iterable[Source], groups: Groups, flags: Flags = unset) -> Catalog:
     """The tiers that have hosts, in the order of a rollout. A later source replaces an earlier one of the same name."""
     sources = list(sources)
@@ -87,7 +101,7 @@ def build(sources: t.Iterable[Source], groups: Groups, flags: Flags = unset) -> 
     for entry in entries.values():
         if entry["enabled"]:
             entry["hosts"] = enabled_hosts(entry, unreplaced, flags)
-    present = sorted((entry for entry in entries.values() if entry["hosts"]), key=lambda entry: entry["order"])
+    present = in_order([entry for entry in entries.values() if entry["hosts"]])
     for entry in present:
         add_extras(entry, flags)
         entry["clients"] = [other["name"] for other in present if entry["name"] in other["uses"]]

@@ -12,22 +12,12 @@ import collections
 import dataclasses
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._minio.drive import default_parity
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, quantity, show
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import several_zones, zones_of
-
-
-def default_parity(drives: int) -> int:
-    """MinIO's parity for an erasure set of so many drives, where the operator sets none."""
-    if drives <= 1:
-        return 0
-    if drives <= 3:
-        return 1
-    if drives <= 5:
-        return 2
-    return 3 if drives <= 7 else 4
 
 
 def erasure_set_size(nodes: int, drives: int) -> int | None:

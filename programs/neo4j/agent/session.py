@@ -15,7 +15,7 @@ from ....plugins.module_utils._base.locks import locked
 from ...backup_base.settings import Json, Problem
 from . import replace, snapshot
 from .member import Member
-from .transfer import Stream, hear, receive, say, send
+from .transfer import Stream, demand_room, hear, listing, receive, say, send
 
 GREETING, SILENCE = 10.0, 600.0  # seconds for the handshake, and for any later read or write
 
@@ -50,7 +50,7 @@ def answer(member: Member, stream: Stream, request: Json) -> None:
     if request.get("do") == "clock":
         say(stream, {"time": time.time()})
         return
-    restores = request.get("do") == "restore"
+    restores = request.get("do") in ("restore", "check")
     if restores and not hmac.compare_digest(str(request.get("password")).encode(), member.password.encode()):
         raise Problem("REFUSED", "Nothing was changed. A restore needs neo4j_password as this host has it: run playbooks/backup_host.yml after a change.")
     if not restores and (request.get("do") not in ("copy", "release") or member.edition != "community"):
@@ -58,7 +58,11 @@ def answer(member: Member, stream: Stream, request: Json) -> None:
     with alone(member):
         if (member.work / replace.ORDER).exists():
             raise Problem("BUSY", "A restore of the graph has not ended yet: journalctl -u platform-neo4j-restore on the member.")
-        if restores:
+        if request["do"] == "check":
+            sent = sum(size for size, _time in listing(member.work / replace.INCOMING).values())
+            demand_room(member.work, request["bytes"] - sent)
+            say(stream, {})
+        elif restores:
             say(stream, {})
             receive(stream, member.work / replace.INCOMING)
             replace.order(member)

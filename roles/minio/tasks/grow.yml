@@ -65,6 +65,15 @@
             {{ ansible_failed_result.stderr | default('') | trim or hold_cause }}
             Run this again. docs/guides/grow-s3.md says how to stay on one host.
 
+- name: Check the new nodes while the single one serves
+  when: *no_problem
+  vars: *state
+  block:
+    - name: Check the image and the space
+      ansible.builtin.include_tasks: grow_nodes.yml
+      when: "'minio' in group_names and __minio_old_host is truthy"
+  rescue: *failure
+
 - name: Stop the writers
   when: *no_problem
   vars: *state

@@ -1,9 +1,14 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # In: stop_members, the tiers in the order in which they stop on this host.
+# A worker finishes its task through its proxy, so that stops last.
 - name: Stop the members
   ansible.builtin.shell:
-    cmd: set -o pipefail; docker ps --quiet --filter label=novacorrente.tier={{ item | quote }} | xargs --no-run-if-empty docker stop
+    cmd: |
+      set -eo pipefail
+      running() { docker ps --quiet --filter label=novacorrente.tier={{ item | quote }} "$@" | sort; }
+      comm -23 <(running) <(running --filter label=com.docker.compose.service=proxy) | xargs --no-run-if-empty docker stop
+      running | xargs --no-run-if-empty docker stop
     executable: /bin/bash
   loop: "{{ stop_members }}"
   register: __stop_members

@@ -40,7 +40,7 @@ def test_a_moment_out_of_reach_is_known_before_a_recovery(tmp_path, monkeypatch,
     monkeypatch.setattr(part("backup.restore"), "everywhere", lambda _settings, _tier: (copies, []))
     settings = settings_in(tmp_path, tiers={tier: {}})
     for moment in (5, 15, 25, 35, 50):
-        problems = part("backup.replacement").out_of_reach(settings, [tier], moment)
+        problems = part("backup.checks").out_of_reach(settings, [tier], moment)
         assert ("OUT_OF_REACH" in "".join(problems)) == (moment not in reached)
 
 

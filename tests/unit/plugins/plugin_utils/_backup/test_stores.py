@@ -90,3 +90,42 @@ def test_a_login_has_the_inventory_s_values_or_the_defaults():
 def test_a_recovery_brings_back_a_direct_graph_like_any_other_store(running, before, asked, expected):
     found = platform(("mongodb", "neo4j"), outbox=False)[1]
     assert stores.recovery(found, {f"{name}1": [name] for name in running.split()}, before, asked, 9) == expected
+
+
+SERVING = {"minio1": ["minio"], "redis1": ["redis"]}
+GROWTH = {"minio": None}
+
+
+@pytest.mark.parametrize(
+    ("running", "before", "asked", "missing", "whole"),
+    [
+        ({}, {}, [], ["minio", "redis"], True),
+        (SERVING, {"minio": 5, "redis": None, stores.WHOLE_SITE: 1}, [], ["redis"], True),
+        (SERVING, {"minio": 5, "redis": None, stores.WHOLE_SITE: 1}, ["redis"], ["redis"], True),
+        (SERVING, GROWTH, [], ["minio"], False),
+        (SERVING, GROWTH, ["minio"], ["minio"], False),
+        ({"minio1": ["minio"]}, {}, ["redis"], ["redis"], False),
+        ({}, GROWTH, [], ["minio", "redis"], True),
+    ],
+    ids=["lost", "repeated", "repeated for one", "all after a growth", "growth", "rebuild", "lost during a growth"],
+)
+def test_the_record_tells_a_recovery_of_the_whole_site_from_others(running, before, asked, missing, whole):
+    notes = stores.recovery(platform(("minio", "redis"))[1], running, before, asked, 9)
+    record = stores.record_of(notes, before, asked, 9)
+    assert [name for name, since in record.items() if since is None] == missing
+    assert stores.is_of_whole_site(record) == whole
+
+
+@pytest.mark.parametrize(
+    ("running", "before", "asked", "serving", "lost"),
+    [
+        (SERVING, {}, [], ["minio", "redis"], []),
+        (SERVING, {}, ["redis"], ["redis"], []),
+        ({"minio1": ["minio"]}, {}, [], ["minio"], ["redis"]),
+        ({}, {}, ["redis"], [], ["redis"]),
+        (SERVING, {"minio": 5, "redis": None}, [], [], ["redis"]),
+    ],
+)
+def test_a_recovery_checks_the_stores_that_it_will_restore(running, before, asked, serving, lost):
+    found = platform(("minio", "redis"))[1]
+    assert stores.recovery_checks(found, running, before, asked) == {"serving": serving, "lost": lost}

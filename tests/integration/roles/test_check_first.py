@@ -1,0 +1,108 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Playbooks that are refused stop nothing, and the others stop callers first. Scripts stand in for the programs."""
+
+import json
+import time
+
+import pytest
+from plays import HERE, NOWHERE, REPOSITORY, run_playbook, write_files
+
+POINT = {"name": "r2", "apps": ["job"], "sets": {"job": "r1"}, "coming": {}, "data": {"redis": ["1"]}}
+POINT.update(began=0, time=1, problems=[])
+# The marks of a hold are below /var/lib, which this test leaves alone.
+MARKING = '#!/bin/sh\ncase "$*" in *platform-applications*) echo hold >> {home}/done ;; *) exec /bin/{name} "$@" ;; esac\n'
+PROGRAM = """#!/bin/sh
+case "$*" in
+  check*) echo '{refusal}' >&2; exit 2 ;;
+  restore*) cat > /dev/null; echo restore >> {home}/done ;;
+  *'"try"'*) cat > /dev/null; echo '{{"problem": "{refusal}"}}' ;;
+  point*) echo '{points}' ;;
+esac
+"""
+
+
+def platform(home, refusal, **more_hosts):
+    apps = {"job": {"image": "r/job:1", "hosts": "ops", "schedule": "0 3 * * *", "uses": ["redis"]}}
+    variables = {**HERE, "platform_root": str(home), "redis_admin_password": "r", "platform_apps": apps}
+    groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", "redis")}
+    groups["redis"]["hosts"].update(more_hosts)
+    files = {f"bin/{name}": MARKING.format(name=name, home=home) for name in ("mkdir", "touch")}
+    files["bin/sync"] = "#!/bin/sh\n"
+    files["bin/systemctl"] = f'#!/bin/sh\ncase "$*" in *drill*) ;; stop*) echo stop >> {home}/done ;; esac\n'
+    files["bin/docker"] = '#!/bin/sh\ncase "$*" in *gone*) echo manifest unknown >&2; exit 1 ;; esac\n'
+    files["bin/platform-backup"] = PROGRAM.format(home=home, refusal=refusal, points=json.dumps({"points": [POINT]}))
+    files.update({"done": "", "backup/repositories/backup/config": ""})
+    write_files(home, {"hosts.json": {"all": {"vars": variables, "children": groups}}, **files})
+
+
+def play(home, playbook, options):
+    code, shown = run_playbook(home, f"playbooks/{playbook}.yml", "-e", f"restore_confirm=novacorrente {options}")
+    return code, shown, list(dict.fromkeys((home / "done").read_text().split()))
+
+
+@pytest.mark.parametrize(
+    ("refusal", "option", "goes_on"),
+    [("OUT_OF_REACH: No", "", False), ("invalid choice: check", "", True), ("FULL: No", "restore_check=false", True)],
+    ids=["refused", "the program of an earlier version", "without the check"],
+)
+def test_a_restore_is_checked_before_the_hold(tmp_path, refusal, option, goes_on):
+    platform(tmp_path, refusal)
+    code, shown, done = play(tmp_path, "restore", f"restore_tier=redis restore_to=newest {option}")
+    assert (code == 0, done) == (goes_on, ["hold", "stop", "restore"] * goes_on), shown
+    assert goes_on or f"Nothing was stopped or restored. {refusal}" in shown
+    assert not (tmp_path / "journal/lock.json").exists()
+
+
+@pytest.mark.parametrize(("image", "said"), [("r/job:1", "changed. NO_ROOM"), ("r/gone:1", "manifest unknown")])
+def test_a_rollback_with_data_is_checked_before_the_hold(tmp_path, image, said):
+    platform(tmp_path, "NO_ROOM")
+    record = {"images": [image], "services": ["proxy"], "owner": "0", "slots": None}
+    files = {f"job/releases/{name}/.record": record for name in ("old", "new")}
+    files["job/proven.json"] = [{"set": "r2", "release": "new"}, {"set": "r1", "release": "old"}]
+    write_files(tmp_path, {**files, "job/staged.json": {"release": "new"}})
+    (tmp_path / "job/current").symlink_to("releases/new")
+    code, shown, done = play(tmp_path, "rollback_with_data", "rollback_app=job")
+    assert code != 0 and said in shown and done == [], shown
+    assert not (tmp_path / "journal/lock.json").exists()
+
+
+@pytest.mark.parametrize("playbook", ["disaster_recovery", "rebuild"])
+def test_a_recovery_with_a_faulty_inventory_stops_nothing(tmp_path, playbook):
+    platform(tmp_path, "")
+    write_files(tmp_path, {"redis/current": ""})
+    code, shown, done = play(tmp_path, playbook, "restore_tier=redis")
+    assert code != 0 and "redis_admin_password" in shown and done == [], shown
+
+
+def test_a_recovery_without_a_host_stops_nothing(tmp_path):
+    platform(tmp_path, "", data2=NOWHERE)
+    code, shown, done = play(tmp_path, "disaster_recovery", "")
+    assert code != 0 and "data2" in shown and done == [], shown
+
+
+def test_a_recovery_stops_nothing_under_the_lock_of_a_rollout(tmp_path):
+    platform(tmp_path, "")
+    holder = {"run": "r1", "user": "ana", "controller": "laptop", "machine": "other", "pid": 1, "started": 1}
+    write_files(tmp_path, {"journal/lock.json": {**holder, "since": time.time(), "heartbeat": 0}})
+    code, shown, done = play(tmp_path, "disaster_recovery", "")
+    assert code != 0 and "Another rollout works on this platform: ana" in shown and done == [], shown
+
+
+def test_a_database_waits_for_its_caller_on_another_host(tmp_path):
+    apps = {"db": {"image": "r/db:1", "hosts": "ops", "ports": [3306], "stateful": True}}
+    apps["worker"] = {"image": "r/worker:1", "hosts": "app", "kind": "worker", "uses": ["db"]}
+    groups = {"ops": {"hosts": {"ops1": {}}}, "app": {"hosts": {"app1": {}}}}
+    hold = {"import_tasks": str(REPOSITORY / "playbooks/internal/tasks/hold.yml"), "vars": {"hold_apps": list(apps)}}
+    files = {f"bin/{name}": MARKING.format(name=name, home=tmp_path) for name in ("mkdir", "touch")}
+    files["bin/sync"] = "#!/bin/sh\n"
+    files["bin/docker"] = f"""#!/bin/sh
+case "$*" in
+  ps*) echo "${{3##*=}} app" ;;
+  "stop worker") sleep 1; echo worker >> {tmp_path}/stopped ;;
+  "stop db") echo db >> {tmp_path}/stopped ;;
+esac
+"""
+    files["play.json"] = [{"hosts": "all", "gather_facts": False, "roles": ["novacorrente.platform.platform"], "tasks": [hold]}]
+    write_files(tmp_path, {"hosts.json": {"all": {"vars": {**HERE, "platform_apps": apps}, "children": groups}}, **files})
+    code, shown = run_playbook(tmp_path, tmp_path / "play.json")
+    assert code == 0 and (tmp_path / "stopped").read_text().split() == ["worker", "worker", "db", "db"], shown
