@@ -3,6 +3,7 @@
 # Upgrades packages, restarts Docker and reboots hosts, one host at a time. A host is taken out of service only if every tier on it can spare it.
 #   ansible-playbook playbooks/maintenance.yml -i inventories/prod --check
 #   ansible-playbook playbooks/maintenance.yml -i inventories/prod -e maintenance_packages=docker
+# Packages are downloaded before the first host stops serving.
 # `--check` shows what is due on each host, and why. Run the playbook again to finish an interrupted run.
 #
 # Options:
@@ -29,6 +30,7 @@
       novacorrente.platform.host_work:
         packages: "{{ host_maintain_packages }}"
         reboot: "{{ host_maintain_reboot }}"
+        download: true
         root: "{{ platform_root | default('/srv/platform') }}"
         controller: "{{ lookup('ansible.builtin.file', '/etc/machine-id', '/proc/sys/kernel/random/boot_id', errors='ignore') | default('', true) }}"
       register: host_due

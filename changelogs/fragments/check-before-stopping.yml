@@ -8,6 +8,7 @@ bugfixes:
   - rollback_with_data - the images of the old releases are pulled before anything stops.
   - rollback_with_data - keys of Redis are no longer deleted before it is known that the restored ones fit.
   - rebuild, disaster_recovery - the hosts, the inventory, the lock and the backups are checked before anything stops.
+  - maintenance - packages are downloaded before the first host is taken out of service.
   - minio_grow - the space and the image of the new nodes are checked before anything stops.
   - restore, rollback_with_data, rebuild, disaster_recovery, stop, remove_host - applications stop before those that they
     use, and start after them.

@@ -59,6 +59,11 @@ options:
     type: str
     choices: ['true', if_needed, 'false']
     default: if_needed
+  download:
+    description: Download the upgrades that are due, so that a lost mirror or a full disk shows while the host serves.
+    type: bool
+    default: false
+    version_added: 0.5.0
   controller:
     description:
       - C(/etc/machine-id) and C(/proc/sys/kernel/random/boot_id) of the controller, with a comma between them. The host that has both is not rebooted, as
@@ -126,6 +131,7 @@ def main() -> t.NoReturn:
             "state": {"type": "str", "choices": ["compared", "done", "rebooted"], "default": "compared"},
             "packages": {"type": "str", "choices": ["none", "unfinished", "docker", "all"], "default": "none"},
             "reboot": {"type": "str", "choices": ["true", "if_needed", "false"], "default": "if_needed"},
+            "download": {"type": "bool", "default": False},
             "controller": {"type": "str", "default": ""},
             "root": {"type": "path", "default": "/srv/platform"},
         },
@@ -142,6 +148,8 @@ def main() -> t.NoReturn:
         if not module.check_mode:
             host.refresh()
         before = due = host.due()
+        if module.params["download"] and due["packages"] and not module.check_mode:
+            host.download()
         works = module.params["state"] == "done" and bool(due["packages"] or due["engine"])
         if not module.check_mode and works:
             host.work()

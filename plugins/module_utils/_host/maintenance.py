@@ -141,6 +141,11 @@ class Host:
         if self.upgrade_words() and time.time() - fetched > LISTS_AGE:
             self.run(self.apt("update"))
 
+    def download(self) -> None:
+        # apt refuses to work until `work` has finished an interrupted upgrade.
+        if not glob.glob(UNFINISHED):
+            self.run(self.apt("--download-only", *self.upgrade_words()))
+
     def work(self) -> None:
         if glob.glob(UNFINISHED):
             # Until then apt refuses to work. Where dpkg fails, as for a dependency that is not there yet or another one's lock, apt goes on or says why not.

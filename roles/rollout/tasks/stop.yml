@@ -7,7 +7,8 @@
     cmd: |
       set -eo pipefail
       running() { docker ps --quiet --filter label=novacorrente.tier={{ item | quote }} "$@" | sort; }
-      comm -23 <(running) <(running --filter label=com.docker.compose.service=proxy) | xargs --no-run-if-empty docker stop
+      proxies() { running --filter label=com.docker.compose.service=proxy; }
+      comm -23 <(running) <(proxies) | xargs --no-run-if-empty docker stop
       running | xargs --no-run-if-empty docker stop
     executable: /bin/bash
   loop: "{{ stop_members }}"

@@ -82,7 +82,7 @@ def test_a_recovery_without_a_host_stops_nothing(tmp_path):
 
 def test_a_recovery_stops_nothing_under_the_lock_of_a_rollout(tmp_path):
     platform(tmp_path, "")
-    holder = {"run": "r1", "user": "ana", "controller": "laptop", "machine": "other", "pid": 1, "started": 1}
+    holder = {"run": "r1", "user": "ana", "controller": "laptop", "machine": "other", "pid": 1, "pid_started": 1}
     write_files(tmp_path, {"journal/lock.json": {**holder, "since": time.time(), "heartbeat": 0}})
     code, shown, done = play(tmp_path, "disaster_recovery", "")
     assert code != 0 and "Another rollout works on this platform: ana" in shown and done == [], shown

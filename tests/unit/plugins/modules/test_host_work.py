@@ -95,6 +95,16 @@ def test_the_engine_is_upgraded_although_it_is_held(machine: Machine, run_module
     assert json.loads((machine.root / "journal" / "journal.jsonl").read_text())["event"] == "maintained"
 
 
+def test_upgrades_are_downloaded_before_the_host_is_taken_out_of_service(machine, run_module):
+    asked = {"packages": "docker", "download": True, "root": str(machine.root)}
+    run_module("host_work", **asked)
+    machine.simulated = ENGINE_UPGRADE
+    run_module("host_work", **asked, _ansible_check_mode=True)
+    assert machine.ran == []
+    assert run_module("host_work", **asked)["due"]["packages"]
+    assert machine.ran == ["--download-only install --only-upgrade docker.io"]
+
+
 def test_only_services_that_run_with_old_settings_or_programs_are_restarted(machine: Machine, run_module):
     machine.programs["containerd.service"] += " (deleted)"
     assert run_module("host_work")["due"]["engine"] == ["containerd.service runs from a program that was replaced"]
