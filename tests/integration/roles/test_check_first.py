@@ -7,13 +7,13 @@ import time
 import pytest
 from plays import HERE, NOWHERE, REPOSITORY, run_playbook, write_files
 
-POINT = {"name": "r2", "apps": ["job"], "sets": {"job": "r1"}, "coming": {}, "data": {"redis": ["1"]}}
+POINT = {"name": "r2", "apps": ["job"], "sets": {"job": "r1"}, "coming": {}, "data": {"mongodb": ["job"]}}
 POINT.update(began=0, time=1, problems=[])
 # The marks of a hold are below /var/lib, which this test leaves alone.
 MARKING = '#!/bin/sh\ncase "$*" in *platform-applications*) echo hold >> {home}/done ;; *) exec /bin/{name} "$@" ;; esac\n'
 PROGRAM = """#!/bin/sh
 case "$*" in
-  check*) echo '{refusal}' >&2; exit 2 ;;
+  check*) cat > /dev/null; echo '{refusal}' >&2; exit 2 ;;
   restore*) cat > /dev/null; echo restore >> {home}/done ;;
   *'"try"'*) cat > /dev/null; echo '{{"problem": "{refusal}"}}' ;;
   point*) echo '{points}' ;;
@@ -22,9 +22,10 @@ esac
 
 
 def platform(home, refusal, **more_hosts):
-    apps = {"job": {"image": "r/job:1", "hosts": "ops", "schedule": "0 3 * * *", "uses": ["redis"]}}
+    apps = {"job": {"image": "r/job:1", "hosts": "ops", "schedule": "0 3 * * *", "uses": ["redis", "mongodb"]}}
     variables = {**HERE, "platform_root": str(home), "redis_admin_password": "r", "platform_apps": apps}
-    groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", "redis")}
+    groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", "redis", "mongodb")}
+    variables["mongodb_admin_password"] = "m"
     groups["redis"]["hosts"].update(more_hosts)
     files = {f"bin/{name}": MARKING.format(name=name, home=home) for name in ("mkdir", "touch")}
     files["bin/sync"] = "#!/bin/sh\n"
@@ -49,7 +50,7 @@ def test_a_restore_is_checked_before_the_hold(tmp_path, refusal, option, goes_on
     platform(tmp_path, refusal)
     code, shown, done = play(tmp_path, "restore", f"restore_tier=redis restore_to=newest {option}")
     assert (code == 0, done) == (goes_on, ["hold", "stop", "restore"] * goes_on), shown
-    assert goes_on or f"Nothing was stopped or restored. {refusal}" in shown
+    assert goes_on or f"Nothing was stopped or restored. {refusal}" in shown, shown
     assert not (tmp_path / "journal/lock.json").exists()
 
 
@@ -90,7 +91,7 @@ def test_a_recovery_stops_nothing_under_the_lock_of_a_rollout(tmp_path):
 
 def test_a_database_waits_for_its_caller_on_another_host(tmp_path):
     apps = {"db": {"image": "r/db:1", "hosts": "ops", "ports": [3306], "stateful": True}}
-    apps["worker"] = {"image": "r/worker:1", "hosts": "app", "kind": "worker", "uses": ["db"]}
+    apps["worker"] = {"image": "r/worker:1", "hosts": "app", "uses": ["db"]}
     groups = {"ops": {"hosts": {"ops1": {}}}, "app": {"hosts": {"app1": {}}}}
     hold = {"import_tasks": str(REPOSITORY / "playbooks/internal/tasks/hold.yml"), "vars": {"hold_apps": list(apps)}}
     files = {f"bin/{name}": MARKING.format(name=name, home=tmp_path) for name in ("mkdir", "touch")}
