@@ -36,7 +36,8 @@ def test_the_check_changes_nothing_and_the_restore_takes_its_backup(tmp_path, ki
         assert not absent or refusal(host, f"--only={absent}") == "NOT_THERE"
         login = server.login
         server.login = {key: "wrong" if key in ("password", "secret_key") else value for key, value in login.items()}
-        assert refusal(host) == "REFUSED"
+        # Every error of S3 has this code.
+        assert refusal(host) == ("FAILED" if kind is MinIO else "REFUSED")
         server.login = login
         host.succeed("check")
         assert server.read() == {"one": "damage"}
