@@ -25,7 +25,13 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import probes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.certificates import Table, certificate_table, host_leaves
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.firewall import Network, check_source, host_rules, vrrp_peers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.firewall import (
+    Network,
+    check_source,
+    for_people,
+    host_rules,
+    vrrp_peers,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.routing import routing
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.load_balancer import behind_load_balancer
@@ -83,7 +89,15 @@ def host_certificates(catalog: t.Any, *, table: t.Any, groups: t.Any, host: str,
 
 
 def host_firewall(
-    catalog: t.Any, *, host: str, groups: t.Any, hostvars: t.Any, operations: t.Any = (), variables: t.Any = None, extra: t.Any = ()
+    catalog: t.Any,
+    *,
+    host: str,
+    groups: t.Any,
+    hostvars: t.Any,
+    operations: t.Any = (),
+    variables: t.Any = None,
+    extra: t.Any = (),
+    people: bool = False,
 ) -> dict[str, t.Any]:
     # Each access to hostvars collects all variables of the host again.
     variables_of = functools.cache(hostvars.__getitem__)
@@ -97,7 +111,12 @@ def host_firewall(
     rules, peers = host_rules(network, host, variables or {}, extra), vrrp_peers(network, host)
     for source in {*peers, *(source for rule in rules for source in rule["sources"])}:
         check_source(source, f"A source in the firewall of {host}")
-    return {"rules": rules, "vrrp": peers}
+    if not people:
+        return {"rules": rules, "vrrp": peers}
+    reached = for_people(network, variables_of, variables or {}, extra)
+    for target in reached["addresses"]:
+        check_source(target, f"An address in the firewall of {host}")
+    return {"rules": rules, "vrrp": peers, "people": reached}
 
 
 def ipv4(address: t.Any) -> str:

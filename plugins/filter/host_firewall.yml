@@ -38,6 +38,11 @@ DOCUMENTATION:
       description: Further rules, in the form of C(host_firewall_extra_rules).
       type: list
       elements: dict
+    people:
+      description: Whether the result also says what viewers and deployers may reach from this host.
+      type: bool
+      default: false
+      version_added: 0.5.0
 
 EXAMPLES: |
   - name: Show the result
@@ -48,5 +53,6 @@ RETURN:
   _value:
     description: >-
       C(rules), each with C(name), C(ports), C(protocol), C(sources), C(any), C(containers) and C(to). C(vrrp) has the addresses of the hosts with which
-      this one shares the virtual address.
+      this one shares the virtual address. With O(people), C(people) has the platform's C(addresses), the
+      C(public) protocols and ports, and the C(logins), which are pairs of an address and a port.
     type: dict

@@ -50,6 +50,12 @@ former:
   returned: success
   type: list
   elements: str
+uids:
+  description: For each account that exists, its own number and its ranges in C(/etc/subuid).
+  returned: success
+  type: dict
+  sample: {ana: ["40000", 100000-165535]}
+  version_added: 0.5.0
 commands:
   description: What was run, or in check mode would be.
   returned: success
@@ -59,7 +65,9 @@ commands:
 
 import grp
 import os
+import pathlib
 import pwd
+import re
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
@@ -71,6 +79,7 @@ NO_SHELL = "/usr/sbin/nologin"
 NUMBERS = [word for setting in ("UID_MIN=40000", "UID_MAX=49999", "GID_MIN=40000", "GID_MAX=49999") for word in ("--key", setting)]
 # What would start processes of an account without a login.
 SCHEDULES = ("/var/spool/cron/crontabs", "/var/lib/systemd/linger")
+SUBORDINATE = pathlib.Path("/etc/subuid")
 
 
 class Account(t.NamedTuple):
@@ -123,6 +132,18 @@ def endings(module: AnsibleModule, name: str) -> list[list[str]]:
     return commands + ([["pkill", "--signal", "KILL", "--uid", name]] if running else [])
 
 
+def uids_of(name: str, uid: int, subordinate: str) -> list[str]:
+    """``subordinate`` is the content of /etc/subuid, whose numbers an account can use in a user namespace."""
+    ranges = re.findall(rf"(?m)^(?:{re.escape(name)}|{uid}):(\d+):([1-9]\d*)$", subordinate)
+    return [str(uid), *(f"{first}-{int(first) + int(count) - 1}" for first, count in ranges)]
+
+
+def uids() -> dict[str, list[str]]:
+    subordinate = SUBORDINATE.read_text(encoding="utf-8") if SUBORDINATE.exists() else ""
+    members = [name for name, account in accounts().items() if GROUP in account.groups]
+    return {name: uids_of(name, pwd.getpwnam(name).pw_uid, subordinate) for name in members}
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={"people": {"type": "list", "elements": "str", "required": True}, "login": {"type": "str", "default": ""}}, supports_check_mode=True
@@ -137,7 +158,8 @@ def main() -> None:
     for command in [] if module.check_mode else commands:
         # The processes may have ended meanwhile.
         module.run_command(command, check_rc=command[0] != "pkill")
-    module.exit_json(changed=bool(commands), former=former, commands=[" ".join(command) for command in commands])
+    shown = [" ".join(command) for command in commands]
+    module.exit_json(changed=bool(commands), former=former, uids=uids(), commands=shown)
 
 
 if __name__ == "__main__":

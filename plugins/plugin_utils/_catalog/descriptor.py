@@ -86,6 +86,7 @@ PORT: Spec = {
     "leaving": flag("A host that left the tier's group keeps this rule until the tier's directory on it is removed."),
     "tls": flag("The port shows the tier's certificate. A rotation of the CA checks it."),
     "monitored": flag("Prometheus checks that the port answers, and when its certificate expires. The port of a slot must answer backend.health."),
+    "people": flag("Viewers and deployers may connect from their shells. Only for a port that asks for a password."),
     "on_demand": flag("With platform_light_idle its server sleeps between requests, so small monitoring asks rarely."),
 }
 
@@ -307,6 +308,11 @@ OFFERS: Spec = {
     "public": optional("An application can have a part of the service routed by the edge.", PUBLIC),
     "two_logins": flag("The service knows one password a user, so the user's name follows platform_logins.", True),
     "proxy": optional("The proxy beside each member of the application passes connections on, and adds TLS.", PROXY),
+    "boot_check": text(
+        "How an application asks through its proxy whether the service takes sessions, before it starts after a boot: "
+        "`tcp`, `http PATH`, `postgresql USER DATABASE`, `mysql`, `redis` or `bolt`.",
+        "tcp",
+    ),
     "copy": optional(
         "Release tests and previews get a server of their own, from the tier's backup driver.",
         {

@@ -94,6 +94,47 @@ def host_rules(network: Network, host: str, variables: t.Mapping[str, t.Any], ex
     return [{**rule, "name": f"{rule['name']}_{number}"} for number, rule in enumerate(opening, 1)]
 
 
+class People(t.TypedDict):
+    """What viewers and deployers reach on the platform's ``addresses``.
+
+    ``public`` ports are open to everybody anyway. ``logins`` are the pairs of address and TCP port that ask for one.
+    """
+
+    addresses: list[str]
+    public: list[tuple[str, int]]
+    logins: list[tuple[str, int]]
+
+
+def for_people(
+    network: Network,
+    variables_of: t.Callable[[str], t.Mapping[str, t.Any]],
+    port_variables: t.Mapping[str, t.Any],
+    extra: t.Iterable[t.Mapping[str, t.Any]] = (),
+) -> People:
+    """Other hosts admit a host and not its users, so each host has to hold back its own people."""
+    addresses, public, logins = set(), set(), set()
+    for host in managed_hosts(network.catalog, network.groups):
+        own, address = variables_of(host), network.address(host)
+        addresses.add(address)
+        logins.add((address, int(own.get("host_ssh_port") or own.get("ansible_port") or 22)))
+        for entry in on_host(network.catalog, host).values():
+            for port in entry["ports"]:
+                target = str(own.get("platform_vip") or address) if port["to"] == "vip" else address
+                addresses.add(target)
+                if "any" in port["from"]:
+                    public.add(("tcp", port_number(port, port_variables)))
+                elif port["people"]:
+                    logins.add((target, port_number(port, port_variables)))
+    for given in extra:
+        words, protocol = given.get("from") or (), given.get("protocol") or "tcp"
+        if "any" in words:
+            public.update((protocol, port) for port in given["ports"])
+        elif "operations" in words and protocol == "tcp":
+            hosts = network.group_hosts(given["tier"])
+            logins.update((network.address(host), port) for host in hosts for port in given["ports"])
+    return People(addresses=sorted(addresses), public=sorted(public), logins=sorted(logins))
+
+
 def vrrp_peers(network: Network, host: str) -> list[str]:
     """Addresses of the hosts that share the virtual address, if this host is one of them."""
     return [network.address(peer) for entry in on_host(network.catalog, host).values() if entry["kind"] == "edge" for peer in entry["hosts"]]

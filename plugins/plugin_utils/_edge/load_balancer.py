@@ -38,4 +38,4 @@ def behind_load_balancer(firewall: t.Mapping[str, t.Any], networks: t.Sequence[s
             # Some load balancers do not rewrite the destination.
             rules.append({**rule, "to": ""})
     rules.append({**own, "name": "edge_health", "ports": [HEALTH_PORT], "sources": sorted({*networks, *firewall["vrrp"]})})
-    return {"rules": rules, "vrrp": []}
+    return {**firewall, "rules": rules, "vrrp": []}

@@ -24,7 +24,8 @@ ports:
   - {port: 443, purpose: HTTPS, from: [any], to: vip}
   - {port: 80, purpose: HTTP, from: [self, ops, operations, prometheus], to: own}
   - {port: 443, purpose: HTTPS, from: [self, ops, operations, prometheus], to: own, tls: true, monitored: true}
-  - {port: 9000, purpose: S3 for the app hosts, from: [self, clients, backup, ops, operations, containers], to: vip}
+  - {port: 9000, purpose: S3 for the app hosts, from: [self, clients, backup, ops, operations, containers], to: vip,
+     people: true}
   - {port: 8404, purpose: metrics of HAProxy, from: [prometheus], to: own, tls: true}
 certificate: {domain: true, virtual_address: true}
 validation:

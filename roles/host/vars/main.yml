@@ -22,6 +22,11 @@ __host_ssh_holds: test ! -d /run/sshd || test "$(/usr/sbin/sshd -T | grep -cxE '
 __host_ssh_validation: [/bin/sh, -c, 'mkdir -p -m 0755 /run/sshd && exec /usr/sbin/sshd -t -f "$0"', "%s"]
 
 __host_people: "{{ platform_people | rejectattr('state', 'defined') | list }}"
+# The people who are not admins. With names, the firewall would not load at a boot if an account were missing.
+__host_confined_uids: >-
+  {{ host_people.uids | default({}) | dict2items
+     | rejectattr('key', 'in', __host_people | selectattr('role', 'eq', 'admin') | map(attribute='name') | list)
+     | map(attribute='value') | flatten | sort }}
 __host_line_end: "\n"
 __host_people_keys: >-
   {{ dict(__host_people | map(attribute='name') | map('regex_replace', '^', 'etc/ssh/people/')
@@ -89,7 +94,8 @@ __host_sysctl:
 
 __host_firewall: >-
   {{ __platform_catalog | novacorrente.platform.host_firewall(host=inventory_hostname, groups=groups, hostvars=hostvars,
-     operations=platform_operations_networks, variables=__platform_port_variables, extra=host_firewall_extra_rules)
+     operations=platform_operations_networks, variables=__platform_port_variables, extra=host_firewall_extra_rules,
+     people=__host_confined_uids | length > 0)
      | novacorrente.platform.behind_load_balancer(edge_load_balancer_networks | default([]), edge_proxy_protocol | default(false) | bool) }}
 # By the interface, which nobody outside can forge: a network keeps its addresses when platform_container_networks changes.
 __host_firewall_containers: "{{ host_firewall_bridges | map('regex_replace', '^(.*)$', ' iifname \"\\1\"') | list }}"

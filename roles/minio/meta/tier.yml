@@ -16,8 +16,9 @@ sysctl:
   net.core.wmem_max: 4194304
 ports:
   # The controller configures buckets, users and policies.
-  - {port: 9000, purpose: S3, from: [self, clients, edge, backup, ops, operations, prometheus, containers], tls: true, monitored: true}
-  - {port: 9001, purpose: console, from: [operations], tls: true}
+  - {port: 9000, purpose: S3, from: [self, clients, edge, backup, ops, operations, prometheus, containers],
+     tls: true, monitored: true, people: true}
+  - {port: 9001, purpose: console, from: [operations], tls: true, people: true}
 # The edge passes S3 through as it is, so the members answer on the virtual address too.
 certificate: {usages: [serverAuth, clientAuth], virtual_address: true}
 # The nodes need the same release and settings, and some releases refuse to talk to others.
@@ -114,6 +115,7 @@ offers:
                    s3:ReplicateDelete, s3:BypassGovernanceRetention]
           Resource: ["arn:aws:s3:::*"]
         - {Effect: Deny, Action: [s3:DeleteBucket], Resource: ["arn:aws:s3:::{buckets}"]}
+  boot_check: http /minio/health/cluster
   proxy:
     listen: 9000
     check:

@@ -17,7 +17,8 @@ sysctl:
   net.ipv4.tcp_keepalive_time: 120
 ports:
   # The gate of Neo4j reads the outbox from the controller. A host that left the group must be reached to be removed from the set.
-  - {port: 27017, purpose: MongoDB, from: [self, clients, backup, ops, operations, prometheus, containers], leaving: true, tls: true, monitored: true}
+  - {port: 27017, purpose: MongoDB, from: [self, clients, backup, ops, operations, prometheus, containers],
+     leaving: true, tls: true, monitored: true, people: true}
 certificate: {usages: [serverAuth, clientAuth]}
 validation:
   rule: mongodb

@@ -10,8 +10,8 @@ sizes:
   neo4j_memory_mib: {full: 1024, medium: 768, small: 640}
 ports:
   # The controller configures users and constraints, and asks the gate.
-  - {port: 7687, purpose: Bolt, from: [self, clients, ops, operations, containers], tls: true}
-  - {port: 7473, purpose: HTTPS, from: [self, ops, operations, prometheus], tls: true, monitored: true}
+  - {port: 7687, purpose: Bolt, from: [self, clients, ops, operations, containers], tls: true, people: true}
+  - {port: 7473, purpose: HTTPS, from: [self, ops, operations, prometheus], tls: true, monitored: true, people: true}
   - {port: 6000, purpose: discovery of Enterprise, from: [self]}
   - {port: 7000, purpose: Raft of Enterprise, from: [self]}
   - {port: 7688, purpose: routing of Enterprise, from: [self]}
@@ -40,6 +40,7 @@ offers:
     database: neo4j
   data: {noun: graph, name: neo4j, keep: "{{}}"}
   copy: {user: neo4j, values: {url: "bolt://neo4j:7687"}}
+  boot_check: bolt
   proxy: {listen: 7687}
 update: {downgrade: never, renewal: restart}
 collector: {driver: neo4j, ports: {neo4j: 7473}}

@@ -23,9 +23,10 @@ sizes:
 packages: [python3-psycopg2]
 ports:
   # PostgreSQL and the poolers begin in plain text and then ask for TLS, so a handshake cannot check them.
-  - {port: 5432, purpose: PostgreSQL, from: [self, backup, ops, operations, prometheus], monitored: true}
-  - {port: 6432, purpose: transaction pooling, from: [clients, containers, ops, operations, prometheus], tls: true, monitored: true}
-  - {port: 6433, purpose: session pooling, from: [self, clients, containers, ops, operations], tls: true}
+  - {port: 5432, purpose: PostgreSQL, from: [self, backup, ops, operations, prometheus], monitored: true, people: true}
+  - {port: 6432, purpose: transaction pooling, from: [clients, containers, ops, operations, prometheus],
+     tls: true, monitored: true, people: true}
+  - {port: 6433, purpose: session pooling, from: [self, clients, containers, ops, operations], tls: true, people: true}
   - {port: 6434, purpose: transaction pooler, from: [self]}
   - {port: 6435, purpose: session pooler, from: [self]}
   - {port: 6436, purpose: route to the primary}
@@ -77,6 +78,7 @@ offers:
     advice: >-
       If queries fail with "cached plan must not change result type", see "Migrations" in roles/postgresql/README.md.
   account: {name: "{username}", password: "{password}", database: "{database}", extensions: ["{extensions}"], state: "{state}"}
+  boot_check: postgresql {username} {database}
   # Every member leads to the primary. One that is being drained answers 404, and keeps its connections.
   proxy:
     listen: 5432

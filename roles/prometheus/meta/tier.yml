@@ -8,8 +8,8 @@ sizes:
   prometheus_memory_max: {full: 512M, small: 384M}
 ports:
   # The controller asks gates and makes silences.
-  - {port: 9090, purpose: Prometheus, from: [ops, operations], tls: true}
-  - {port: 9093, purpose: Alertmanager, from: [ops, operations], tls: true}
+  - {port: 9090, purpose: Prometheus, from: [ops, operations], tls: true, people: true}
+  - {port: 9093, purpose: Alertmanager, from: [ops, operations], tls: true, people: true}
 certificate: {usages: [serverAuth]}
 units: [prometheus.service, prometheus-alertmanager.service, prometheus-blackbox-exporter.service]
 agent: {name: exporter, port: 9110, purpose: metrics of the host, units: [platform-exporter.service, platform-watch-*]}
@@ -17,7 +17,8 @@ validation: {rule: prometheus, processes: [haproxy]}
 extras:
   - when: platform_dashboards
     ports:
-      - {port: 9096, variable: prometheus_portal_port, purpose: the entry page, from: [self, ops, operations], tls: true}
+      - {port: 9096, variable: prometheus_portal_port, purpose: the entry page, from: [self, ops, operations],
+         tls: true, people: true}
   # Each Prometheus sends to all Alertmanagers, and those agree on who notifies.
   - when: platform_alert_routing
     ports:

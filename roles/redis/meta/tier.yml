@@ -19,9 +19,12 @@ sysctl:
   vm.max_map_count: 262144
 ports:
   # The probe on the controller finds the cache's master by Sentinel.
-  - {port: 6379, purpose: cache, from: [self, clients, ops, containers, prometheus, operations], tls: true, monitored: true}
-  - {port: 6380, purpose: queue, from: [self, clients, ops, containers, prometheus, backup], tls: true, monitored: true}
-  - {port: 26379, purpose: Sentinel, from: [self, clients, ops, containers, operations, backup], tls: true}
+  - {port: 6379, purpose: cache, from: [self, clients, ops, containers, prometheus, operations],
+     tls: true, monitored: true, people: true}
+  - {port: 6380, purpose: queue, from: [self, clients, ops, containers, prometheus, backup],
+     tls: true, monitored: true, people: true}
+  - {port: 26379, purpose: Sentinel, from: [self, clients, ops, containers, operations, backup],
+     tls: true, people: true}
 certificate: {usages: [serverAuth, clientAuth]}
 validation:
   rule: redis
@@ -90,6 +93,7 @@ offers:
       listName: "{queue}"
       listLength: "{per_replica}"
       enableTLS: "true"
+  boot_check: redis
   proxy:
     listen: 6379
     single: true
