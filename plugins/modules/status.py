@@ -116,7 +116,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import conditions
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import conditions, serving
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import former
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import recorded_problems
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_TIER
@@ -134,12 +134,16 @@ def main() -> t.NoReturn:
         },
         supports_check_mode=True,
     )
-    services = inspect(module)
+    containers = inspect(module)
+    services = services_by_tier(containers)
     tiers = {}
     for tier in module.params["tiers"]:
         releases = Releases(module.params["root"], tier)
         if tier in services or os.path.isdir(releases.folder):
             tiers[tier] = member(module, releases, services.get(tier, []))
+    for fault in serving.faults(module.params["root"], containers).values():
+        if fault.app in tiers:
+            tiers[fault.app]["faults"].append(fault.text)
     if tiers:
         # The report has a row for each member and none for the host.
         list(tiers.values())[-1]["faults"] += recorded_problems(time.time())
@@ -173,12 +177,12 @@ def backups(directory: str) -> dict[str, str]:
     return found
 
 
-def inspect(module: AnsibleModule) -> dict[str, list[Service]]:
+def inspect(module: AnsibleModule) -> list[dict[str, t.Any]]:
     """All containers of the platform, those that do not run too."""
     if not module.get_bin_path("docker"):
-        return {}
+        return []
     try:
-        return services_by_tier(docker.inspect_labelled(LABEL_TIER))
+        return docker.inspect_labelled(LABEL_TIER)
     except docker.EngineError as exc:
         module.fail_json(msg=f"The Docker engine does not answer: {exc}")
 

@@ -7,8 +7,10 @@ import json
 import typing as t
 
 from ...plugins.module_utils._base import port_check
-from ...plugins.module_utils._host import applications
+from ...plugins.module_utils._host import applications, serving
+from ...plugins.module_utils._release.model import LABEL_PROJECT
 from ..ops_base.session import docker
+from .overview import root
 
 TIER, SERVICE = "novacorrente.tier", "com.docker.compose.service"
 HEALTH = "novacorrente.health"
@@ -23,30 +25,35 @@ class Container(t.TypedDict):
     image: str
     # The engine's state, or the health of a running container.
     state: str
+    # Why an application does not serve although its containers run.
+    problem: str
     started: str
     restarts: int
     health_path: str
 
 
 def members(tier: str = "") -> list[Container]:
-    """Without a tier, as for `corrente status`, it also asks the ports of those that the engine checks rarely."""
+    """Without a tier, as for `corrente status`, it also asks applications, and what the engine checks rarely."""
     ids = docker("ps", "--all", "--quiet", f"--filter=label={TIER}{'=' if tier else ''}{tier}").split()
     found = []
     # A rollout may remove one meanwhile.
-    for each in json.loads(docker("container", "inspect", *ids, check=False)) if ids else ():
+    listed = json.loads(docker("container", "inspect", *ids, check=False)) if ids else []
+    listed = [each for each in listed if each["Config"]["Labels"].get("com.docker.compose.oneoff") != "True"]
+    faults = {} if tier else serving.faults(root(), listed)
+    for each in listed:
         labels, state = each["Config"]["Labels"], each["State"]
-        if labels.get("com.docker.compose.oneoff") == "True":
-            continue
         health = (state.get("Health") or {}).get("Status", "healthy")
         if not tier and health == "healthy" and (url := labels.get(port_check.LABEL)):
             health = "healthy" if port_check.passes(url, port_check.timeout_of(each)) else "unhealthy"
+        fault = faults.get(labels.get(LABEL_PROJECT))
         container = Container(
             id=each["Id"],
             tier=labels[TIER],
             service=labels.get(SERVICE, ""),
             release=labels.get("novacorrente.release", ""),
             image=each["Config"]["Image"],
-            state=health if state["Status"] == "running" else state["Status"],
+            state=(fault.state if fault else health) if state["Status"] == "running" else state["Status"],
+            problem=fault.text if fault else "",
             started=state["StartedAt"],
             restarts=each["RestartCount"],
             health_path=labels.get(HEALTH, ""),

@@ -35,6 +35,7 @@ class Member:
     restarts: int = 0
     started: str = ""
     images: t.Sequence[str] = ()
+    problems: t.Sequence[str] = ()
 
 
 def member_of(tier: Tier, host: str, everything: Containers) -> Member:
@@ -45,7 +46,9 @@ def member_of(tier: Tier, host: str, everything: Containers) -> Member:
     faults = sorted({each["state"] for each in containers} - {HEALTHY})
     restarts, started = sum(each["restarts"] for each in containers), max(each["started"] for each in own)
     images = sorted({each["image"] for each in own})
-    return Member(tier.name, host, ", ".join(faults) or HEALTHY, len(own), restarts, started, images)
+    # A host that has not been deployed since an upgrade names no problem.
+    problems = sorted({each["problem"] for each in containers if each.get("problem")})
+    return Member(tier.name, host, ", ".join(faults) or HEALTHY, len(own), restarts, started, images, problems)
 
 
 def on_cluster(project: Project, tier: Tier) -> list[Member]:
@@ -114,7 +117,8 @@ def show_full(project: Project, as_json: bool) -> None:
 def status_command(project: Project, name: str | None, as_json: bool, full: bool) -> None:
     """Show the containers of each member, and full disks, failing backups and interrupted rollouts.
 
-    The exit status is 0 only if all members are healthy and there is no such problem.
+    An application on hosts is healthy only if its routes answer without a server error. The exit status is 0 only if
+    all members are healthy and there is no such problem.
 
     \b
       corrente status
@@ -148,7 +152,8 @@ def status_command(project: Project, name: str | None, as_json: bool, full: bool
             click.echo(f"No application has {line} any more. {project.command('status --full')} says what to do.")
     if faulty:
         advice = f"Read {project.command(f'logs {faulty[0]}')}. {project.command('deploy')} starts what is missing."
-        raise Failure(f"Not healthy: {', '.join(faulty)}.", "\n".join([*problems, *faults]) or advice)
+        causes = [f"{member.host}: {problem}" for member in members for problem in member.problems]
+        raise Failure(f"Not healthy: {', '.join(faulty)}.", "\n".join([*causes, *([*problems, *faults] or [advice])]))
     if faults:
         raise Failure("\n".join(faults))
     return None

@@ -23,7 +23,7 @@ from ...module_utils._base import port_check
 from ...module_utils._release.assets import image_id
 from ...module_utils._release.model import LABEL_APP, LABEL_RELEASE, LABEL_TIER
 from ...module_utils._release.on_disk import FROM_IMAGE, MOUNTED
-from . import external, links, references, services, volumes
+from . import boot, external, links, references, services, volumes
 from .image import ImageConfig
 from .spec import App
 from .tier import PROXY_MEMORY_MIB
@@ -292,10 +292,19 @@ def proxy_service(member: Member, inbound: bool) -> Service:
     }
 
 
+def after_services(member: Member, service: Service, kind: str) -> Service:
+    """The service with a wait for what it uses. ``kind`` is boot.sh's first argument."""
+    checks = boot.checks_of(member.app, member.providers, member.uses)
+    if not checks:
+        return service
+    entrypoint = [BUSYBOX, "sh", boot.SCRIPT, kind, str(boot.SECONDS * member.check_factor), *checks, "--"]
+    return {**service, "entrypoint": entrypoint, "volumes": [*service["volumes"], *boot.MOUNTS]}
+
+
 def member_services(member: Member) -> dict[str, Service]:
     """What runs all the time."""
     app = member.app
-    service = app_service(member, command_of(member, app["command"]))
+    service = after_services(member, app_service(member, command_of(member, app["command"])), "member")
     if app["health_command"]:
         service["healthcheck"]["test"] = ["CMD", *LAUNCHER, *literal(app["health_command"])]
     own = [name for name in app["names"] if name not in member.aliases and not links.OWN_NAME.fullmatch(name)]
@@ -368,7 +377,9 @@ def files_of(member: Member) -> dict[str, str]:
     for key in app["step_commands"]:
         files[f"{key}.yml"] = document(once_services(member, app[key]))
     if app["kind"] == "job" or app["once"]:
-        files["job.yml"] = document(once_services(member, app["command"]))
+        # A run that was due while the host was off is made up at the boot.
+        run = once_services(member, app["command"])
+        files["job.yml"] = document({**run, "app": after_services(member, run["app"], "job")})
     files.update(own_files(member))
     files.update({f"secrets/proxy/PLATFORM_TOKEN_{number}": token for number, token in enumerate(member.tokens, 1)})
     # Each password by itself too, so that it is known and taken out of logs.

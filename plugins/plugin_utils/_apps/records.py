@@ -31,6 +31,14 @@ class Data(t.TypedDict):
     options: dict[str, t.Any]
 
 
+class Page(t.TypedDict):
+    """A request of `corrente status`, as the application gets it. It is ``tested`` if the smoke test has it too."""
+
+    host: str
+    path: str
+    tested: bool
+
+
 class Record(t.TypedDict):
     """``accounts`` has the options of each service that keeps accounts in its release."""
 
@@ -39,6 +47,7 @@ class Record(t.TypedDict):
     data: list[Data]
     accounts: dict[str, t.Any]
     routes: list[dict[str, t.Any]]
+    pages: list[Page]
     domain: str
 
 
@@ -111,6 +120,14 @@ def public_requests(app: App, domain: str) -> list[dict[str, t.Any]]:
     return [{**request, "host": request["host"] or domain, "tier": app["name"]} for request in found]
 
 
+def pages_of(app: App, domain: str) -> list[Page]:
+    """The requests of the smoke test. Without the key `probe`, also the own path of each further route."""
+    found = {(request["host"] or domain, request["path"]): True for request in app["smoke"]}
+    for route in routes.askable(app["routes"]) if found and app["probe"] is None else ():
+        found.setdefault((routes.asked_host(route) or domain, routes.inner_path(route, route["path"])), False)
+    return [Page(host=host, path=path, tested=tested) for (host, path), tested in found.items()]
+
+
 def wanted_of(
     app: App,
     catalog: services.Providers,
@@ -134,6 +151,7 @@ def wanted_of(
         data=data,
         accounts=accounts,
         routes=public,
+        pages=pages_of(app, domain),
         domain=domain,
     )
     hosts = [] if app["kubernetes"] else list(catalog[app["name"]]["hosts"])
