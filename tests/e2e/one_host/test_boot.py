@@ -8,6 +8,7 @@ import yaml
 
 from harness import lab_hosts, one_host, support
 
+pytestmark = pytest.mark.long
 USES = {
     "books": {"uses": ["postgresql"], "env": {"DATABASE_URL": "${postgresql.url}"}},
     "shop": {"uses": ["mariadb"], "secrets": {"PASSWORD": "{{ vault_mariadb_password }}"}},

@@ -10,6 +10,7 @@ import urllib.request
 
 import pytest
 
+pytestmark = pytest.mark.long
 PASSWORD = "only-for-this-test-1"
 VIEWER = {"CORRENTE_USER": "carla", "PLATFORM_VAULT_PASSWORD_FILE": "/nonexistent"}
 # Prints those of the given addresses and ports that accept a connection.
