@@ -63,8 +63,8 @@ def create(lab):
 
 @pytest.fixture
 def start(lab, create):
-    def start(*checks, kind="member", seconds=300, booted=2):
-        """``booted`` is the time of the boot, in seconds after the container's creation."""
+    def start(*checks, kind="member", seconds=300, booted=3600):
+        """``booted`` is the time of the boot, in seconds from now. With one in the future, all ``seconds`` are left."""
         script = [BUSYBOX, "sh", "/.platform/boot.sh", kind, str(seconds), *checks, "--"]
         options = ["--user=10100", "--read-only", "--stop-signal=WINCH", "--env=a.b=1", "--env=host=mine"]
         made = create(*options, lab.name, *script, BUSYBOX, "env")
