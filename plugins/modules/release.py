@@ -47,7 +47,8 @@ options:
         old one is healthy. Where nothing was activated since the last V(staged), what runs stays.
       - V(proven) writes down that the current release passed the final gate as part of the release set O(set).
       - V(reported) reads what the member runs and changes nothing.
-      - V(removed) stops the member and removes its containers, releases and live files. Its directories C(data*) stay.
+      - V(removed) stops the member and removes its containers, releases and live files. Its directories C(data*),
+        the copies that imports have saved, and data that were set aside stay.
     type: str
     choices: [staged, active, retired, stopped, reverted, proven, reported, removed]
     default: staged

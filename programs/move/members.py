@@ -18,7 +18,7 @@ from ...plugins.module_utils._base import docker
 from ...plugins.module_utils._base.files import Json
 from ...plugins.module_utils._base.parallel import together
 from ...plugins.module_utils._host.applications import record_of
-from ...plugins.module_utils._release.data_directories import DataDirectories
+from ...plugins.module_utils._release.data_directories import DataDirectories, data_in
 from ...plugins.module_utils._release.engine import Engine
 from ...plugins.module_utils._release.model import PROXY, Place
 from ...plugins.module_utils._release.on_disk import Releases
@@ -55,8 +55,10 @@ class Members:
         self.engines = {name: Engine(releases, False) for name, releases in self.releases.items()}
 
     def data(self) -> list[str]:
-        """Also those of applications that were removed."""
-        found = [path for name in ("data*", "assets") for path in glob.glob(f"{glob.escape(self.root)}/*/{name}")]
+        """With the saved copies, and also of applications that were removed."""
+        found = []
+        for base in glob.glob(f"{glob.escape(self.root)}/*"):
+            found += [f"{base}/{name}" for name in (*data_in(base), "assets")]
         for releases in self.releases.values():
             found += DataDirectories(releases.base).known_mounts()
         return outermost(found)

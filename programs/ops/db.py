@@ -15,6 +15,7 @@ import tempfile
 import typing as t
 
 from ...plugins.module_utils._base import docker, locks
+from ...plugins.module_utils._release.data_directories import BEFORE_IMPORT
 from ..ops_base import db_files
 from ..ops_base.db_client import Login, client_for, member_of
 from ..ops_base.session import Refusal, audit, ignore_signals
@@ -143,7 +144,7 @@ def replace(database: t.Any, path: str, source: str, directory: pathlib.Path) ->
 def db_import(path: str, source: str) -> dict[str, str]:
     login = read_login("db import")
     with contextlib.ExitStack() as held, opened(login) as database:
-        directory = database.client.member.root / "before-import" / login.database
+        directory = database.client.member.root / BEFORE_IMPORT / login.database
         directory.mkdir(0o700, parents=True, exist_ok=True)
         # An import can outlive the playbook that holds the platform's lock.
         if not held.enter_context(locks.locked(directory, wait=False)):

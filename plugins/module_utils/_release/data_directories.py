@@ -25,6 +25,24 @@ from .._base.tree import (
     write_file,
 )
 
+# In a member's directory, what `corrente db import` has replaced. In a data directory, what a rebuild has set aside.
+BEFORE_IMPORT, LOST = "before-import", ".lost"
+
+
+def data_in(base: str) -> list[str]:
+    """The names in a member's directory that hold data, saved copies or data that were set aside.
+
+    They outlast the member's releases, and move with the platform.
+    """
+    if not os.path.isdir(base):
+        return []
+    names = os.listdir(base)
+    found = {name for name in names if name.startswith("data") or name == BEFORE_IMPORT}
+    for path in (*(os.path.join(base, name) for name in names), *DataDirectories(base).known_mounts()):
+        if path.startswith(os.path.join(base, "")) and os.path.isdir(os.path.join(path, LOST)):
+            found.add(os.path.relpath(path, base).split(os.sep)[0])
+    return sorted(found)
+
 
 class DataDirectories:
     """The data directories of the member whose own directory is ``base``."""

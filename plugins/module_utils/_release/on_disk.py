@@ -32,6 +32,7 @@ from .._base.tree import (
     write_file,
     write_tree,
 )
+from .data_directories import data_in
 from .model import SLOTS, Place, current_project, project_of, releases_to_remove, slot_of, undone_sets
 
 PARTIAL = ".partial-"
@@ -285,8 +286,8 @@ class Releases:
 
     def own_paths(self) -> list[str]:
         """All that is in the member's directory but its data, the live files last."""
-        names = [name for name in os.listdir(self.base) if not name.startswith("data")] if os.path.isdir(self.base) else []
-        return [os.path.join(self.base, name) for name in sorted(names, key=lambda name: name == "live") if name != "mounts.json"]
+        names = set(os.listdir(self.base) if os.path.isdir(self.base) else ()) - {"mounts.json", *data_in(self.base)}
+        return [os.path.join(self.base, name) for name in sorted(names, key=lambda name: (name == "live", name))]
 
     def remove(self) -> list[str]:
         """Remove all releases and live files. Returns the images that no release on this host has any more."""
