@@ -28,10 +28,8 @@ def line(value: t.Any) -> bytes:
 
 
 @dataclasses.dataclass(frozen=True)
-class Database:
+class Connection:
     remote: Remote
-    platform: str
-    login: dict[str, t.Any] = dataclasses.field(repr=False)
 
     @contextlib.contextmanager
     def held(self, verb: str, given: t.Iterable[bytes], **request: t.Any) -> t.Iterator[tuple[str, t.IO[bytes]]]:
@@ -57,6 +55,31 @@ class Database:
                 with contextlib.suppress(BrokenPipeError, subprocess.TimeoutExpired):
                     stream.close()
                     process.wait(processes.GRACE_SECONDS)
+
+
+@dataclasses.dataclass(frozen=True)
+class Server(Connection):
+    """One whose client runs in its own container: a stateful service, or a ``restored`` server.
+
+    ``first`` are arguments of the client that precede the operator's.
+    """
+
+    name: str
+    kind: str
+    restored: bool
+    first: tuple[str, ...] = ()
+
+    def run(self, action: str, arguments: t.Sequence[str], terminal: bool, output: t.IO[bytes] | None = None) -> int:
+        """Returns the client's exit status."""
+        request = {"name": self.name, "kind": self.kind, "action": action, "restored": self.restored}
+        with self.held("client_open", [line([*self.first, *arguments])], **request) as (path, _stream):
+            return self.remote.attach("client_run", terminal, output, path=path)
+
+
+@dataclasses.dataclass(frozen=True)
+class Database(Connection):
+    platform: str
+    login: dict[str, t.Any] = dataclasses.field(repr=False)
 
     def dump(self, output: t.IO[bytes], plain: bool) -> None:
         words, pipe = self.remote.words(RUN, "db_dump", {"plain": plain}), subprocess.PIPE
@@ -86,18 +109,46 @@ def answering(project: Project, hosts: t.Sequence[Host], tier: str = "") -> Remo
     return first_answer(project, hosts, ask)[0]
 
 
-def database_of(project: Project, app: str, service: str, clients: t.Sequence[str], host: str | None) -> Database:
+def backup_host(project: Project, inventory: Inventory, host: str | None) -> Remote:
+    """Where restored servers run."""
+    hosts = inventory.groups.get("backup")
+    if not hosts:
+        raise Failure("--restored needs backups.", "The inventory has no host in the group backup.")
+    if host not in (None, hosts[0]):
+        raise Failure(f"--host is {host!r}.", f"Accepted with --restored is {hosts[0]}, the backup host.")
+    return answering(project, [layout_of(project).hosts[hosts[0]]])
+
+
+def database_of(
+    project: Project,
+    app: str,
+    service: str,
+    clients: t.Sequence[str],
+    host: str | None,
+    restored: bool = False,
+) -> Database | Server:
     layout = layout_of(project)
-    services = databases.able_to(databases.WITH_SHELL)
+    services = [*databases.able_to(databases.WITH_SHELL), service, app]
     members = [each for name in services if name in layout.tiers for each in layout.tiers[name].hosts]
     # Before the vault is opened: a viewer lacks the role, and the password would not help.
     answering(project, [layout.hosts[name] for name in dict.fromkeys(members or layout.hosts)])
     inventory = Inventory(project)
     applications = Applications(inventory.view().variables, inventory.view().templar)
     try:
-        service = databases.target_of(applications, app, service, clients)["service"]
+        stateful = databases.server_of(applications, app, service, clients)
+        service = stateful or databases.target_of(applications, app, service, clients)["service"]
     except databases.NoDatabase as error:
         raise Failure(error.message) from None
+    if stateful:
+        kind = databases.kind_of(applications.outline(service))
+        if restored:
+            return Server(backup_host(project, inventory, host), service, kind, restored)
+        return Server(answering(project, layout.members(service, host)), service, kind, restored)
     login = databases.login_of(applications, app, service)
+    if restored and service != "postgresql":
+        advice = "For the others, the playbook restore_beside prints a command for the backup host."
+        raise Failure(f"--restored opens PostgreSQL and stateful services, and not {service}.", advice)
+    if restored:
+        return Server(backup_host(project, inventory, host), service, service, restored, (login["database"],))
     hosts = sorted(layout.members(login["tier"], host), key=lambda each: each.name)
     return Database(answering(project, hosts, login["tier"]), inventory.value("platform_name"), login)

@@ -26,5 +26,14 @@
       vars: {service: backup}
       when: "'backup' in group_names"
 
+# The role backup does this too, but it is skipped while only releases of applications change.
+- name: Renew the drill's recipes
+  hosts: "{{ lookup('novacorrente.platform.rollout', 'drilling') }}"
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Tell the drill how to start the new releases
+      novacorrente.platform.app_copy: {do: drill_after_release}
+
 - name: Save the CA on the hosts
   import_playbook: state_save.yml

@@ -1,12 +1,14 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action: asks the backup host for release tests and previews."""
+"""Action: asks the backup host for release tests, previews and restored services."""
 
 from __future__ import annotations
 
+import dataclasses
 import functools
 import json
+import os
 import pathlib
 import typing as t
 
@@ -17,7 +19,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import previews, visits
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import beside, drills, previews, visits
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies.inventory import Original
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies.recipe import as_version_3
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, api_of
@@ -165,19 +167,47 @@ class ActionModule(RolloutAction):
             self.save("preview_file", {"previews": answer["previews"]})
         return answer
 
-    def do_drill(self) -> Result:
+    def remember_recipes(self, unchanged: t.Collection[str]) -> Result:
         """No change is reported: the recipes follow each release, and only a drill reads them."""
-        wanted: Result = {}
-        for name, original in self.originals.items():
-            try:
-                app = original.read()
-                if app["copies"]["drill"] is not False and (app["kind"] == "web" or app["stateful"]):
-                    recipe = original.recipe()
-                    if recipe["stores"] or recipe["volumes"] or recipe["companions"]:
-                        # One with routes may need secrets that a copy does not get.
-                        required = app["copies"]["drill"] or (app["stateful"] and not app["routes"])
-                        wanted[name] = {"recipe": recipe, "required": bool(required)}
-            except AnsibleError as error:
-                self._display.warning(f"The drill may not be able to start {name}: {error}")
-                wanted[name] = None
-        return self.ask("drill", applications=wanted)
+        originals = self.originals
+        entries, warnings = drills.entries_of(originals, originals.__getitem__, self.inputs.catalog, unchanged)
+        for warning in warnings:
+            self._display.warning(warning)
+        return self.ask("drill", applications=entries)
+
+    def do_drill(self) -> Result:
+        return self.remember_recipes(())
+
+    def do_drill_after_release(self) -> Result:
+        """It never fails, because the release has succeeded."""
+        answer = self.remember_recipes(self.inputs.run.record.unchanged.tiers)
+        if answer.get("failed"):
+            self._display.warning(drills.not_renewed(answer["msg"]))
+        return {}
+
+    def do_choose_beside(self, asked: list[str], stores: list[str]) -> Result:
+        """The `stores` to restore, and the `services` to start."""
+        apps = {name: original.applications.outline(name) for name, original in self.originals.items()}
+        try:
+            return dataclasses.asdict(beside.choice_of(asked, stores, apps))
+        except Problem as problem:
+            return {"failed": True, "msg": f"Nothing was restored. {problem}"}
+
+    def start_beside(self, name: str) -> str:
+        """What went wrong. The other services and the files are of use without this one."""
+        try:
+            answer = self.ask("beside", recipe=self.originals[name].recipe_with_own_secrets())
+        except AnsibleError as error:
+            return str(error)
+        if "restored" not in answer:
+            return str(answer.get("msg") or f"{OTHER_VERSION} Run playbooks/backup_host.yml.")
+        return ""
+
+    def do_beside(self, restored: Result, services: list[str], asked: list[str]) -> Result:
+        """``restored`` is the answer of `platform-backup beside`. Only a service that was ``asked`` for must start."""
+        started = {name: self.start_beside(name) for name in services}
+        command = f"corrente -e {os.path.basename(self.variables['inventory_dir'])}"
+        self._display.display("\n".join(beside.report(plain(restored), started, self.host, command)))
+        if failed := [name for name, problem in started.items() if problem and name in asked]:
+            return {"failed": True, "msg": f"The files are restored, but {', '.join(failed)} did not start on them."}
+        return {}

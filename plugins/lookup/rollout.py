@@ -109,6 +109,11 @@ class Questions(Inputs):
     def ask_services_unchanged(self) -> bool:
         return self.run.record.unchanged.services
 
+    def ask_drilling(self) -> str:
+        """The host that drills, if releases have changed in a run that skips the backups."""
+        is_due = self.ask_services_unchanged() and self.run.outcomes and self.run.succeeded() and not self.run.dry
+        return str(self.groups["backup"][0]) if is_due and self.groups.get("backup") else "nobody"
+
     def ask_renews_lock(self) -> bool:
         is_old = time.time() - self.run.record.locked > FRESH_SECONDS
         return is_old and not self.run.dry and self.ask_staging() != "nobody"

@@ -52,7 +52,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 PROGRAM = "/usr/local/sbin/platform-copy"
-MAKES_COPY = ("test", "up")
+MAKES_COPY = ("test", "up", "beside")
 
 
 def main() -> t.NoReturn:

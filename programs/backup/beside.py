@@ -13,13 +13,13 @@ import typing as t
 from ...plugins.module_utils._base.locks import locked
 from ...plugins.module_utils._base.times import iso
 from ..backup_base.containers import Scratch
+from ..backup_base.restored import STAYING
 from ..backup_base.settings import Failure, Json, Settings
 from . import restore
 from .attempts import REPEATED
 from .jobs import recovery, system_of
 from .restore import damage_of, room, scratch_in
 
-STAYING = "restored-beside"  # the network of the servers that stay, and the timer that ends them
 KEY = pathlib.Path("/run") / STAYING  # their password: in memory, and gone with the next start of the host, as they are
 
 
@@ -58,6 +58,8 @@ def remove(settings: Settings) -> None:
     subprocess.run(["systemctl", "stop", f"{STAYING}.timer"], capture_output=True, check=False)
     Scratch(KEY, STAYING).remove()
     shutil.rmtree(settings.directory / STAYING, ignore_errors=True)
+    # Stateful services that ran on those files are copies, which end with them. A timer repeats this each minute.
+    subprocess.run(["systemctl", "start", "platform-backup-copies.service"], capture_output=True, check=False)
 
 
 def end(settings: Settings) -> None:

@@ -8,7 +8,7 @@ import json
 import sys
 
 from ..backup_base.settings import Failure, Json, Settings
-from ..copies import drill, place, previews, recipe, results
+from ..copies import beside, drill, place, previews, recipe, results
 
 
 def answer(settings: Settings, request: Json) -> Json:
@@ -26,6 +26,9 @@ def answer(settings: Settings, request: Json) -> Json:
         case "drill":
             drill.remember(settings, request["applications"])
             return {}
+        case "beside":
+            beside.start(settings, recipe.read(request["recipe"]))
+            return {"restored": True}
         case "up":
             own = recipe.read(request["recipe"])
             notes = previews.up(settings, own, request["name"], request["hours"], request["limit"])

@@ -6,6 +6,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import json
+import time
 import typing as t
 
 from ..backup.jobs import said
@@ -20,20 +21,22 @@ FILE = "drill-applications.json"
 
 
 def remember(settings: Settings, wanted: Json) -> None:
-    """An application whose recipe could not be made, as while its registry is down, keeps the one it has."""
-    before = read(settings.directory / FILE) or {}
-    entries = {name: entry or before[name] for name, entry in wanted.items() if entry or name in before}
+    """An application without an entry keeps the one it has: it is unchanged, or its registry is down."""
+    before, entries = read(settings.directory / FILE) or {}, {}
+    for name, entry in wanted.items():
+        if entry or name in before:
+            entries[name] = {**entry, "written": time.time()} if entry else before[name]
     write(settings.directory / FILE, json.dumps(entries))
 
 
-def fault_of(settings: Settings, own: recipe.Recipe, restored: t.Mapping[str, Restored]) -> str:
+def fault_of(settings: Settings, own: recipe.Recipe, restored: t.Mapping[str, Restored], written: float) -> str:
     running = recipe.running_release(settings, own.app)
-    own = recipe.as_running(own, running) if running else own
+    own = recipe.as_running(own, running, written) if running else own
     with place.made(settings, f"drill-{own.app}", [own]) as copy:
         stores.provide(Source(copy, restored), own, released=0, containers=1)
-        companions.start(copy, own)
+        companions.start(copy, own, written=written)
         gateway.open_outgoing(copy, own, gateway.outgoing_ways(own))
-        release = Release(copy, own, gateway.NEW)
+        release = Release(copy, recipe.with_requests(own, copy.seed), gateway.NEW)
         release.prepare()
         checked = check(release)
         return verdict.fault_of(checked) if checked else ""
@@ -58,7 +61,7 @@ def start_applications(settings: Settings, restored: t.Mapping[str, Restored]) -
             own = recipe.read(entry["recipe"])
             if not set(stores.backups_of(settings, own)) <= set(restored):
                 continue
-            problem = fault_of(settings, own, restored)
+            problem = fault_of(settings, own, restored, entry.get("written", 0))
         except Exception as error:  # the drill has to go on and report it
             problem = said(error)
         # Everyone on this host can read the report, so the application's output is left out.

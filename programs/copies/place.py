@@ -57,6 +57,11 @@ class Place:
     def note(self, **facts: object) -> None:
         write(self.home / "copy.json", json.dumps({**self.record(), **facts}))
 
+    def is_open(self) -> bool:
+        """A preview has an entrance. A restored service stays as long as the restored files do."""
+        mark = self.record().get("stays_with")
+        return self.entrance.exists() or bool(mark and pathlib.Path(mark).exists())
+
     def create(self, recipes: t.Sequence[Recipe]) -> None:
         """The directory comes first, because it tells a later run that there is something to remove."""
         self.home.parent.mkdir(mode=0o700, exist_ok=True)
@@ -89,7 +94,7 @@ def remove_images(record: Json) -> None:
 
 @contextlib.contextmanager
 def made(settings: Settings, name: str, recipes: t.Sequence[Recipe]) -> t.Iterator[Place]:
-    """It replaces a copy of that name. It is removed afterwards, unless its entrance has been opened."""
+    """It replaces a copy of that name. It is removed afterwards, unless it is open."""
     place, recipes = Place(settings, name), [*recipes, *recipes[0].companions]
     with locked(place.lock), concurrent.futures.ThreadPoolExecutor() as pool:
         place.remove()
@@ -101,7 +106,7 @@ def made(settings: Settings, name: str, recipes: t.Sequence[Recipe]) -> t.Iterat
             yield place
         finally:
             pool.shutdown()
-            if not place.entrance.exists():
+            if not place.is_open():
                 place.remove()
 
 
@@ -123,6 +128,6 @@ def sweep(settings: Settings) -> None:
     """Remove what has expired or was left by a killed run. On a full disk, backups matter more than previews."""
     for place in present(settings):
         with locked(place.lock, wait=False) as is_idle:
-            is_open = place.entrance.exists() and not is_over(place.record(), time.time(), BOOT.read_text())
+            is_open = place.is_open() and not is_over(place.record(), time.time(), BOOT.read_text())
             if is_idle and not (is_open and has_room(settings.directory)):
                 place.remove()

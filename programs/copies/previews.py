@@ -9,7 +9,7 @@ from ...plugins.module_utils._base.locks import locked
 from ...plugins.module_utils._base.times import iso
 from ..backup_base.settings import Failure, Json, Settings
 from . import companions, gateway, place, stores
-from .recipe import Recipe, running_release
+from .recipe import Recipe, running_release, with_requests
 from .release import Release
 from .source import Source
 
@@ -40,7 +40,7 @@ def up(settings: Settings, recipe: Recipe, name: str, hours: float, limit: int) 
         demand_vacancy(listed(settings), name, recipe.app, limit)
         outgoing, running = gateway.outgoing_ways(recipe), running_release(settings, recipe.app)
         with place.made(settings, f"preview-{name}", [recipe]) as copy:
-            source, release = Source(copy), Release(copy, recipe, gateway.NEW)
+            source, release = Source(copy), Release(copy, with_requests(recipe, copy.seed), gateway.NEW)
             with locked(settings.directory / "restore.lock"):
                 stores.provide(source, recipe, running.since if running else 0, containers=1)
             companions.start(copy, recipe, masked=True)

@@ -8,6 +8,7 @@ import dataclasses
 import hashlib
 import hmac
 import json
+import math
 import re
 import typing as t
 
@@ -99,18 +100,31 @@ def with_secrets(text: str, seed: str) -> str:
     return PLACEHOLDER.sub(lambda match: secret_of(seed, match[1]), text)
 
 
-def as_running(recipe: Recipe, running: Running) -> Recipe:
-    """The recipe with the image, the command and the variables of the running release."""
+def with_requests(recipe: Recipe, seed: str) -> Recipe:
+    """The paths by which a copy is checked get the tokens that this copy has."""
+    requests = [{**request, "path": with_secrets(request["path"], seed)} for request in recipe.requests]
+    return dataclasses.replace(recipe, health=with_secrets(recipe.health, seed), requests=requests)
+
+
+def as_running(recipe: Recipe, running: Running, written: float = math.inf) -> Recipe:
+    """The recipe with the image, the command and the variables of the running release.
+
+    A recipe that was ``written`` before that release cannot tell which of its words and variables are secret.
+    """
     service, files = copy.deepcopy(recipe.service), dict(recipe.files)
-    environment = {name: value for name, value in service["environment"].items() if name in recipe.replaced}
-    for name, value in running.environment.items():
-        if name not in recipe.replaced:
-            environment[name] = value.replace("$", "$$")
+    service.update(image=running.image, user=running.user)
+    if running.since <= written:
+        environment = {name: value for name, value in service["environment"].items() if name in recipe.replaced}
+        for name, value in running.environment.items():
+            if name not in recipe.replaced and f"{SECRET_VARIABLES}/{name}" not in files:
+                environment[name] = value.replace("$", "$$")
+        service["environment"] = environment
+        # The running command probably has the secret that was taken out of this one.
+        if not any(map(PLACEHOLDER.search, service["command"])):
+            service["command"] = [word.replace("$", "$$") for word in running.command]
     for name in running.secrets:
-        if name not in environment:
+        if name not in service["environment"]:
             files.setdefault(f"{SECRET_VARIABLES}/{name}", f"@@copy:secret.{name}@@")
-    command = [word.replace("$", "$$") for word in running.command]
-    service.update(image=running.image, command=command, user=running.user, environment=environment)
     return dataclasses.replace(recipe, service=service, files=files)
 
 

@@ -10,7 +10,7 @@ import typing as t
 from ...plugins.module_utils._base.locks import locked
 from ..backup_base.settings import Json, Settings
 from . import companions, gateway, locks, pages, place, stores
-from .recipe import Recipe
+from .recipe import Recipe, with_requests
 from .release import Release
 from .source import Source
 from .verdict import Checked, Measured, working
@@ -77,7 +77,8 @@ def measure(
         found.notes += [f"Locks in {each.app} are not measured." for each in recipe.companions if each.stops_first]
         gateway.open_outgoing(copy, recipe, outgoing)
 
-        old, new = Release(copy, running, gateway.OLD) if running else None, Release(copy, recipe, gateway.NEW)
+        old = Release(copy, with_requests(running, copy.seed), gateway.OLD) if running else None
+        new = Release(copy, with_requests(recipe, copy.seed), gateway.NEW)
         if old:
             old.prepare()
             found.before = check(old, visited)

@@ -35,6 +35,8 @@ RUN = {
     "db_receive": "db",
     "db_inspect": "db",
     "db_import": "db",
+    "client_open": "service_db",
+    "client_run": "service_db",
     "recovery_points": "backups",
 }
 

@@ -16,7 +16,7 @@ import click
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.databases import WITH_DUMPS, WITH_SHELL
 from corrente import playbooks
 from corrente.confirmation import confirm
-from corrente.database import BLOCK, database_of, line
+from corrente.database import BLOCK, Server, database_of, line
 from corrente.errors import Failure
 from corrente.project import Project, common_options, pass_project
 from corrente.remote import has_terminal
@@ -40,6 +40,9 @@ def about_a_database(function: t.Callable[..., None]) -> t.Callable[..., None]:
     return click.argument("app")(click.argument("service", default="")(host(pass_project(function))))
 
 
+RESTORED = click.option("--restored", is_flag=True, help="Use the server that the playbook restore_beside has started.")
+
+
 @click.group()
 @common_options
 def db_command() -> None:
@@ -53,16 +56,22 @@ def db_command() -> None:
 
 
 @db_command.command(cls=WithArguments)
+@RESTORED
 @about_a_database
-def shell(project: Project, app: str, service: str, host: str | None, arguments: list[str]) -> None:
+def shell(project: Project, app: str, service: str, host: str | None, restored: bool, arguments: list[str]) -> None:
     """Open psql, mongosh, redis-cli or cypher-shell on the primary. ARGS go to that program.
+
+    For a stateful service that is mariadb, rabbitmqctl, or a shell in its container.
 
     \b
       corrente db shell shop
       corrente db shell shop postgresql < report.sql
       corrente db shell shop redis -- GET visits
+      corrente db shell mariadb --restored
     """
-    database, terminal = database_of(project, app, service, WITH_SHELL, host), has_terminal()
+    database, terminal = database_of(project, app, service, WITH_SHELL, host, restored), has_terminal()
+    if isinstance(database, Server):
+        sys.exit(database.run("shell", arguments, terminal))
     with database.held("db_open", [line(database.login), line(arguments)], terminal=terminal) as (container, _stream):
         sys.exit(database.remote.attach("db_shell", terminal, container=container))
 
@@ -86,24 +95,36 @@ def whole_file(path: pathlib.Path) -> t.Iterator[t.IO[bytes]]:
         pathlib.Path(partial).unlink(missing_ok=True)
 
 
-@db_command.command()
+@db_command.command(cls=WithArguments)
 @click.option("-o", "--output", type=click.Path(dir_okay=False), default="-", help="Default: standard output.")
 @click.option("--plain", is_flag=True, help="SQL for PostgreSQL, and an archive without gzip for MongoDB.")
+@RESTORED
 @about_a_database
-def dump(project: Project, app: str, service: str, host: str | None, output: str, plain: bool) -> None:
-    """Write a dump: pg_dump's custom format, or an archive of mongodump with gzip.
+def dump(project: Project, app: str, service: str, host: str | None, output: str, **options: t.Any) -> None:
+    """Write a dump: pg_dump's custom format, an archive of mongodump with gzip, or the SQL of mariadb-dump.
+
+    ARGS and --restored are for MariaDB.
 
     \b
       corrente db dump shop -o shop.dump
       corrente db dump shop postgresql --plain | less
+      corrente db dump mariadb --restored -o order.sql -- orders --where='id = 7'
     """
-    path = pathlib.Path(output).absolute()
-    database = database_of(project, app, service, WITH_DUMPS, host)
+    path, arguments = pathlib.Path(output).absolute(), options["arguments"]
+    database = database_of(project, app, service, WITH_DUMPS, host, options["restored"])
+    if not (isinstance(database, Server) and database.kind == "mariadb"):
+        if arguments or options["restored"]:
+            raise Failure("Only a dump of MariaDB takes --restored, or words after `--`.", "`db shell` takes both.")
+        if isinstance(database, Server):
+            raise Failure(f"{database.name} has no dumps.", "Accepted are PostgreSQL, MongoDB and MariaDB.")
     if output == "-" and os.isatty(1):
         raise Failure("A dump is not written to a terminal.", f"Add `-o {app}.dump`, or use a pipe.")
     try:
         with contextlib.nullcontext(sys.stdout.buffer) if output == "-" else whole_file(path) as stream:
-            database.dump(stream, plain)
+            if not isinstance(database, Server):
+                database.dump(stream, options["plain"])
+            elif status := database.run("dump", arguments, False, stream):
+                raise Failure(f"The dump of {database.name} has failed. The cause is above.", status=status)
     except BrokenPipeError:
         raise  # Click ends quietly, as after `| head`.
     except OSError as error:
@@ -156,6 +177,9 @@ def import_dump(project: Project, app: str, service: str, host: str | None, **op
       corrente -e prod db dump shop | corrente -e staging db import shop --yes
     """
     database = database_of(project, app, service, WITH_DUMPS, host)
+    if isinstance(database, Server):
+        advice = f"Give SQL to the client: {project.command(f'db shell {database.name}')} < FILE"
+        raise Failure(f"An import is for PostgreSQL and MongoDB, and {database.name} is a stateful service.", advice)
     login, path, stream = database.login, options["host_file"], options["file"] or sys.stdin.buffer
     if path and (options["file"] or not os.path.isabs(path)):
         raise Failure(f"--host-file is {path!r}.", "Accepted is an absolute path, and no --file beside it.")

@@ -7,7 +7,7 @@ import contextlib
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
-from corrente.direct import ending, inspection, transfer
+from corrente.direct import drill, ending, inspection, transfer
 from corrente.direct.children import Children
 from corrente.direct.driver import Driver
 from corrente.direct.site import Site
@@ -29,3 +29,4 @@ def deploy(children: Children, options: Values, advice: str, validated: t.Callab
                 transfer.push(site)
             driver.run(driver.engine.deploy())
         ending.end(driver, advice)
+        drill.renew_recipes(driver)

@@ -58,7 +58,9 @@ def test_release(value: t.Any) -> dict[str, t.Any]:
 def faults(app: t.Mapping[str, t.Any]) -> t.Iterator[tuple[str, str, str, str]]:
     """Key, value, problem and what is accepted, for each name that the application does not have."""
     secret = [*app["secrets"], *app["secret_files"]]
-    for key, known in (("secrets", secret), ("keep", [*secret, *app["env"], *app["files"]])):
+    commands = [key for key in ("command", "entrypoint", "before_deploy") if app[key]]
+    commands += ["mask"] if app["copies"]["mask"] else []
+    for key, known in (("secrets", secret), ("keep", [*secret, *app["env"], *app["files"], *commands])):
         for name in app["copies"][key]:
             if name not in known:
                 problem = f"has a name that the application does not have{v.suggestion(name, known)}"

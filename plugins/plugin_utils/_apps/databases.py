@@ -13,10 +13,12 @@ import typing as t
 from ansible.errors import AnsibleError
 
 from .._catalog.sources import own_sources
-from . import external, services, spec
+from . import external, services, spec, volumes
 from .inventory import Applications
 
 WITH_DUMPS, WITH_SHELL = ("dumps",), ("dumps", "shell")
+# The stateful services whose clients programs/ops/service_db.py knows, each with its usual port and directory.
+SERVERS = {"mariadb": (3306, "/var/lib/mysql"), "rabbitmq": (5672, "/var/lib/rabbitmq")}
 
 
 def able_to(clients: t.Container[str]) -> list[str]:
@@ -49,6 +51,49 @@ def chosen(app: str, wanted: str, own: t.Collection[str], managed: t.Collection[
     return service
 
 
+def kind_of(app: spec.App) -> str:
+    """Which server a stateful application is."""
+    for kind, (port, path) in SERVERS.items():
+        if port in app["ports"] or path in volumes.paths_of(app):
+            return kind
+    return "other"
+
+
+def stateful_service(app: str, wanted: str, apps: t.Mapping[str, spec.App], has_store: bool) -> str:
+    """The stateful application that is meant, if any. A store of the platform comes first. Raises NoDatabase."""
+    used = [name for name in apps[app]["uses"] if name in apps and apps[name]["stateful"]]
+    itself = [app] if apps[app]["stateful"] else []
+    if wanted:
+        return wanted if wanted in (*used, *itself) else ""
+    if has_store:
+        return ""
+    if len(used) > 1:
+        raise NoDatabase(f"{app} uses {', '.join(used)}. Name one of them as the service.")
+    return next(iter([*used, *itself]), "")
+
+
+def server_of(applications: Applications, app: str, wanted: str, clients: t.Sequence[str]) -> str:
+    """As stateful_service, from the inventory. Raises NoDatabase."""
+    apps = applications.outlines
+    if app not in apps:
+        return ""
+    used = {*apps[app]["uses"], *managed_by(applications, app)} - apps.keys()
+    found = stateful_service(app, wanted, apps, not used.isdisjoint(able_to(clients)))
+    own = [name for name in apps[app]["uses"] if name in apps and apps[name]["stateful"]]
+    if wanted and own and not found and wanted not in used:
+        accepted = [*sorted(used.intersection(able_to(clients))), *own]
+        raise NoDatabase(f"{app} does not use {wanted}. Accepted is one of {', '.join(accepted)}.")
+    return found
+
+
+def managed_by(applications: Applications, app: str) -> list[str]:
+    """The services outside the platform that an application uses."""
+    inventory = applications.inventory
+    entry = inventory.applications()[app]
+    given = {} if app in inventory.presets else inventory.outer(inventory.outer(entry).get("uses"))
+    return [name for name in given if external.is_external(name, given[name])] if isinstance(given, t.Mapping) else []
+
+
 def target_of(applications: Applications, app: str, wanted: str, clients: t.Sequence[str]) -> dict[str, t.Any]:
     """The service, and the hosts that have it. It has no secret. Raises NoDatabase."""
     inventory = applications.inventory
@@ -56,9 +101,7 @@ def target_of(applications: Applications, app: str, wanted: str, clients: t.Sequ
     if app not in entries:
         raise NoDatabase(f"There is no application {app!r}. platform_apps has: {', '.join(entries) or 'none'}.")
     own = applications.read(app, spec.SHAPING)["uses"]
-    given = {} if app in inventory.presets else inventory.outer(inventory.outer(entries[app]).get("uses"))
-    managed = [name for name in given if external.is_external(name, given[name])] if isinstance(given, t.Mapping) else []
-    service = chosen(app, wanted, own, managed, able_to(clients))
+    service = chosen(app, wanted, own, managed_by(applications, app), able_to(clients))
     return {"service": service, "hosts": sorted(applications.providers[service]["hosts"])}
 
 

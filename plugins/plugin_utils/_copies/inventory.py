@@ -9,6 +9,7 @@ import contextlib
 import dataclasses
 import os
 import pathlib
+import re
 import typing as t
 
 from ansible.errors import AnsibleError
@@ -19,7 +20,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import companions, recipe
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import companions, logins, recipe
 
 LAUNCHER = pathlib.Path(APP_ROLE, "templates/release/config/launch.sh")
 # Nothing could take the spans of a copy.
@@ -27,8 +28,8 @@ NO_TRACES = {"__platform_otel": {"OTEL_SDK_DISABLED": "true"}, "__platform_otel_
 
 
 def texts_in(name: str, value: t.Any) -> t.Iterator[tuple[str, str]]:
-    if isinstance(value, str):
-        yield name, value
+    if isinstance(value, (str, int)):
+        yield name, str(value)
     elif isinstance(value, (list, dict)):
         for number, item in enumerate(value.values() if isinstance(value, dict) else value):
             yield from texts_in(f"{name}.{number}", item)
@@ -55,6 +56,17 @@ class Original:
                     found.update(dict(texts_in(name, plain(inventory.value(name, "")))))
         return found
 
+    def literal_commands(self) -> set[str]:
+        """The keys of the commands that the inventory has without a template."""
+        apps = self.applications.inventory.variables.get("platform_apps")
+        entry = apps.get(self.name) if isinstance(apps, dict) else None
+        if not isinstance(entry, dict):
+            return set()
+        copies = entry.get("copies")
+        written = {key: entry.get(key) for key in logins.COMMANDS}
+        written["mask"] = copies.get("mask") if isinstance(copies, dict) else copies
+        return {key for key, value in written.items() if not re.search(r"\{[{%]", str(value))}
+
     def ports(self) -> dict[str, list[int]]:
         """The ports of all tiers, on every address of the platform."""
         ports, hosts = set(), set()
@@ -65,16 +77,24 @@ class Original:
         found += [str(self.applications.inventory.value("platform_vip", ""))]
         return {address: sorted(ports) for address in found if address}
 
-    def recipe(self, image: str = "", host_name: str = "") -> dict[str, t.Any]:
+    def site(self) -> recipe.Site:
         value = self.applications.inventory.value
         proxy_image = value("app_proxy_image", "") or value("platform_images", {}).get("haproxy")
         if not proxy_image:
             raise AnsibleError("platform_images.haproxy is missing. A copy reaches its stores through that image.")
         launcher = LAUNCHER.read_text(encoding="utf-8")
         site = recipe.Site(value("platform_root", ""), proxy_image, launcher, self.vault(), self.ports())
-        site = dataclasses.replace(site, start_seconds=int(float(value("rollout_start_deadline", site.start_seconds))))
-        catalog, others = self.applications.catalog, []
+        return dataclasses.replace(site, start_seconds=int(float(value("rollout_start_deadline", site.start_seconds))))
+
+    def recipe(self, image: str = "", host_name: str = "") -> dict[str, t.Any]:
+        catalog, others, literal = self.applications.catalog, [], {self.name: self.literal_commands()}
         for name in companions.names_of(self.name, catalog):
             other = Original(name, min(catalog[name]["hosts"]), self.hostvars, self.loader, self.templar)
             others.append(other.applications.member(name))
+            literal[name] = other.literal_commands()
+        site = dataclasses.replace(self.site(), literal=literal)
         return dict(plain(recipe.recipe_of(self.applications.member(self.name, image), site, host_name, others)))
+
+    def recipe_with_own_secrets(self) -> dict[str, t.Any]:
+        member = recipe.with_own_secrets(self.applications.member(self.name))
+        return dict(plain(recipe.recipe_of(member, self.site())))

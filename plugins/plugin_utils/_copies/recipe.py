@@ -6,15 +6,13 @@
 from __future__ import annotations
 
 import dataclasses
-import re
 import typing as t
 
 from .._apps import calls, compose, references, services
 from .._apps.spec import App
-from .companions import has_login, logins_of
-
-# A shorter value of the vault may be in a text by chance.
-SHORTEST_SECRET = 8
+from .cleaning import Cleaner, lost_logins
+from .logins import COMMANDS, logins_of, vault_of_copy
+from .vault import Vault, placeholder
 
 
 @dataclasses.dataclass(frozen=True)
@@ -26,62 +24,13 @@ class Site:
     launcher: str
     vault: t.Mapping[str, str]
     ports: t.Mapping[str, list[int]]
-    # Secrets of production that the copy needs.
-    logins: t.Collection[str] = ()
     start_seconds: int = 900
+    # By application, the keys of the commands that the inventory has without a template.
+    literal: t.Mapping[str, t.Container[str]] = dataclasses.field(default_factory=dict)
 
 
-def placeholder(name: str) -> str:
-    """Each copy puts a random value of its own in its place."""
-    return f"@@copy:{name}@@"
-
-
-def without_vault(text: str, vault: t.Mapping[str, str]) -> str:
-    names = {value: name for name, value in sorted(vault.items()) if len(value) >= SHORTEST_SECRET}
-    pattern = "|".join(re.escape(value) for value in sorted(names, key=len, reverse=True))
-    return re.sub(pattern, lambda match: placeholder(names[match[0]]), text) if names else text
-
-
-def own_secrets(app: App, key: str, known: t.Container[str], site: Site) -> dict[str, str]:
-    """A secret with a reference, such as a database's URL, is a template that the copy needs."""
-    found = {}
-    for name, text in app[key].items():
-        is_template = any(reference in known for reference in references.names_in(text, references.NAMED))
-        if name in app["copies"]["secrets"]:
-            found[name] = app["copies"]["secrets"][name]
-        elif name in app["copies"]["keep"] or not text:
-            found[name] = text
-        elif is_template or has_login(text, site.logins):
-            found[name] = without_vault(text, site.vault)
-        else:
-            found[name] = placeholder(f"secret.{name}")
-    return found
-
-
-def harmless(app: App, known: t.Container[str], site: Site) -> App:
-    """The application with the secrets of a copy, and without capabilities that could change its network."""
-
-    def cleaned(name: str, text: str) -> str:
-        return text if name in app["copies"]["keep"] else without_vault(text, site.vault)
-
-    external = {}
-    for name, service in app["external"].items():
-        secret = {key: placeholder(f"{name}.{key}") for key in service.secret}
-        external[name] = dataclasses.replace(service, secret=secret)
-    env, secrets = app["copies"]["env"], own_secrets(app, "secrets", known, site)
-    return {
-        **app,
-        "env": {**{name: cleaned(name, text) for name, text in app["env"].items()}, **env},
-        "secrets": {name: text for name, text in secrets.items() if name not in env},
-        "secret_files": own_secrets(app, "secret_files", known, site),
-        "files": {path: {**file, "content": cleaned(path, file["content"])} for path, file in app["files"].items()},
-        "external": external,
-        "capabilities": [name for name in app["capabilities"] if name in compose.ROOT_CAPABILITIES],
-    }
-
-
-def copy_of(member: compose.Member, site: Site, host_name: str, usernames: dict[str, str]) -> compose.Member:
-    """A copy's server has one login. ``usernames`` collects it by service."""
+def copy_of(member: compose.Member, app: App, host_name: str, usernames: dict[str, str]) -> compose.Member:
+    """``app`` has the secrets of a copy. A copy's server has one login. ``usernames`` collects it by service."""
     providers, uses = {}, {}
     for name, fields in member.uses.items():
         offer = member.providers[name]["offers"]
@@ -92,7 +41,7 @@ def copy_of(member: compose.Member, site: Site, host_name: str, usernames: dict[
         providers[name] = {**member.providers[name], "offers": {**offer, "values": {**offer["values"], **own["values"]}}}
         username = own["user"] or services.username_of(member.app["data_name"], offer, "")
         uses[name] = {**fields, "username": usernames.setdefault(name, username), "password": placeholder("password")}
-    app, domain = harmless(member.app, member.values, site), host_name or member.domain
+    domain = host_name or member.domain
     return dataclasses.replace(member, app=app, providers=providers, uses=uses, domain=domain, host="copy", proxy_image="")
 
 
@@ -134,12 +83,14 @@ def recipe_of(
 ) -> dict[str, t.Any]:
     """The fields of programs.copies.recipe.Recipe. A preview has a ``host_name`` of its own."""
     members = [member, *companions]
-    logins = logins_of([each.app for each in members], site.vault)
-    vault = {name: value for name, value in site.vault.items() if not has_login(value, logins)}
-    site = dataclasses.replace(site, vault=vault, logins=logins)
+    logins = logins_of([each.app for each in members], Vault(site.vault))
+    vault = vault_of_copy(Vault(site.vault), logins)
     usernames: dict[str, str] = {}
-    present = {each.app["name"] for each in members}
-    parts = [part_of(copy_of(each, site, host_name, usernames), each, site, host_name, present) for each in members]
+    present, parts = {each.app["name"] for each in members}, []
+    for each in members:
+        app = Cleaner(each.app, vault, logins, each.values, site.literal.get(each.app["name"], ())).cleaned()
+        parts.append(part_of(copy_of(each, app, host_name, usernames), each, site, host_name, present))
+        parts[0]["notes"] += lost_logins(each.app, app, logins)
     own, *others = parts
     stores = {store["service"]: store for store in own["stores"]}
     for other in others:
@@ -147,6 +98,13 @@ def recipe_of(
             if stores.setdefault(store["service"], store) != store:
                 own["notes"].append(f"The copy has one {store['service']}, which may lack the data of {other['app']}.")
     return {**own, "stores": list(stores.values()), "companions": others}
+
+
+def with_own_secrets(member: compose.Member) -> compose.Member:
+    """For a stateful service that an admin opens on restored data. Those accept only the passwords of production."""
+    app = member.app
+    keep = [*app["env"], *app["secrets"], *app["secret_files"], *app["files"], *COMMANDS]
+    return dataclasses.replace(member, app={**app, "copies": {**app["copies"], "keep": keep, "secrets": {}}})
 
 
 def as_version_3(recipe: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
