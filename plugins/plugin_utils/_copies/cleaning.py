@@ -39,7 +39,10 @@ class Cleaner:
     def file(self, path: str, file: dict[str, t.Any]) -> dict[str, t.Any]:
         if "data" not in file:
             return {**file, "content": self.text(path, file["content"])}
-        text = self.text(path, file["data"].decode(errors="surrogateescape"))
+        if self.is_kept(path):
+            return file
+        # No template fills in a file of the controller.
+        text = self.vault.without_words().removed_from(file["data"].decode(errors="surrogateescape"))
         return {**file, "data": text.encode(errors="surrogateescape")}
 
     def is_composed(self, text: str) -> bool:
@@ -59,7 +62,8 @@ class Cleaner:
 
     def requests(self) -> dict[str, t.Any]:
         """The keys by which a copy is checked. They keep a token that the copy has kept."""
-        vault = self.vault.keeping(text for name, text in named_texts(self.app).items() if self.is_kept(name))
+        kept = [text for name, text in named_texts(self.app).items() if self.is_kept(name)]
+        vault = self.vault.without_words().keeping(kept)
         smoke = [{**request, "path": vault.removed_from(request["path"])} for request in self.app["smoke"]]
         return {"health": vault.removed_from(self.app["health"]), "smoke": smoke}
 

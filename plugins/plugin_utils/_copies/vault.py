@@ -66,6 +66,11 @@ class Vault:
     def keeping(self, values: t.Iterable[str]) -> Vault:
         return Vault(self.values, [*self.kept, *values])
 
+    def without_words(self) -> Vault:
+        """For texts that seldom have a secret, but may well have a weak password such as `wordpress` by chance."""
+        values = {name: value for name, value in self.values.items() if not re.fullmatch("[a-z]{1,12}", value)}
+        return Vault(values, self.kept)
+
     def removed_from(self, text: str) -> str:
         """Blanks and line breaks in a value may differ, as after the filter indent."""
         compact = " ".join(text.split())

@@ -48,7 +48,7 @@ PLACES = {
 }
 
 
-@pytest.mark.parametrize("keys", [*PLACES.values(), {"health": f"/up?key={TOKEN}"}, {"probe": [f"/{TOKEN}"]}], ids=list)
+@pytest.mark.parametrize("keys", [*PLACES.values(), {"health": f"/up?key={TOKEN}"}, {"probe": [f"/{TOKEN}"]}])
 def test_a_value_of_the_vault_is_replaced_wherever_it_stands(keys):
     made = everything(copy_of(keys))
     assert TOKEN not in made and "@@copy:vault_0@@" in made
@@ -95,6 +95,12 @@ def test_a_weak_password_does_not_damage_a_command_without_a_template():
     assert literal == {"command", "before_deploy", "mask"}
     made = copy_of({}, {"command": command}, ["password"], literal={"db": literal})
     assert made.companions[0].service["command"] == command.split()
+
+
+def test_a_weak_password_does_not_damage_a_path_or_a_file_of_the_controller(tmp_path):
+    (tmp_path / "conf").write_text("root /srv/wordpress;")
+    made = copy_of({"health": "/wordpress/", "files": {"/conf": {"src": str(tmp_path / "conf")}}}, vault=["wordpress"])
+    assert made.health == "/wordpress/" and "root /srv/wordpress;" in made.files.values()
 
 
 @pytest.mark.parametrize("in_vault", [True, False])

@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The recipes for MariaDB and RabbitMQ, with the manual's commands for their shells and for copying rows back."""
+
+import json
+import subprocess
+
+import pytest
+import yaml
+
+from harness import pages, support
+
+pytestmark = pytest.mark.long
+
+GUIDE, RUNBOOK = "docs/guides/run-a-database.md", "docs/runbooks/recover-single-items.md"
+PASSWORD, TOKEN = "it's-the-$password-7", "token-of-production-8"
+ORDERS = "CREATE TABLE orders (id int PRIMARY KEY, item text); INSERT INTO orders VALUES (7, 'pão 🍞'), (8, 'old');"
+MISTAKE = "DELETE FROM orders WHERE id = 7; UPDATE orders SET item = 'new';"
+
+
+def add_recipes(apps):
+    for name in ("mariadb", "rabbitmq"):
+        apps.update(yaml.safe_load((support.REPO / "examples" / name / "apps.yml").read_text())["platform_apps"])
+    apps["other"]["uses"].append("mariadb")
+
+
+@pytest.fixture(scope="module", autouse=True)
+def services(notes):
+    for name in ("mariadb", "rabbitmq"):
+        notes.use_image(name, f"{name}:1")
+    notes.edit(add_recipes)
+    notes.site.write(
+        passwords={
+            "vault_mariadb_password": PASSWORD,
+            "vault_rabbitmq_password": "for-the-queue-9",
+            "vault_token": TOKEN,
+        }
+    )
+    notes.machine.commit(notes.directory)
+    notes.corrente("deploy")
+
+
+def in_shell(notes, line):
+    """A line of the manual that has redirections. Returns its exit status and its output."""
+    variables = {**notes.variables, "PATH": f"{notes.programs['prod'].parent}:{notes.variables['PATH']}"}
+    streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+    done = subprocess.run(["bash", "-c", line], cwd=notes.directory, env=variables, text=True, timeout=300, **streams)
+    return done.returncode, done.stdout
+
+
+def follow(notes, lines):
+    for line in lines:
+        code, shown = in_shell(notes, line)
+        assert code == 0, f"{line}: {shown}"
+
+
+def mariadb(notes, statement, *words):
+    return notes.corrente("db", "shell", *(words or ["mariadb"]), "--", "-N", given=statement.encode()).stdout.decode()
+
+
+def test_the_shell_and_the_dump_have_the_account_of_the_recipe(notes):
+    mariadb(notes, ORDERS)
+    assert mariadb(notes, "SELECT CURRENT_USER(), DATABASE()", "other", "mariadb").split() == ["shop@%", "shop"]
+    dump, load = (
+        pages.command(GUIDE, having).replace(" db -o", " mariadb -o").replace(" db <", " mariadb <")
+        for having in ("db dump", "< shop.sql")
+    )
+    follow(notes, [dump])
+    mariadb(notes, "DROP TABLE orders")
+    follow(notes, [load])
+    terminal = notes.terminal("db", "shell", "mariadb")
+    terminal.expect_exact("[shop]>")
+    terminal.sendline("SELECT item FROM orders;")
+    terminal.expect_exact("pão 🍞")
+    terminal.sendline("exit")
+    assert terminal.read() and terminal.wait() == 0
+    assert "doesn't exist" in notes.refused("db", "shell", "mariadb", given=b"SELECT * FROM nothing")
+    assert "db shell mariadb" in notes.refused("db", "import", "mariadb", "--yes", given=b"SELECT 1")
+    assert "Listing queues" in notes.type(pages.command(GUIDE, "rabbitmq"))
+
+
+def test_single_rows_are_copied_back(notes):
+    notes.sql(ORDERS.encode())
+    notes.corrente("db", "shell", "rabbitmq", given=b"rabbitmqctl add_vhost before")
+    notes.corrente("backups", "--now")
+    good = notes.moment()
+    notes.sql(MISTAKE.encode())
+    mariadb(notes, MISTAKE)
+    notes.corrente("db", "shell", "rabbitmq", "--", "delete_vhost", "before")
+    notes.corrente("backups", "--now")
+    assert "restore_beside" in notes.refused("db", "shell", "mariadb", "--restored")
+
+    shown = notes.type(pages.command(RUNBOOK, "restore_tier", tier="postgresql,volumes", time=good))
+    print(shown)
+    assert "db shell mariadb --restored" in shown and "{" not in shown and PASSWORD not in shown
+    assert "before" in notes.said("db", "shell", "rabbitmq", "--restored", "--", "list_vhosts").split()
+    lines = pages.commands(pages.section(RUNBOOK, "Copy rows"), "rows.", application="web")
+    follow(notes, lines)
+    assert mariadb(notes, "SELECT * FROM orders ORDER BY id") == "7\tpão 🍞\n8\tnew\n"
+    assert notes.sql(b"COPY (SELECT * FROM orders ORDER BY id) TO STDOUT") == "7\tpão 🍞\n8\tnew\n"
+    assert all("uplicate" in in_shell(notes, line)[1] for line in lines if "< rows." in line)
+
+    notes.site.on_host("platform-copy sweep")
+    assert mariadb(notes, "SELECT item FROM orders WHERE id = 8", "mariadb", "--restored") == "old\n"
+    notes.type(pages.command(RUNBOOK, "restore_end"))
+    assert "restored" not in notes.site.on_host("docker ps --all; docker network ls; ls /srv/platform/backup/copies")
+
+
+@pytest.mark.parametrize("words", [["deploy"], ["playbook", "site"]], ids=["directly", "by site.yml"])
+def test_a_release_renews_the_recipe_of_the_drill(notes, words):
+    name = words[0].upper()
+
+    def change(apps):
+        apps["other"]["env"][name] = "{{ vault_token }}"
+        apps["other"]["files"] = {f"/etc/{name}": "new"}
+
+    notes.edit(change)
+    notes.machine.commit(notes.directory)
+    assert "Running site.yml" not in notes.said(*words)
+    stored = notes.site.on_host("cat /srv/platform/backup/drill-applications.json")
+    recipe = json.loads(stored)["other"]["recipe"]
+    assert name in recipe["replaced"] and f"/etc/{name}" in str(recipe["service"]["volumes"]) and TOKEN not in stored
+    assert json.loads(stored).keys() == {"web", "other", "mariadb", "rabbitmq"}
