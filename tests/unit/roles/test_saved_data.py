@@ -28,7 +28,8 @@ SAVED = [
 @pytest.fixture
 def root(tmp_path):
     root = tmp_path / "old"
-    write_files(root, dict.fromkeys([*SAVED, *(f"{path.partition('/')[0]}/live/ca.crt" for path in SAVED), ".reserve", "note"], "kept"))
+    others = [f"{path.partition('/')[0]}/live/ca.crt" for path in SAVED]
+    write_files(root, dict.fromkeys([*SAVED, *others, "a file"], "kept"))
     (root / "minio/mounts.json").write_text(json.dumps({f"{root}/minio/drives/a": "/"}))
     return root
 

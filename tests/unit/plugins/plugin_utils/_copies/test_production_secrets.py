@@ -25,15 +25,15 @@ PROVIDERS = services.providers_of(catalog_with({"shop": SHOP, "db": DB})[0])
 def member(name, keys):
     app, problems = spec.parse(name, BASE | keys)
     assert not problems
-    uses = {each: services.fields_of(name, {}, PROVIDERS[each]["offers"], {"addresses": {}}, "", "") for each in app["uses"]}
+    offer, settings = PROVIDERS["db"]["offers"], {"addresses": {}}
+    uses = {each: services.fields_of(name, {}, offer, settings, "", "") for each in app["uses"]}
     return compose.Member(app, ImageConfig("r/a:1", [], ["serve"], ""), "a1", "", DOMAIN, PROVIDERS, uses, "haproxy")
 
 
 def copy_of(shop, db=None, vault=(TOKEN,), **site):
     values = {f"vault_{number}": value for number, value in enumerate(vault)}
-    others = [member("db", DB | (db or {}))]
-    made = recipe.recipe_of(member("shop", SHOP | shop), recipe.Site("/srv", "haproxy", "", values, {}, **site), "", others)
-    return on_host.read(made)
+    given = recipe.Site("/srv", "haproxy", "", values, {}, **site)
+    return on_host.read(recipe.recipe_of(member("shop", SHOP | shop), given, "", [member("db", DB | (db or {}))]))
 
 
 def everything(made):
@@ -79,7 +79,8 @@ def test_a_file_of_the_controller_loses_only_the_secret(tmp_path):
 )
 def test_a_value_that_a_filter_has_encoded_is_replaced(encode):
     value = "first/line of \"a\" 'key' é\nsecond+line&more\n"
-    (content,) = [text for path, text in copy_of({"files": {"/a": encode(value)}}, vault=[value]).files.items() if "mounted" in path]
+    made = copy_of({"files": {"/a": encode(value)}}, vault=[value])
+    (content,) = [text for path, text in made.files.items() if "mounted" in path]
     assert len(content.replace("@@copy:vault_0@@", "")) <= 8
 
 
@@ -89,7 +90,8 @@ def test_a_value_that_the_vault_has_in_base64_is_replaced():
 
 def test_a_weak_password_does_not_damage_a_command_without_a_template():
     command = "mysqld --default-authentication-plugin=mysql_native_password"
-    inventory = types.SimpleNamespace(variables={"platform_apps": {"db": {"command": command, "entrypoint": ["{{ a }}"]}}})
+    apps = {"db": {"command": command, "entrypoint": ["{{ a }}"]}}
+    inventory = types.SimpleNamespace(variables={"platform_apps": apps})
     original = types.SimpleNamespace(name="db", applications=types.SimpleNamespace(inventory=inventory))
     literal = Original.literal_commands(original)
     assert literal == {"command", "before_deploy", "mask"}
@@ -160,7 +162,8 @@ def test_the_mask_of_a_service_keeps_the_login_that_it_needs():
 @pytest.mark.parametrize("keep", [[], ["KEY"]])
 def test_a_check_has_the_token_that_the_copy_has(keep):
     made = copy_of({"env": {"KEY": TOKEN}, "health": f"/{TOKEN}", "probe": [f"/{TOKEN}"], "copies": {"keep": keep}})
-    token, checked = on_host.with_secrets(made.service["environment"]["KEY"], "seed"), on_host.with_requests(made, "seed")
+    token = on_host.with_secrets(made.service["environment"]["KEY"], "seed")
+    checked = on_host.with_requests(made, "seed")
     assert {checked.health, *(request["path"] for request in checked.requests)} == {f"/{token}"}
 
 
