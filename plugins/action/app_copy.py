@@ -14,6 +14,7 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import ClusterError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
@@ -207,7 +208,7 @@ class ActionModule(RolloutAction):
         """``restored`` is the answer of `platform-backup beside`. Only a service that was ``asked`` for must start."""
         started = {name: self.start_beside(name) for name in services}
         command = f"corrente -e {os.path.basename(self.variables['inventory_dir'])}"
-        self._display.display("\n".join(beside.report(plain(restored), started, self.host, command)))
+        self._display.display(inert("\n".join(beside.report(plain(restored), started, self.host, command))))
         if failed := [name for name, problem in started.items() if problem and name in asked]:
             return {"failed": True, "msg": f"The files are restored, but {', '.join(failed)} did not start on them."}
         return {}
