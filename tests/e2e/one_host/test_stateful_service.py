@@ -60,10 +60,8 @@ def mariadb(notes, statement, *words):
 def test_the_shell_and_the_dump_have_the_account_of_the_recipe(notes):
     mariadb(notes, ORDERS)
     assert mariadb(notes, "SELECT CURRENT_USER(), DATABASE()", "other", "mariadb").split() == ["shop@%", "shop"]
-    dump, load = (
-        pages.command(GUIDE, having).replace(" db -o", " mariadb -o").replace(" db <", " mariadb <")
-        for having in ("db dump", "< shop.sql")
-    )
+    dump = pages.command(GUIDE, "db dump db").replace("dump db", "dump mariadb")
+    load = pages.command(GUIDE, "cat shop.sql").replace("shell db", "shell mariadb")
     follow(notes, [dump])
     mariadb(notes, "DROP TABLE orders")
     follow(notes, [load])
@@ -93,7 +91,7 @@ def test_single_rows_are_copied_back(notes):
     print(shown)
     assert "db shell mariadb --restored" in shown and "{" not in shown and PASSWORD not in shown
     assert "before" in notes.said("db", "shell", "rabbitmq", "--restored", "--", "list_vhosts").split()
-    lines = pages.commands(pages.section(RUNBOOK, "Copy rows"), "rows.", application="web")
+    lines = pages.commands(pages.section(RUNBOOK, "Action"), "rows.", application="web")
     follow(notes, lines)
     assert mariadb(notes, "SELECT * FROM orders ORDER BY id") == "7\tpão 🍞\n8\tnew\n"
     assert notes.sql(b"COPY (SELECT * FROM orders ORDER BY id) TO STDOUT") == "7\tpão 🍞\n8\tnew\n"
