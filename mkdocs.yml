@@ -97,6 +97,7 @@ nav:
       - reference/presets.md
       - reference/restores.md
       - reference/sizes.md
+      - reference/files.md
       - reference/versions.md
       - validation.md
       - reference/kubernetes.md

@@ -8,14 +8,16 @@ import typing as t
 
 from corrente.errors import Failure
 
-BETWEEN = re.compile(r"(?:\s|#.*)*")
+# The quantifiers are possessive, so that a long line takes neither much time nor much memory.
+BETWEEN = re.compile(r"(?:\s++|#.*+)*+")
 LINE = re.compile(
-    r"""(?:export[ \t]+)? (?P<name>[\w.\[\]-]+) [ \t]*
+    r"""(?:export[ \t]++)? (?P<name>[\w.\[\]-]++) [ \t]*+
     (?: [=:] [^\S\n]*+
-        (?: '(?P<single>(?:\\[\s\S]|[^'\\])*)' | "(?P<double>(?:\\[\s\S]|[^"\\])*)" | (?!['"])(?P<bare>.*) ))?
-    [^\S\n]* (?:\#.*)? $""",
+        (?: '(?P<single>(?:\\[\s\S]|[^'\\]++)*+)' | "(?P<double>(?:\\[\s\S]|[^"\\]++)*+)" | (?!['"])(?P<bare>.*) ))?
+    [^\S\n]*+ (?:\#.*)? $""",
     re.VERBOSE | re.MULTILINE,
 )
+MAX_VARIABLES = 10_000
 ESCAPES = dict(zip('abfnrtv"\\$', '\a\b\f\n\r\t\v"\\$', strict=True))
 
 
@@ -47,13 +49,17 @@ def line_of(match: re.Match[str]) -> Line:
 
 def parse(text: str, file: str) -> list[Line]:
     """No error quotes a line, which may have a secret."""
-    text, position, lines = re.sub(r"\r\n?", "\n", text), 0, []
+    text, position, number = re.sub(r"\r\n?", "\n", text), 0, 1
+    lines: list[Line] = []
     while (gap := BETWEEN.match(text, position)) and gap.end() < len(text):
-        match, number = LINE.match(text, gap.end()), text.count("\n", 0, gap.end()) + 1
+        match, number = LINE.match(text, gap.end()), number + gap[0].count("\n")
+        if len(lines) == MAX_VARIABLES:
+            cause = f"{file} has more than {MAX_VARIABLES:,} variables."
+            raise Failure(cause, f"Accepted are at most {MAX_VARIABLES:,}. Check that it is the right file.")
         # The lines of a key in PEM would be taken for names, and shown.
         if not match or (match["bare"] or "").startswith("-----BEGIN") and "-----END" not in match["bare"]:
             advice = "Accepted is NAME=value. A value of several lines needs quotes at both ends."
             raise Failure(f"Line {number} of {file} cannot be read.", advice)
         lines.append(line_of(match)._replace(number=number))
-        position = match.end()
+        position, number = match.end(), number + match[0].count("\n")
     return lines

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import codecs
+import contextlib
 import pathlib
 import stat
 import typing as t
@@ -13,9 +14,11 @@ from ansible._internal._datatag._tags import Origin
 from ansible.parsing.vault import is_encrypted
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import input_limits
 from corrente.errors import Failure
 from corrente.inventory import Inventory
-from corrente.yaml_splice import CannotEdit, Document, value_at
+from corrente.user_text import within_limits
+from corrente.yaml_splice import CannotEdit, Change, Document, assign, value_at
 from corrente.yaml_tree import Scalar, Template, is_null, tagged
 
 __all__ = ["Entries", "Template"]
@@ -51,6 +54,9 @@ class Entries:
             raise Failure(f"{self.path} has {VARIABLE}, and is encrypted.", MOVE)
         self.encoding = "utf-8-sig" if content.startswith(codecs.BOM_UTF8) else "utf-8"
         self.document = Document(content.decode(self.encoding))
+        # The changes that `batch` has collected, and the file's value with them.
+        self.pending: list[Change] | None = None
+        self.pending_value: t.Any = None
         in_hosts_file = value_at(self.document.value, ["all", "vars", VARIABLE]) is not None
         self.prefix = ["all", "vars", VARIABLE] if in_hosts_file else [VARIABLE]
         entries = value_at(self.document.value, self.prefix)
@@ -59,13 +65,31 @@ class Entries:
 
     def written(self, app: str, *keys: str) -> str | None:
         """A scalar's text before templating."""
-        found = value_at(self.document.value, [*self.prefix, app, *keys])
+        found = self._value(app, *keys)
         return found.text if isinstance(found, Scalar) and not is_null(found) else None
 
     def names(self, app: str, *keys: str) -> list[str]:
         """The keys of a dictionary."""
-        found = value_at(self.document.value, [*self.prefix, app, *keys])
+        found = self._value(app, *keys)
         return list(found) if isinstance(found, dict) else []
+
+    def has(self, app: str, *keys: str) -> bool:
+        return self._value(app, *keys) is not None
+
+    @contextlib.contextmanager
+    def batch(self) -> t.Iterator[None]:
+        """For many calls of `set` and `unset`, each of which would parse the file. The text changes at the end."""
+        changes: list[Change] = []
+        self.pending, self.pending_value = changes, self.document.copy_of_value()
+        try:
+            yield
+        finally:
+            self.pending = None
+        self._apply(changes)
+        with within_limits():
+            name = f"With these changes, {self.path}"
+            input_limits.check_bytes(len(self.document.text.encode(self.encoding)), name)
+            input_limits.check_yaml(self.document.text, name)
 
     def set(self, app: str, keys: t.Sequence[str], value: t.Any) -> None:
         """Ansible templates no text in ``value`` but a Template."""
@@ -94,11 +118,35 @@ class Entries:
             self._store(self.original)
         self.document = Document((self.original or b"").decode(self.encoding))
 
+    def _value(self, *keys: str) -> t.Any:
+        return value_at(self.document.value if self.pending is None else self.pending_value, [*self.prefix, *keys])
+
     def _change(self, keys: list[str], value: t.Any) -> None:
+        change = Change([*self.prefix, *keys], value)
+        if self.pending is None:
+            self._apply([change])
+            return
+        with self._editing(change):
+            self.pending_value = assign(self.pending_value, *change)
+        self.pending.append(change)
+
+    def _apply(self, changes: t.Sequence[Change]) -> None:
+        """Halves the list until the few changes that need more, such as a new dictionary, are made by themselves."""
+        if len(changes) == 1:
+            with self._editing(changes[0]):
+                self.document = Document(self.document.changed(*changes[0]))
+        elif document := self.document.changed_at_once(changes):
+            self.document = document
+        else:
+            self._apply(changes[: len(changes) // 2])
+            self._apply(changes[len(changes) // 2 :])
+
+    @contextlib.contextmanager
+    def _editing(self, change: Change) -> t.Iterator[None]:
         try:
-            self.document = Document(self.document.changed([*self.prefix, *keys], value))
+            yield
         except CannotEdit as reason:
-            cause = f"{'.'.join([VARIABLE, *keys])} in {self.path} cannot be edited: {reason}."
+            cause = f"{'.'.join(change.keys[len(self.prefix) - 1 :])} in {self.path} cannot be edited: {reason}."
             raise Failure(cause, "Change it by hand.") from None
 
     def _store(self, content: bytes | None) -> None:

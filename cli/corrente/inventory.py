@@ -19,12 +19,14 @@ from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import load, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import inventory_checks
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import syntax_error
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
 from corrente.errors import Failure
 from corrente.project import Project
+from corrente.user_text import within_limits
 
 SETTINGS = vars(constants)
 VARS_PLUGINS = list(SETTINGS["VARIABLE_PLUGINS_ENABLED"])
@@ -80,7 +82,11 @@ class Inventory:
         # Ansible remembers for the whole process which files there are.
         host_group_vars.FOUND.clear()
         host_group_vars.NAK.clear()
-        manager = InventoryManager(self.loader, [str(project.directory)])
+        sources = [str(project.directory)]
+        with within_limits():
+            inventory_checks.check_yaml_files(sources)
+            manager = InventoryManager(self.loader, sources)
+            inventory_checks.check_stray_hosts(inventory_checks.undeclared_files(sources), manager)
         self.groups: dict[str, list[str]] = plain(manager.get_groups_dict())
         if not self.groups.get("all"):
             raise Failure(f"{project.directory} has no hosts, or cannot be parsed.", "Correct its hosts.yml.")

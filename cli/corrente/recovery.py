@@ -29,6 +29,21 @@ def points_of(spans: t.Iterable[t.Sequence[float]], replays: bool) -> list[dict[
     return found
 
 
+def copy_of(copy: t.Mapping[str, t.Any], state: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """What a further repository has of a store. It is current if it has the store's newest snapshot."""
+    points = points_of(copy["spans"], state["replays"])
+    newest = max((end for _begin, end in state["spans"]), default=None)
+    is_current = any(end == newest for _begin, end in copy["spans"])
+    return {"repository": copy["repository"], "points": points, "current": is_current}
+
+
+def line_of_copy(copy: t.Mapping[str, t.Any]) -> str:
+    if not copy["points"]:
+        return f"  No copy was found in {copy['repository']}"
+    condition = "up to date" if copy["current"] else "behind"
+    return f"  Copy in {copy['repository']}: {condition}, reaches {copy['points'][0]['to']}"
+
+
 def summary_of(answer: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     found = {}
     for tier, state in answer.items():
@@ -37,6 +52,9 @@ def summary_of(answer: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
             "verified": iso(state["verified"]) if state["verified"] else None,
             "problems": state["problems"],
         }
+        # The backup host of an earlier release does not report them.
+        if "copies" in state:
+            found[tier]["copies"] = [copy_of(each, state) for each in state["copies"]]
     return found
 
 
@@ -51,8 +69,11 @@ def lines_of(summary: t.Mapping[str, t.Any], everything: bool) -> t.Iterator[str
             yield f"  and {len(points) - SHOWN} more, back to {points[-1]['from']} (--all)"
         if not points:
             yield "  no recovery point"
+        yield from map(line_of_copy, state.get("copies", ()))
         for problem in state["problems"]:
             yield "  Problem: " + "".join(each if each.isprintable() else " " for each in problem)
+    if summary and all(state.get("copies") == [] for state in summary.values()):
+        yield "There is no off-site copy: only the backup host has these backups. See docs/guides/off-site-backups.md."
 
 
 def moment_of(text: str) -> str:

@@ -70,6 +70,7 @@ class Store:
     def __init__(self, inventory: Inventory) -> None:
         self.inventory = inventory
         self.changes: dict[str, str] = {}
+        self.references_of = functools.cache(self._references_of)
 
     @functools.cached_property
     def entries(self) -> Entries:
@@ -108,13 +109,17 @@ class Store:
         self.changes[variable] = str(value)
         return Template(f"{{{{ {variable} }}}}")
 
+    def _references_of(self, app: str) -> list[str]:
+        """The ${...} that an application may use."""
+        keys = ("uses", "secrets")
+        read = spec.parse(app, self.inventory.view().application(app, keys), keys)[0]
+        providers = services.providers_of(self.inventory.catalog)
+        return [*references.templates_of(read["uses"], providers), *external.values_of(read["external"])]
+
     def escaped(self, app: str, name: str, value: str) -> str:
         if not references.NAMED.search(value):
             return value
-        providers = services.providers_of(self.inventory.catalog)
-        keys = ("uses", "secrets")
-        read = spec.parse(app, self.inventory.view().application(app, keys), keys)[0]
-        known = [*references.templates_of(read["uses"], providers), *external.values_of(read["external"])]
+        providers, known = services.providers_of(self.inventory.catalog), self.references_of(app)
         for reference in references.names_in(value, references.NAMED):
             if reference not in known and reference in references.templates_of(providers, providers):
                 cause = f"{name} has a ${{...}} of a service that {app} does not use, which validation refuses."
@@ -124,7 +129,7 @@ class Store:
     def set_secret(self, app: str, name: str, value: str) -> None:
         check_variable("secrets", name, value)
         secret = variables.Secret(self.escaped(app, name, value))
-        if name in self.entries.names(app, "env"):
+        if self.entries.has(app, "env", name):
             self.entries.unset(app, ["env", name])
         self.entries.set(app, ["secrets", name], self.hidden(app, ["secrets", name], secret))
 

@@ -13,7 +13,10 @@ SECRET_NAME = re.compile(
 )
 SETTING_NAME = re.compile(r"_(FILE|PATH|DIR|ENABLED|SECONDS|MINUTES|DAYS|TTL|LENGTH)$", re.I)
 SECRET_VALUE = re.compile(
-    r"://\S+@|:\S+@tcp\(|PRIVATE KEY|(pass(word)?|pwd|secret|token|key|sig)\"?\s*[=:]\s*[^\s$]|\bBearer \S", re.I
+    # A login in a URL, or in an address of Go's MySQL driver. Each word is searched once, however long it is.
+    r"(?<!\S)(?:(?>\S*?://)\S+@|[^\s:]*+:\S+@tcp\()"
+    r"|PRIVATE KEY|(pass(word)?|pwd|secret|token|key|sig)\"?\s*[=:]\s*[^\s$]|\bBearer \S",
+    re.I,
 )
 TOKEN = re.compile(r"[A-Za-z0-9+]{20,}|[0-9a-f]{8}-[0-9a-f-]{27}")
 

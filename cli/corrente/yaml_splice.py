@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Changes one value in a YAML text, and keeps the other bytes. Pure."""
+"""Changes values in a YAML text, and keeps the other bytes. Pure."""
 
 from __future__ import annotations
 
 import contextlib
+import copy
 import re
 import typing as t
 
@@ -13,6 +14,7 @@ from corrente.yaml_tree import MERGE, Node, block, flow, is_null, meaning, merge
 
 Keys = t.Sequence[str]
 COMMA = re.compile(r"(?:\s|#[^\n]*\n)*(, *)")
+COMMENT = re.compile(r":?([ \t]+#[^\r\n]*)")
 
 
 class CannotEdit(Exception):
@@ -25,15 +27,31 @@ def value_at(value: t.Any, keys: Keys) -> t.Any:
     return value
 
 
-def with_value(old: t.Any, keys: Keys, value: t.Any, name: str = "the file") -> t.Any:
+class Change(t.NamedTuple):
+    """``value`` is tagged, or None to remove the key."""
+
+    keys: Keys
+    value: t.Any
+
+
+class Splice(t.NamedTuple):
+    start: int
+    end: int
+    new: str
+
+
+def assign(tree: t.Any, keys: Keys, value: t.Any, name: str = "the file") -> t.Any:
+    """Changes the dictionaries of ``tree`` in place, and returns it, or what replaces it. Raises CannotEdit."""
     if not keys:
-        return value
-    if is_null(old):
-        return old if value is None else {keys[0]: with_value(None, keys[1:], value)}
-    if not isinstance(old, dict):
+        return copy.deepcopy(value)
+    if is_null(tree):
+        return tree if value is None else {keys[0]: assign(None, keys[1:], value)}
+    if not isinstance(tree, dict):
         raise CannotEdit(f"{name} is a template, or no dictionary")
-    new = {**old, keys[0]: with_value(old.get(keys[0]), keys[1:], value, keys[0])}
-    return {key: item for key, item in new.items() if item is not None}
+    tree[keys[0]] = assign(tree.get(keys[0]), keys[1:], value, keys[0])
+    if tree[keys[0]] is None:
+        del tree[keys[0]]
+    return tree
 
 
 class Document:
@@ -41,20 +59,59 @@ class Document:
 
     def __init__(self, text: str) -> None:
         self.text, self.root = text, parse(text)
-        self.value = meaning(self.root) if self.root else None
+        self.value = self.copy_of_value()
         self.newline = "\r\n" if "\r\n" in text else "\n"
+
+    def copy_of_value(self) -> t.Any:
+        return meaning(self.root) if self.root else None
 
     def changed(self, keys: Keys, value: t.Any) -> str:
         """``value`` is tagged, or None to remove the key. Raises CannotEdit unless only that value then differs."""
-        wanted = with_value(self.value, keys, value)
+        wanted = assign(self.copy_of_value(), keys, value)
         if wanted == self.value:
             return self.text
-        for prepared in (self.text, self.with_anchor_merged(keys), self.with_aliases_copied(keys)):
+        for prepare in (lambda _keys: self.text, self.with_anchor_merged, self.with_aliases_copied):
             with contextlib.suppress(yaml.YAMLError):
-                text = Document(prepared).spliced(keys, wanted)
+                prepared = prepare(keys)
+                text = (self if prepared == self.text else Document(prepared)).spliced(keys, wanted)
                 if Document(text).value == wanted:
                     return text
         raise CannotEdit("the file would not have the intended values afterwards")
+
+    def changed_at_once(self, changes: t.Sequence[Change]) -> Document | None:
+        """Parses the text once for all changes. None if one needs more than its own splice, or meets another."""
+        splices = []
+        for keys, value in changes:
+            if value == value_at(self.value, keys):
+                continue
+            if not (splice := self.plain_splice(keys, value)):
+                return None
+            splices.append(splice)
+        if len({tuple(keys) for keys, _value in changes}) < len(changes):
+            return None
+        parts, position = [], 0
+        for splice in sorted(splices, key=lambda each: each.start):
+            if splice.start < position:
+                return None
+            parts += [self.text[position : splice.start], splice.new]
+            position = splice.end
+        wanted = self.copy_of_value()
+        for keys, value in changes:
+            wanted = assign(wanted, keys, value)
+        with contextlib.suppress(yaml.YAMLError):
+            document = Document("".join([*parts, self.text[position:]]))
+            return document if document.value == wanted else None
+        return None
+
+    def plain_splice(self, keys: Keys, value: t.Any) -> Splice | None:
+        """For a key of a dictionary that the text has in that place, and that is not empty."""
+        nodes = self.along(keys[:-1])
+        if len(nodes) < len(keys) or not nodes[-1].pairs():
+            return None
+        parent, name = nodes[-1], keys[-1]
+        if name not in parent.pairs():
+            return None if value is None else self.addition(parent, name, value)
+        return self.removal(parent, name) if value is None else self.replacement(parent, name, value)
 
     def renamed(self, keys: Keys, name: str) -> str:
         """The last key becomes ``name``. Raises CannotEdit."""
@@ -93,8 +150,9 @@ class Document:
         for last in (keys[-1], MERGE):
             for replaced in self.along([*keys[:-1], last])[len(keys) :]:
                 nodes += replaced.walk()
+        changing = set(nodes)
         for node in reversed(list(self.root.walk()) if self.root else []):
-            if node.target in nodes:
+            if node.target in changing:
                 text = text[: node.start] + flow(meaning(node)) + text[node.end :]
         return text
 
@@ -114,46 +172,51 @@ class Document:
         if name not in pairs and not parent.children and depth > 1:
             return self.replaced(mappings[-2], keys[depth - 2], {name: value})
         if name not in pairs:
-            return self.added(parent, name, value)
+            return self.put(*self.addition(parent, name, value))
         old = pairs[name][1]
         if old.target and old.target.is_mapping and depth < len(keys) and keys[depth] in value:
             return Document(self.put(old.start, old.end, f"{{{MERGE}: *{old.event.anchor}}}")).spliced(keys, wanted)
         return self.replaced(parent, name, value)
 
-    def added(self, parent: Node, name: str, value: t.Any) -> str:
-        if parent.is_block:
-            end, indentation = self.line_end(parent.end), self.indentation(parent)
-            return self.put(end, end, f"{indentation}{quoted(name)}:{block(value, indentation)}")
-        end = parent.children[-1].end if parent.children else parent.end - 1
-        return self.put(end, end, f"{', ' if parent.children else ''}{quoted(name)}: {flow(value)}")
-
     def replaced(self, parent: Node, name: str, value: t.Any) -> str:
-        key, old = parent.pairs()[name]
-        new = block(value, self.indentation(parent)) if parent.is_block else f" {flow(value)}"
-        if "\n" not in new and not old.is_block and old.start < old.end:
-            return self.put(old.start, old.end, new[1:])
-        if not parent.is_block:
-            return self.put(key.end, old.end, f":{new}")
-        # The comment behind the key stays there.
-        rest = self.text[key.end if old.is_block else old.end :]
-        comment = re.match(r":?([ \t]+#[^\r\n]*)", rest)
-        first, newline, others = new.partition(self.newline)
-        return self.put(key.end, self.line_end(old.end), f":{first}{comment[1] if comment else ''}{newline}{others}")
+        return self.put(*self.replacement(parent, name, value))
 
     def removed(self, mappings: list[Node], keys: Keys) -> str:
         parent = mappings[-1]
-        key, old = parent.pairs()[keys[-1]]
+        text = self.put(*self.removal(parent, keys[-1]))
+        if parent.is_block and len(parent.pairs()) == 1 and len(keys) > 1:
+            rest = Document(text)
+            return rest.replaced(rest.along(keys[:-2])[-1], keys[-2], {})
+        return text
+
+    def addition(self, parent: Node, name: str, value: t.Any) -> Splice:
         if parent.is_block:
-            text = self.put(self.text.rfind("\n", 0, key.start) + 1, self.next_line(old.end), "")
-            if len(parent.pairs()) == 1 and len(keys) > 1:
-                rest = Document(text)
-                return rest.replaced(rest.along(keys[:-2])[-1], keys[-2], {})
-            return text
+            end, indentation = self.line_end(parent.end), self.indentation(parent)
+            return Splice(end, end, f"{indentation}{quoted(name)}:{block(value, indentation)}")
+        end = parent.children[-1].end if parent.children else parent.end - 1
+        return Splice(end, end, f"{', ' if parent.children else ''}{quoted(name)}: {flow(value)}")
+
+    def replacement(self, parent: Node, name: str, value: t.Any) -> Splice:
+        key, old = parent.pairs()[name]
+        new = block(value, self.indentation(parent)) if parent.is_block else f" {flow(value)}"
+        if "\n" not in new and not old.is_block and old.start < old.end:
+            return Splice(old.start, old.end, new[1:])
+        if not parent.is_block:
+            return Splice(key.end, old.end, f":{new}")
+        # The comment behind the key stays there.
+        comment = COMMENT.match(self.text, key.end if old.is_block else old.end)
+        first, newline, others = new.partition(self.newline)
+        return Splice(key.end, self.line_end(old.end), f":{first}{comment[1] if comment else ''}{newline}{others}")
+
+    def removal(self, parent: Node, name: str) -> Splice:
+        key, old = parent.pairs()[name]
+        if parent.is_block:
+            return Splice(self.text.rfind("\n", 0, key.start) + 1, self.next_line(old.end), "")
         if comma := COMMA.match(self.text, old.end):
-            return self.put(key.start, comma.end(), self.text[old.end : comma.start(1)])
+            return Splice(key.start, comma.end(), self.text[old.end : comma.start(1)])
         if len(parent.pairs()) > 1 and (comma := COMMA.match(self.text, parent.children[-3].end)):
-            return self.put(comma.start(1), old.end, self.text[comma.end() : key.start].replace("#", " #", 1))
-        return self.put(key.start, old.end, "")
+            return Splice(comma.start(1), old.end, self.text[comma.end() : key.start].replace("#", " #", 1))
+        return Splice(key.start, old.end, "")
 
     def put(self, start: int, end: int, new: str) -> str:
         return self.text[:start] + new + self.text[end:]

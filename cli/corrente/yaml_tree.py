@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 import re
 import typing as t
 
@@ -16,6 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 STANDARD = "tag:yaml.org,2002:"
 TEXT, NULL, UNSAFE, MERGE = f"{STANDARD}str", f"{STANDARD}null", "!unsafe", "<<"
 NEEDS_NO_QUOTES = re.compile(r"[A-Za-z_/][\w./@-]*(:[\w./@-]+)*", re.ASCII)
+RESOLVER: t.Any = yaml.resolver.Resolver()
 
 
 class Template(str):
@@ -48,6 +50,10 @@ class Node:
 
     def pairs(self) -> dict[str, tuple[Node, Node]]:
         """The keys that a mapping has by itself, with their values."""
+        return self._pairs
+
+    @functools.cached_property
+    def _pairs(self) -> dict[str, tuple[Node, Node]]:
         children = self.children if self.is_mapping else []
         return {meaning(key).text: (key, value) for key, value in zip(children[::2], children[1::2], strict=True)}
 
@@ -82,8 +88,7 @@ def parse(text: str) -> Node | None:
 
 
 def tag_of(unquoted: str) -> str:
-    resolver: t.Any = yaml.resolver.Resolver()
-    return str(resolver.resolve(yaml.ScalarNode, unquoted, (True, False)))
+    return str(RESOLVER.resolve(yaml.ScalarNode, unquoted, (True, False)))
 
 
 def meaning(node: Node, unsafe: bool = False) -> t.Any:

@@ -15,6 +15,7 @@ description:
   - These are the hosts of all tiers and applications, and those of the groups C(ops) and C(platform). Where no host has a tier, all hosts are.
   - Other hosts of the inventory, such as a bastion or localhost, are not set up, and no firewall admits them.
   - Fails where the inventory has no hosts, so that a playbook does not end with status 0 after doing nothing.
+  - It also fails for a file of the inventory that is beyond a limit or not in UTF-8, and for a stray file from which Ansible has taken hosts.
   - In a play's pattern, it also turns the playbooks' options back into text where YAML has made something else of them.
 options:
   _terms:
@@ -60,6 +61,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.job_inv
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import registry_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.extra_variables import normalize_run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import check_size, manager_of, with_hostvars
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory_checks import check_run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.tunnel_routes import environment_of, routes_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import record
@@ -102,6 +104,7 @@ class LookupModule(LookupBase):
         check_size(variables)
         # Every playbook begins with this lookup in a pattern of hosts, which the main process evaluates.
         if multiprocessing.parent_process() is None:
+            check_run(variables, self._loader)
             normalize_run(self._loader)
             read_again(variables, self._loader)
             align_with_project(manager_of(variables), self._loader)

@@ -3,10 +3,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import pathlib
 import re
-import subprocess
+import shlex
 import sys
 import typing as t
 
@@ -14,20 +15,21 @@ import click
 import yaml
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, files, typed
-from corrente import installation, playbooks
+from corrente import installation, playbooks, processes
 from corrente.compose import importing, reader
 from corrente.errors import Failure
 from corrente.project import common_options, find_root, option
+from corrente.user_text import read_yaml_text
 
 Answers = dict[str, t.Any]
-LATER = "later"
+LATER, COMPLETE = "later", "The project is complete."
 # Accepted answers that stand in for those not given yet, so that the playbook's checks can run after each question.
 SAMPLES = {"domain": "example.org", "image": "nginx", "backup_access_key": "a", "backup_secret_key": "a"}
 
 
 def read_file(path: pathlib.Path) -> Answers:
     try:
-        content = yaml.safe_load(path.read_bytes())
+        content = yaml.safe_load(read_yaml_text(path))
     except yaml.YAMLError:
         content = None
     if not isinstance(content, dict):
@@ -110,6 +112,55 @@ def ask_for_stored(password: pathlib.Path) -> None:
         click.echo("That is not the password.", err=True)
 
 
+@contextlib.contextmanager
+def when_ended(message: t.Callable[[], str]) -> t.Iterator[None]:
+    """Says what is left if the user ends the command here."""
+    try:
+        yield
+    except (click.Abort, KeyboardInterrupt, SystemExit):
+        # The terminal may be gone.
+        with contextlib.suppress(OSError):
+            click.echo(f"\n{message()}", err=True)
+        raise
+
+
+def ask_all(given: Answers, compose: pathlib.Path | None, folder: pathlib.Path) -> tuple[pathlib.Path | None, bool]:
+    """Completes ``given``. Returns the Compose file to import, and whether an answer was typed."""
+    compose = compose or (None if "image" in given else offered_file(folder))
+    if compose:
+        answer_from(compose, given, folder)
+    count = len(given)
+    if os.isatty(0):
+        ask_missing(given, folder)
+    # A script that gives all those answers is asked nothing.
+    is_dialogue = len(given) > count
+    if is_dialogue and not os.environ.get("PLATFORM_ALERT_CHAT"):
+        ask("alert_chat", "Incoming webhook of the chat that gets alerts (blank for none)", "", given, hidden=True)
+    return compose, is_dialogue
+
+
+def write_project(given: Answers, folder: pathlib.Path, imports: bool) -> int:
+    """Returns the status of the playbook."""
+    # The playbook would ask for what is missing.
+    blank = dict.fromkeys(("hosts", "vip", "domain", "image", "services"), "")
+    given = {**blank, "port": 8080, **(suggestions(folder) if "image" not in given else {}), **given}
+    environment = {**os.environ, "ANSIBLE_STDOUT_CALLBACK": "novacorrente.platform.summary"}
+    for key in answers.SECRETS:
+        if key in given:
+            environment[f"PLATFORM_{key.upper()}"] = str(given.pop(key))
+    variables = {f"init_{key}": value for key, value in given.items()}
+    variables.update(__init_by_command=True, __init_before_import=imports)
+    click.echo("Asking the hosts and writing the project. If images are built here, that takes some minutes.")
+    environment.update(ANSIBLE_LOCALHOST_WARNING="false", ANSIBLE_INVENTORY_UNPARSED_WARNING="false")
+    return playbooks.start("init", [], variables, cwd=folder, env=environment)
+
+
+def run_import(words: list[str], root: pathlib.Path) -> int:
+    """In a new process, because Ansible reads the project's ansible.cfg when it is imported."""
+    with processes.started([sys.executable, "-P", "-m", "corrente", *words], cwd=root) as process:
+        return processes.status_of(process)
+
+
 @click.command()
 @click.option("--hosts", help="SSH logins, such as root@203.0.113.5, separated by commas.")
 @click.option("--domain", help="The public host name.")
@@ -141,37 +192,36 @@ def init_command(file: pathlib.Path | None, compose: pathlib.Path | None, **opti
     folder = find_root() or pathlib.Path.cwd()
     options.update(environment=option("environment") or None, user=option("user") or None)
     given = {**(read_file(file) if file else {}), **{key: value for key, value in options.items() if value is not None}}
-    compose = compose or (None if "image" in given else offered_file(folder))
-    if compose:
-        answer_from(compose, given, folder)
-    count = len(given)
-    if os.isatty(0):
-        ask_missing(given, folder)
-    # A script that gives all those answers is asked nothing.
-    is_dialogue = len(given) > count
-    if is_dialogue and not os.environ.get("PLATFORM_ALERT_CHAT"):
-        ask("alert_chat", "Incoming webhook of the chat that gets alerts (blank for none)", "", given, hidden=True)
-    # The playbook would ask for what is missing.
-    blank = dict.fromkeys(("hosts", "vip", "domain", "image", "services"), "")
-    given = {**blank, "port": 8080, **(suggestions(folder) if "image" not in given else {}), **given}
-    environment = {**os.environ, "ANSIBLE_STDOUT_CALLBACK": "novacorrente.platform.summary"}
+    with when_ended(lambda: "Nothing was written."):
+        compose, is_dialogue = ask_all(given, compose, folder)
+    root, environment = folder / str(given.get("directory", ".")), str(given.get("environment", "prod"))
+    # The playbook writes this file last.
+    hosts_file = root / "inventories" / environment / "hosts.yml"
     password = pathlib.Path(files.password_file(str(given.get("name", "platform"))))
-    had_password = password.exists()
-    for key in answers.SECRETS:
-        if key in given:
-            environment[f"PLATFORM_{key.upper()}"] = str(given.pop(key))
-    variables = {f"init_{key}": value for key, value in given.items()}
-    variables["__init_by_command"] = True
-    click.echo("Asking the hosts and writing the project. If images are built here, that takes some minutes.")
-    environment.update(ANSIBLE_LOCALHOST_WARNING="false", ANSIBLE_INVENTORY_UNPARSED_WARNING="false")
-    status = playbooks.start("init", [], variables, cwd=folder, env=environment)
+    had_project, had_password = hosts_file.exists(), password.exists()
+    words = ["-e", environment, "import", "compose", str(compose.absolute())] if compose else []
+    not_imported = f"This run has not imported the services. Run `corrente {shlex.join(words)}`."
+
+    def what_is_left() -> str:
+        if not hosts_file.exists():
+            return "The project is not complete. Run `corrente init` again."
+        images = f"If its images are not locked, run `corrente -e {environment} playbook images`."
+        return f"The project's files are written. {images} {not_imported if compose else ''}".rstrip()
+
+    with when_ended(what_is_left):
+        status = write_project(given, folder, bool(compose))
+        # The playbook also fails if it has written the project, and cannot lock the images.
+        is_written = not status or (hosts_file.exists() and not had_project)
+        import_status = run_import(words, root) if compose and is_written else 0
+    # The question comes last, so that no work depends on its answer.
     if is_dialogue and password.exists() and not had_password:
-        ask_for_stored(password)
+        left = not_imported if import_status else "The project is not complete." if status else COMPLETE
+        with when_ended(lambda: f"{left} Your copy of the password is not checked. Store {password} now."):
+            ask_for_stored(password)
+    if not is_written:
+        advice = "Fix it, and run `corrente init` again."
+        raise Failure("The project is not complete. The cause is above.", advice, status)
+    if import_status:
+        raise Failure("The import has failed. The cause is above.", not_imported, import_status)
     if status:
-        raise Failure(
-            "The project is not complete. The cause is above.", "Fix it, and run `corrente init` again.", status
-        )
-    if compose:
-        # In a new process, because Ansible reads the project's ansible.cfg when it is imported.
-        words = ["-e", str(given.get("environment", "prod")), "import", "compose", str(compose.absolute())]
-        sys.exit(subprocess.call([sys.executable, "-P", "-m", "corrente", *words], cwd=folder))
+        raise Failure("The project is not complete. The cause is above.", "Run the command that it names.", status)

@@ -6,59 +6,67 @@ from __future__ import annotations
 import os
 import re
 import sys
+import typing as t
 
 import click
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import rotation
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import secret_owners
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secret_templates import names_in
 from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.project import Project, common_options, pass_project
+from corrente.secret_names import OWN_TEMPLATES, ROTATION_STATE, Names
 from corrente.secret_store import Store, application_of, opened, users_of
-from corrente.user_text import decoded, printable
+from corrente.user_text import printable, read_stream
 
 app_option = click.option(
     "-a", "--app", "apps", metavar="APP", multiple=True, help="Repeat it for several. Default: the only one."
 )
-# What rotate_secrets.yml keeps in the file of secrets beside them.
-ROTATION_STATE = (
-    rotation.SECOND,
-    rotation.SECOND_SEED,
-    "neo4j_previous_password",
-    "platform_logins",
-    "_secret_rotation",
-)
 
 
-def platform_secrets(store: Store) -> set[str]:
-    return all_secrets(all_roles(store.inventory.catalog)) | {*rotation.KNOWN, *rotation.REFUSED, *ROTATION_STATE}
+def names_of(store: Store) -> Names:
+    inventory, given = store.inventory, set()
+    if len(apps := inventory.applications()) == 1:
+        entry = inventory.view().application(apps[0], ())
+        for key in ("env", "secrets"):
+            if isinstance(entry, t.Mapping) and isinstance(entry.get(key), t.Mapping):
+                given.update(entry[key])
+    variables = secret_owners.platform_variables(inventory.catalog)
+    return Names(variables, secret_owners.reserved_secrets(), store.stored, users_of(inventory), given)
 
 
-def refuse_rotated(project: Project, name: str) -> None:
+def is_defined(store: Store, name: str) -> bool:
+    inventory = store.inventory
+    return name in store.stored or any(name in inventory.hostvars.raw_get(host) for host in inventory.groups["all"])
+
+
+def refuse_rotated(store: Store, name: str) -> None:
+    """A secret that is missing may be set, unless the hosts use a value that is derived in its place."""
     own = name.removeprefix("vault_")
-    if own in rotation.KNOWN:
-        command = project.command(f"playbook rotate_secrets -e rotate_secrets={own}")
+    is_in_use = is_defined(store, name) or own in store.stored or own == rotation.SEED
+    if own in rotation.KNOWN and is_in_use:
+        command = store.inventory.project.command(f"playbook rotate_secrets -e rotate_secrets={own}")
         raise Failure(f"{name} is a secret of the platform, and its hosts use it.", f"Change it with {command}.")
-    if own in rotation.REFUSED or own in ROTATION_STATE:
+    if (own in rotation.REFUSED and is_in_use) or own in ROTATION_STATE:
         reason = rotation.REFUSED.get(own, "the playbook rotate_secrets sets it")
         raise Failure(f"This command does not change {name}: {reason}.")
 
 
-def applications_for(store: Store, name: str, apps: tuple[str, ...]) -> list[str]:
+def applications_for(store: Store, names: Names, name: str, apps: tuple[str, ...]) -> list[str]:
     """Empty if ``name`` is a variable of the inventory."""
     if apps:
         return [application_of(store.inventory, app) for app in dict.fromkeys(apps)]
-    refuse_rotated(store.inventory.project, name)
-    if name.startswith("vault_") or name in store.stored or name in platform_secrets(store):
+    refuse_rotated(store, name)
+    if names.is_for_inventory(name):
         return []
-    return [application_of(store.inventory, None, "The name of a secret for your own templates begins with vault_.")]
+    return [application_of(store.inventory, None, OWN_TEMPLATES)]
 
 
 def read_value(name: str) -> str:
     if os.isatty(0):
         return str(click.prompt(f"Value of {name}", hide_input=True, confirmation_prompt=True, err=True))
-    value = decoded(sys.stdin.buffer.read(), "Standard input")
+    value = read_stream(sys.stdin.buffer, "Standard input")
     if line := re.fullmatch(r"([^\r\n]*)\r?\n", value):
         value = line[1]
     if not value:
@@ -100,14 +108,16 @@ def secrets_command() -> None:
 @app_option
 @pass_project
 def set_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
-    """Store a secret, and give it to an application as the variable NAME.
+    """Store a secret. The value comes from a hidden prompt or from standard input.
 
-    The value comes from a hidden prompt or from standard input, where a single line loses its line break.
-    Without --app, a NAME that begins with vault_ is only stored, for your own templates.
+    NAME decides whose secret it is. A variable of the platform is stored for the platform, and a NAME that begins
+    with vault_ for your own templates. A NAME in capitals becomes a variable of an application. A single line of
+    standard input loses its line break.
 
     \b
       corrente secrets set SECRET_KEY --app shop --app worker
       corrente secrets set SIGNING_KEY < key.pem
+      corrente secrets set backup_s3_secret_key
     """
     if "=" in name or click.get_current_context().args:
         cause = "Only a name and the options in --help are accepted. A value would stay in the shell's history."
@@ -115,7 +125,12 @@ def set_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
     if not (name.isascii() and name.isidentifier()):
         raise Failure(f"{name!r} is no name.", "Accepted are letters, digits and underscores, with no digit first.")
     with opened(project) as store:
-        chosen = applications_for(store, name, apps)
+        names = names_of(store)
+        chosen = applications_for(store, names, name, apps)
+    if chosen:
+        names.check_for_application(name)
+    else:
+        names.check_single_value(name)
     value = read_value(name)
     with opened(project) as store:
         for app in chosen:
@@ -127,9 +142,8 @@ def set_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
         users, affected = users_of(store.inventory), set(chosen)
         for variable in store.changes or [name]:
             affected.update(users.get(variable, ()))
-    click.echo(
-        f"Stored {name} in {os.path.relpath(store.file.path)}, for {', '.join(sorted(affected)) or 'the inventory'}."
-    )
+    owners = ["the platform"] if not chosen and names.is_platforms(name) else sorted(affected)
+    click.echo(f"Stored {name} in {os.path.relpath(store.file.path)}, for {', '.join(owners) or 'the inventory'}.")
     say_next(project, chosen if affected == set(chosen) else [])
 
 
@@ -145,18 +159,19 @@ def unset_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
     """
     listing = f"Run {project.command('secrets list')}."
     with opened(project) as store:
-        chosen = applications_for(store, name, apps)
+        names = names_of(store)
+        chosen = applications_for(store, names, name, apps)
         released = set() if chosen else {name}
         for app in chosen:
             if name not in store.entries.names(app, "secrets"):
                 raise Failure(f"{app} has no secret {name!r}.", listing)
             named = names_in(store.entries.written(app, "secrets", name) or "") & set(store.stored)
-            released.update(each for each in named if each.removeprefix("vault_") not in platform_secrets(store))
+            released.update(each for each in named if not names.is_platforms(each.removeprefix("vault_")))
             store.entries.unset(app, ["secrets", name])
         if chosen:
             store.save()
         elif name not in store.stored:
-            raise Failure(f"There is no secret {name!r}.", listing)
+            raise Failure(f"There is no secret {name!r}.", f"{listing} For an application's secret, add --app.")
         users = users_of(Inventory(project))
         if not chosen and name in users:
             raise Failure(f"{name} is used by {', '.join(sorted(users[name]))}.", "Remove it there first.")
@@ -180,10 +195,10 @@ def list_command(project: Project, app: str | None) -> None:
         if app is not None:
             rows = dict.fromkeys(store.inventory.application(app, "secrets").get("secrets", ()), "")
         else:
-            users, own, rows = users_of(store.inventory), platform_secrets(store), {}
+            users, names, rows = users_of(store.inventory), names_of(store), {}
             for name in store.stored:
                 used = ", ".join(sorted(users.get(name, ()))) or "-"
-                rows[name] = "the platform" if name.removeprefix("vault_") in own else used
+                rows[name] = "the platform" if names.is_platforms(name.removeprefix("vault_")) else used
     width = max(map(len, rows), default=0)
     for name in sorted(rows):
         click.echo(printable(f"{name:{width}}  {rows[name]}").rstrip())

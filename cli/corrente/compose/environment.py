@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import functools
 import re
 
 from corrente import variables
@@ -22,6 +23,7 @@ ROLE = re.compile(
 )
 
 
+@functools.cache
 def role_of(name: str) -> tuple[str, str]:
     """DB_PASSWORD gives DB and password."""
     match = ROLE.fullmatch(name.upper())
@@ -88,12 +90,11 @@ def rewrite_addresses(service: Service, stack: Stack) -> tuple[dict[str, str], d
     return rewritten, prefixes
 
 
-def owner_of(name: str, value: str, service: Service, prefixes: dict[str, Service]) -> Service | None:
-    """The service whose port, login or database a variable has."""
+def owner_of(name: str, value: str, service: Service, prefixes: dict[str, Service], hosted: set[str]) -> Service | None:
+    """The service whose port, login or database a variable has. ``hosted`` has the prefixes that name any host."""
     prefix, role = role_of(name)
-    for sibling, text in service.environment.items():
-        if role_of(sibling) == (prefix, "host") and text and prefix not in prefixes:
-            return None
+    if prefix in hosted and prefix not in prefixes:
+        return None
     if prefix in prefixes:
         return prefixes[prefix]
     stores_used = [other for other in service.used.values() if other.kind]
@@ -124,8 +125,9 @@ def environment(service: Service, stack: Stack, _target: Target) -> None:
         if needed.kind and needed not in addressed and stores.use(service, needed):
             hint = f"If it connects, use {stores.reference(needed, 'url')}."
             service.note(f"No variable has the address of {needed.name}. {hint}")
+    hosted = {role_of(name)[0] for name, value in service.environment.items() if value and role_of(name)[1] == "host"}
     for name, value in service.environment.items():
-        role, other = role_of(name)[1], owner_of(name, value, service, prefixes)
+        role, other = role_of(name)[1], owner_of(name, value, service, prefixes, hosted)
         new = (
             stores.reference(other, role) if other and role != "host" and not value.startswith("/run/secrets/") else ""
         )

@@ -12,6 +12,7 @@ import typing as t
 import click
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, load, misfits, services
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import MAX_APPLICATIONS
 from corrente import yaml_tree
 from corrente.compose import stores, translation
 from corrente.compose.model import Choices, Stack, Target
@@ -89,14 +90,19 @@ def write(project: Project, given: Stack, choices: Choices, hosts: str, replace:
             raise Failure("No service of the file becomes an application.", "Nothing was changed.")
         entries = {service.app: store.hidden(service.app, [], service.entry) for service in stack.apps}
         there = {name.replace("-", "_"): name for name in names if name not in placeholders}
-        for app, entry in entries.items():
+        for app in entries:
             twin = there.get(app.replace("-", "_"))
             if twin and (twin != app or not (replace or dry_run)):
                 advice = "Rename the service, or use --skip. --replace replaces an entry of the same name."
                 raise Failure(f"platform_apps already has {twin}.", advice)
-            store.entries.set(app, [], entry)
-        for name in set(placeholders) - set(entries):
-            store.entries.unset(name, [])
+        if (count := len({*there.values(), *entries})) > MAX_APPLICATIONS:
+            advice = f"Accepted are at most {MAX_APPLICATIONS}. Leave services out with --skip."
+            raise Failure(f"platform_apps would have {count} applications.", advice)
+        with store.entries.batch():
+            for app, entry in entries.items():
+                store.entries.set(app, [], entry)
+            for name in set(placeholders) - set(entries):
+                store.entries.unset(name, [])
         if not dry_run:
             store.save()
     if dry_run:

@@ -15,6 +15,9 @@ from corrente.compose.model import Call, Service, Stack, Target, mapping
 NOT_HTTP = re.compile(r"\b(?:(?:fastcgi|uwsgi|scgi|grpc)_pass|php_fastcgi)\s+(?:\w+://)?")
 # A database, its user and its password often have the name of their application.
 NO_HOST = re.compile(r"(?i)(DB|DATABASE|USER|NAME|PASS\w*|PWD|VHOST|BUCKET|PREFIX|SCHEMA|KEY|ID|TYPE|ROLE|MODE|TITLE)$")
+WORD = re.compile(r"[A-Za-z0-9][\w.-]*")
+# A line of source code with more characters before or after a host name is generated.
+AROUND_HOST = 300
 
 
 def collect(text: str, place: str, service: Service, stack: Stack) -> None:
@@ -34,17 +37,33 @@ def collect(text: str, place: str, service: Service, stack: Stack) -> None:
         ):
             continue
         stated = service.environment.get(HOST_VARIABLE.sub("PORT", place), "")
-        service.calls.append(Call(other, port or (int(stated) if stated.isdecimal() else 0), scheme, place))
+        call = Call(other, port or (int(stated) if stated.isdecimal() else 0), scheme, place)
+        service.calls.append(call)
+        other.called.append((service, call))
+
+
+def lines_with_hosts(text: str, stack: Stack) -> str:
+    lines = []
+    for line in text.split("\n"):
+        for word in WORD.finditer(line) if len(line) < 3 * AROUND_HOST else ():
+            if word[0] in stack.hosts and max(word.start(), len(line) - word.end()) <= AROUND_HOST:
+                lines.append(line)
+                break
+    return "\n".join(lines)
 
 
 def collect_all(service: Service, stack: Stack, target: Target) -> None:
     for name, value in service.environment.items():
         collect(value, name, service, stack)
     if len(stack.services) > 1 and (build := service.entry.get("build")):
-        names = [re.escape(name) for each in stack.services if each is not service for name in each.host_names]
-        lines = re.compile(rf"(?m)^.{{0,300}}\b(?:{'|'.join(names)})\b.{{0,300}}$")
-        for text in builds.sources(target.root / (build["context"] if isinstance(build, dict) else build)):
-            collect("\n".join(lines.findall(text)), "", service, stack)
+        context = target.root / (build["context"] if isinstance(build, dict) else build)
+        if context not in stack.source_lines:
+            texts = [lines_with_hosts(text, stack) for text in builds.sources(context)]
+            stack.source_lines[context] = list(filter(None, texts))
+        for text in stack.source_lines[context]:
+            collect(text, "", service, stack)
+    for other in needed_by(service, stack):
+        other.is_needed = True
 
 
 def needed_by(service: Service, stack: Stack) -> list[Service]:

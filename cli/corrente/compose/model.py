@@ -9,6 +9,7 @@ import pathlib
 import typing as t
 
 from corrente import variables
+from corrente.compose.secret_values import SecretValues
 from corrente.errors import Failure
 from corrente.user_text import printable
 
@@ -36,15 +37,18 @@ class Service:
 
     ``kind`` is the data service that replaces it. Otherwise it becomes the ``entry`` of ``app``, or is left out.
     ``base`` is its image, or the one that it is built from. ``obstacle`` is why no data service can replace it.
+    ``called`` has the calls of others to it, and ``is_needed`` says that an application calls it or depends on it.
     """
 
     name: str
     rest: dict[str, t.Any]
+    position: int = 0
     image: str = ""
     base: str = ""
     instructions: list[tuple[str, str]] = dataclasses.field(default_factory=list)
     is_addressed: bool = False
     is_client: bool = False
+    is_needed: bool = False
     obstacle: str = ""
     published: list[Port] = dataclasses.field(default_factory=list)
     after: list[Service] = dataclasses.field(default_factory=list)
@@ -52,6 +56,7 @@ class Service:
     rewritten: dict[str, str] = dataclasses.field(default_factory=dict)
     logins: set[str] = dataclasses.field(default_factory=set)
     calls: list[Call] = dataclasses.field(default_factory=list)
+    called: list[tuple[Service, Call]] = dataclasses.field(default_factory=list)
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
     depends_on: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     host_names: set[str] = dataclasses.field(default_factory=set)
@@ -91,28 +96,43 @@ class Stack:
     services: list[Service]
     sections: dict[str, t.Any]
     values: dict[str, str]
-    secret_values: set[str]
+    secret_values: SecretValues
     notes: list[str]
     # The ports of the edge that a service has got.
     opened: set[int] = dataclasses.field(default_factory=set)
     # The name of each volume by its source.
     volumes: dict[str, str] = dataclasses.field(default_factory=dict)
+    # The service that answers to each host name. Of several, that is the first in the file.
+    hosts: dict[str, Service] = dataclasses.field(default_factory=dict)
+    # The lines of source code that name a service, by the directory of a build.
+    source_lines: dict[pathlib.Path, list[str]] = dataclasses.field(default_factory=dict)
+
+    def add(self, service: Service) -> None:
+        service.position = len(self.services)
+        self.services.append(service)
+        for name in service.host_names:
+            self.hosts.setdefault(name, service)
+
+    def add_host_name(self, name: str, service: Service) -> None:
+        service.host_names.add(name)
+        self.hosts[name] = min(self.hosts.get(name, service), service, key=lambda each: each.position)
 
     @property
     def apps(self) -> list[Service]:
         return [service for service in self.services if service.app]
 
     def named(self, host: str) -> Service | None:
-        return next((service for service in self.services if host.lower() in service.host_names), None)
+        return self.hosts.get(host.lower())
 
     def published_at(self, port: int) -> Service | None:
         return next((each for each in self.services if port in [own.outer for own in each.published]), None)
 
     def calls_to(self, service: Service) -> list[Call]:
-        return [call for caller in self.apps for call in caller.calls if call.other is service]
+        """In the order of the callers in the file."""
+        return [call for caller, call in sorted(service.called, key=lambda each: each[0].position) if caller.app]
 
     def is_secret(self, name: str, value: str) -> bool:
-        return variables.looks_secret(name, value) or any(secret in value for secret in self.secret_values)
+        return variables.looks_secret(name, value) or self.secret_values.occur_in(value)
 
 
 @dataclasses.dataclass(frozen=True)

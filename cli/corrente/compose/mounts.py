@@ -47,7 +47,7 @@ def add_file(source: pathlib.Path, path: str, service: Service, stack: Stack, ta
     try:
         text = read_text(source)
     except Failure:
-        service.note(f"{path} is left out, because its file is missing or no text. Copy it into the image.")
+        service.note(f"{path} is left out, because its file is missing, too large or no text. Copy it into the image.")
         return
     links.collect(text, path, service, stack)
     relative = os.path.relpath(source, target.root)

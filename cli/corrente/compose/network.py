@@ -141,7 +141,7 @@ def ports(service: Service, stack: Stack, target: Target) -> None:
         service.note("It runs once for each of its releases, before the applications that wait for it.")
         return
     recipe, calls = recipes.recipe_of(service), stack.calls_to(service)
-    has_callers = any(service in links.needed_by(other, stack) for other in stack.apps)
+    has_callers = service.is_needed or bool(calls)
     # Source code may name a port that a setting overrides.
     called = [call.port for call in calls if call.place], [call.port for call in calls if not call.place]
     known = list(filter(None, [*labels.ports, *called[0], *stated, *called[1]]))

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-import copy
+import functools
 import pathlib
 import typing as t
 
@@ -11,15 +11,17 @@ import yaml
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
 from corrente import variables, yaml_tree
+from corrente.compose.inheritance import MERGE_FIRST, Total, extended
 from corrente.compose.interpolation import Interpolation
 from corrente.compose.model import Service, Stack, is_true, listed, mapping, reading
+from corrente.compose.secret_values import SecretValues
 from corrente.errors import Failure
-from corrente.user_text import read_text
+from corrente.user_text import read_text, read_yaml_text
 
 SECTIONS = ("volumes", "secrets", "configs")
-MERGE_FIRST = "Merge the files with `docker compose config --no-interpolate > merged.yml`, and import that."
-# A shorter one would be found in any text.
-SHORTEST_SECRET = 4
+MAX_SERVICES = 500
+# The variables of an env file, by its path and whether it has the format raw.
+EnvFiles = t.Callable[[pathlib.Path, bool], dict[str, str]]
 
 
 def texts(value: t.Any) -> t.Any:
@@ -32,7 +34,7 @@ def texts(value: t.Any) -> t.Any:
 
 
 def document_of(path: pathlib.Path) -> dict[str, t.Any]:
-    text = read_text(path)
+    text = read_yaml_text(path)
     try:
         # It refuses a second document.
         yaml.compose(text, Loader=LOADER)
@@ -53,44 +55,32 @@ def document_of(path: pathlib.Path) -> dict[str, t.Any]:
         raise Failure(f"{path} includes other files.", MERGE_FIRST)
     if not isinstance(document, dict) or not document.get("services") or not isinstance(document["services"], dict):
         raise Failure(f"{path} has no services.", "Accepted is a Compose file with the key `services`.")
+    if len(document["services"]) > MAX_SERVICES:
+        cause = f"{path} has {len(document['services'])} services."
+        raise Failure(cause, f"Accepted are at most {MAX_SERVICES}. Import the services in several files.")
     return document
 
 
-def overlaid(base: t.Any, own: t.Any, key: str = "") -> t.Any:
-    if key in ("environment", "labels", "args", "depends_on"):
-        return mapping(base) | mapping(own)
-    if key == "build":
-        base, own = ({"context": each} if isinstance(each, str) else each for each in (base, own))
-    if isinstance(base, dict) and isinstance(own, dict):
-        return base | {name: overlaid(base.get(name), value, name) for name, value in own.items()}
-    if key == "env_file" or (isinstance(own, list) and key not in ("command", "entrypoint", "test")):
-        return [item for item in listed(base) if item not in listed(own)] + listed(own)
-    return own
+def variables_in(interpolation: Interpolation, path: pathlib.Path, is_raw: bool) -> dict[str, str]:
+    if not is_raw:
+        return interpolation.env_file(read_text(path, comments=True), path.name)
+    lines = [line.lstrip() for line in read_text(path).splitlines() if "=" in line]
+    return mapping([line for line in lines if not line.startswith("#")])
 
 
-def extended(name: str, services: dict[str, t.Any], seen: tuple[str, ...] = ()) -> dict[str, t.Any]:
-    own: dict[str, t.Any] = copy.deepcopy(services[name])
-    base = own.pop("extends", None)
-    if isinstance(base, dict):
-        if base.get("file"):
-            raise Failure(f"The service {name!r} extends one in another file.", MERGE_FIRST)
-        base = base["service"]
-    if base and (base in seen or base not in services):
-        raise Failure(f"The service {name!r} extends {base!r}, which is missing or extends it.", "Correct `extends`.")
-    return dict(overlaid(extended(base, services, (*seen, name)), own)) if base else own
-
-
-def read_environment(service: Service, directory: pathlib.Path, interpolation: Interpolation) -> None:
+def read_env_files(service: Service, directory: pathlib.Path, env_files: EnvFiles, total: Total) -> None:
     for item in listed(service.take("env_file")):
         options = item if isinstance(item, dict) else {"path": item}
         path = directory / options["path"]
         if not path.exists() and not is_true(options.get("required", "true")):
             service.note(f"The optional file {options['path']} does not exist.")
-        elif options.get("format") == "raw":
-            lines = [line.lstrip() for line in read_text(path).splitlines() if "=" in line]
-            service.environment.update(mapping([line for line in lines if not line.startswith("#")]))
         else:
-            service.environment.update(interpolation.env_file(read_text(path, comments=True), path.name))
+            found = env_files(path, options.get("format") == "raw")
+            total.add(found, service.name)
+            service.environment.update(found)
+
+
+def read_environment(service: Service, interpolation: Interpolation) -> None:
     for name, value in mapping(service.take("environment")).items():
         if isinstance(value, (dict, list)):
             raise TypeError(name)
@@ -117,7 +107,17 @@ def read_links(service: Service, stack: Stack) -> None:
         name, _colon, alias = link.partition(":")
         service.depends_on.setdefault(name, {})
         if alias and (other := stack.named(name)):
-            other.host_names.add(alias.lower())
+            stack.add_host_name(alias.lower(), other)
+
+
+def secret_values_of(services: list[Service], used: set[tuple[str, str]]) -> SecretValues:
+    # A password such as `postgres` is also a host, a user and a part of other settings.
+    names = {name for service in services for name in (service.name, service.product)}
+    found = SecretValues()
+    for name, value in used.union(*(service.environment.items() for service in services)):
+        if value not in names and name != "PWD" and variables.looks_secret(name, value):
+            found.add(value)
+    return found
 
 
 def read(path: pathlib.Path, env_file: pathlib.Path | None, shell: t.Mapping[str, str]) -> Stack:
@@ -127,19 +127,17 @@ def read(path: pathlib.Path, env_file: pathlib.Path | None, shell: t.Mapping[str
     if env_file or file.is_file():
         interpolation.values = interpolation.env_file(read_text(file, comments=True), file.name) | dict(shell)
     sections = {key: interpolation.tree(document.pop(key, None) or {}, key) for key in (*SECTIONS, "services")}
-    stack = Stack(path.parent, [], sections, interpolation.values, set(), [])
-    for name in sections["services"]:
+    stack, total = Stack(path.parent, [], sections, interpolation.values, SecretValues(), []), Total()
+    for name, keys in extended(sections["services"], total).items():
         with reading(name, "keys"):
-            stack.services.append(service_of(name, extended(name, sections["services"])))
+            stack.add(service_of(name, keys))
+    env_files = functools.cache(functools.partial(variables_in, interpolation))
     for service in stack.services:
         with reading(service.name, "environment or links"):
-            read_environment(service, path.parent, interpolation)
+            read_env_files(service, path.parent, env_files, total)
+            read_environment(service, interpolation)
             read_links(service, stack)
-        for name, value in [*service.environment.items(), *interpolation.used]:
-            # A password such as `postgres` is also a host, a user and a part of other settings.
-            is_name = any(value in (each.name, each.product) for each in stack.services)
-            if len(value) >= SHORTEST_SECRET and not is_name and name != "PWD" and variables.looks_secret(name, value):
-                stack.secret_values.add(value)
+    stack.secret_values = secret_values_of(stack.services, interpolation.used)
     for place in sorted(interpolation.unset):
         stack.notes.append(f"{place} names a variable that is not set. It counts as empty, as in Compose.")
     if inherited := sorted({name for name, _value in interpolation.used if name in shell}):

@@ -9,6 +9,7 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
+import ipaddress
 import re
 import typing as t
 
@@ -55,6 +56,7 @@ LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory"
 PRIVATE_DOMAIN = re.compile(r"(^|\.)(test|example|invalid|localhost|local|internal|home\.arpa|example\.(com|net|org))$")
 NEW_USER = "deploy"
 SHORTEST_BUCKET = 3
+USUAL_PREFIX = 24
 
 
 @dataclasses.dataclass(frozen=True)
@@ -147,6 +149,22 @@ def read_login(reading: Reading) -> None:
         reading.demand(usable, "hosts", f"a different address for each host, outside the loopback and {typed.CONTAINER_POOL}, or init_inspect_hosts: true")
 
 
+def taken_addresses(values: t.Mapping[str, t.Any]) -> dict[str, str]:
+    """The addresses that other answers name, and what each is."""
+    taken = {}
+    for network in map(ipaddress.IPv4Network, values.get("operations_networks", ())):
+        if network.num_addresses == 1:
+            taken[str(network.network_address)] = "an operator's address in init_operations_networks"
+        # A smaller one may be a range of machines in a larger network.
+        elif network.prefixlen <= USUAL_PREFIX:
+            taken[str(network.network_address)] = f"the address of the network {network}"
+            taken[str(network.broadcast_address)] = f"the broadcast address of {network}"
+    for key in ("backup_url", "acme_directory", "push_to"):
+        if server := re.match(r"(?:\w+://)?([0-9.]+)[:/]", values.get(key, "")):
+            taken[server[1]] = f"the server in init_{key}"
+    return taken | {login.host: "a host in init_hosts" for login in values["hosts"]}
+
+
 def read_layout(reading: Reading) -> None:
     values = reading.values
     hosts, services, vip = values["hosts"], values["services"], values["vip"]
@@ -156,8 +174,10 @@ def read_layout(reading: Reading) -> None:
         count = str(least) if least == most else f"{least} or more"
         reading.demand(least <= len(hosts) <= most, "hosts", f"a list of {count} for the profile {profile} and these services, or another init_profile")
     reading.demand("minio" not in services or len(values["app"]) >= SHORTEST_BUCKET, "app", "a name of three characters or more, since it names a bucket")
-    usable = typed.is_usable(vip) and vip not in [login.host for login in hosts]
-    reading.demand(usable or (not vip and profile != "production"), "vip", "a free IPv4 address in the network of the hosts")
+    accepted = "a free IPv4 address in the network of the hosts"
+    reading.demand(typed.is_usable(vip) or (not vip and profile != "production"), "vip", accepted)
+    if typed.is_usable(vip) and (owner := taken_addresses(values).get(vip)):
+        reading.demand(False, "vip", f"{accepted}, and this is {owner}")
 
 
 def read_backup_keys(reading: Reading) -> None:

@@ -39,6 +39,8 @@ class Facts:
     system: str = ""
     has_containers: bool = False
     ipv6_interfaces: t.Sequence[str] = ()
+    ssh_client: str = ""
+    gateways: t.Sequence[str] = ()
 
     @property
     def addresses(self) -> list[str]:
@@ -79,8 +81,21 @@ def architecture_of(answers: Answers, hosts: t.Sequence[Facts]) -> str:
     return found[0]
 
 
+def check_vip(answers: Answers, hosts: t.Sequence[Facts]) -> None:
+    """Raises InitError if a host knows that the virtual address is taken."""
+    for login, host in zip(answers.hosts, hosts, strict=False):
+        taken = {host.ssh_client: f"the address from which you reach {login.host}"}
+        taken.update(dict.fromkeys(host.gateways, f"a gateway of {login.host}"))
+        taken.update(dict.fromkeys(host.addresses, f"an address of {login.host}"))
+        if answers.vip and answers.vip in taken:
+            accepted = f"a free IPv4 address in the network of the hosts, and this is {taken[answers.vip]}"
+            raise InitError(f"init_vip is {answers.vip!r}. Accepted is {accepted}.")
+
+
 def variables_of(answers: Answers, hosts: t.Sequence[Facts]) -> list[dict[str, str | int]]:
-    return entries_of(answers.hosts, hosts, answers.vip)
+    entries = entries_of(answers.hosts, hosts, answers.vip)
+    check_vip(answers, hosts)
+    return entries
 
 
 def entries_of(logins: t.Sequence[typed.Login], hosts: t.Sequence[Facts], vip: str) -> list[dict[str, str | int]]:

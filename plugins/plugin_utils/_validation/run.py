@@ -59,6 +59,7 @@ from .prometheus import check_monitored_names
 from .report import count_levels, report, summary
 from .resources import check_ports
 from .risks import accept_risks, check_risks
+from .secret_owners import check_secret_owners
 from .secrets import SECRET_NAME
 from .sources import check_host_names, check_sources, locate
 from .tiers import tiers_of
@@ -172,6 +173,7 @@ class Validation:
 
         checks.check_variables(findings, views, secrets)
         checks.check_secrets(findings, views, hosts, plain_files)
+        check_secret_owners(findings, inventory)
         check_access_keys(findings, hosts)
         check_addresses(findings, hosts, [host for tier in tiers.values() if tier.kind == "edge" for host in tier.hosts])
         check_names(findings, hosts, is_time_zone)

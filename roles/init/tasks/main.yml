@@ -50,10 +50,13 @@
       {% for note in __init_project.notes %}
       {{ note }}
       {% endfor %}
+      {% if __init_before_import | default(false) %}
+      The services of the Compose file are imported next.
+      {% elif __init_by_command | default(false) %}
       Next, in the project's directory:
-      {% if __init_by_command | default(false) %}
         corrente -e {{ __init_project.inventory | basename }} deploy
       {% else %}
+      Next, in the project's directory:
       {% if not __init_project.locked %}
         ansible-playbook playbooks/images.yml -i {{ __init_project.inventory }}
       {% endif %}

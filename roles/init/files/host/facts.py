@@ -46,8 +46,18 @@ def ipv6_interfaces() -> list[str]:
         return []
 
 
+def gateways() -> list[str]:
+    """Those of the IPv4 routes. The kernel prints each as a number in the machine's byte order."""
+    try:
+        with open("/proc/net/route", encoding="utf-8") as stream:
+            numbers = {int(line.split()[2], 16) for line in list(stream)[1:]}
+    except OSError:
+        return []
+    return [socket.inet_ntoa(struct.pack("=I", number)) for number in sorted(numbers) if number]
+
+
 def main() -> None:
-    _client, _client_port, address, port = os.environ["SSH_CONNECTION"].split()
+    client, _client_port, address, port = os.environ["SSH_CONNECTION"].split()
     facts = {
         "login": getpass.getuser(),
         "machine": os.uname().machine,
@@ -55,6 +65,8 @@ def main() -> None:
         "memory_mib": os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") // 2**20,
         "ssh_address": address,
         "ssh_port": int(port),
+        "ssh_client": client,
+        "gateways": gateways(),
         "interfaces": interfaces(),
         "system": subprocess.getoutput('. /etc/os-release && echo "$ID $VERSION_ID"'),
         "has_containers": has_containers(),
