@@ -72,11 +72,13 @@ def recipe_of(service: Service) -> Recipe | None:
 def keeps_own_data(service: Service, stack: Stack) -> bool:
     """Another's image that uses no service has its database in its volume. A shared volume holds plain files."""
     own = {name for name, volume in service.entry.get("volumes", {}).items() if isinstance(volume, str)}
+    if not own or "image" not in service.entry or service.used:
+        return False
     for other in stack.apps:
         for name, volume in other.entry.get("volumes", {}).items():
             if isinstance(volume, dict) and volume.get("from") == service.app and not other.entry.get("once"):
                 own.discard(name)
-    return bool(own and "image" in service.entry and not service.used)
+    return bool(own)
 
 
 def apply(service: Service, stack: Stack, _target: Target) -> None:
