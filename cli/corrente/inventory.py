@@ -26,7 +26,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.cat
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
 from corrente.errors import Failure
 from corrente.project import Project
-from corrente.user_text import within_limits
+from corrente.user_text import slip_in, within_limits
 
 SETTINGS = vars(constants)
 VARS_PLUGINS = list(SETTINGS["VARIABLE_PLUGINS_ENABLED"])
@@ -46,7 +46,9 @@ class Loader(DataLoader):
             advice = "Put it into the file that tools/vault-password names, or set PLATFORM_VAULT_PASSWORD_FILE."
             raise Failure(f"The password of {file_name} is missing or wrong.", advice) from None
         except AnsibleParserError as error:
-            raise Failure(syntax_error(DataLoader(), [file_name]) or f"{file_name}: {error}", "Correct it.") from None
+            cause = syntax_error(DataLoader(), [file_name]) or f"{file_name}: {error}"
+            text = inventory_checks.start_of(file_name).decode(errors="replace")
+            raise Failure(cause, slip_in(text) or "Correct it.") from None
 
 
 @functools.cache

@@ -15,7 +15,7 @@ description:
   - These are the hosts of all tiers and applications, and those of the groups C(ops) and C(platform). Where no host has a tier, all hosts are.
   - Other hosts of the inventory, such as a bastion or localhost, are not set up, and no firewall admits them.
   - Fails where the inventory has no hosts, so that a playbook does not end with status 0 after doing nothing.
-  - It also fails for a file of the inventory that is beyond a limit or not in UTF-8, and for a stray file from which Ansible has taken hosts.
+  - It also fails for a file of the inventory that is beyond a limit or not in UTF-8, or is stray and gives hosts.
   - In a play's pattern, it also turns the playbooks' options back into text where YAML has made something else of them.
 options:
   _terms:

@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure how the imports grow with their input, and how soon they refuse input beyond a limit.
 
-Times are processor seconds, and each is the least of three runs. No host or registry is contacted. Prints Markdown,
-and ends with status 1 if ten times the input takes more than 15 times as long, or a refusal 2 s or 200 MiB.
+`tests/benchmarks/bench_readers.py [RUNS]` prints Markdown. Times are processor seconds, the least of three runs by
+default. No host or registry is contacted. It ends with status 1 if ten times the input takes more than 15 times as
+long, or if a refusal takes more than 2 s or 200 MiB.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ sys.path[:0] = [str(ROOT / "tests/standins"), str(ROOT / ".ansible/collections")
 import large_inputs as inputs  # noqa: E402
 from ansible.parsing.vault import VaultLib, VaultSecret  # noqa: E402
 
+RUNS = int(sys.argv[1]) if sys.argv[1:] else 3
 MOST_GROWTH, MOST_SECONDS, MOST_MIB = 15, 2, 200
 APPS = "inventories/prod/group_vars/all/apps.yml"
 PROJECT = {
@@ -83,7 +85,7 @@ def once(files: inputs.Files, commands: list[str], refusal: str) -> Cost:
 
 
 def cost(files: inputs.Files, commands: list[str], refusal: str = "") -> Cost:
-    return min(once(files, commands, refusal) for _run in range(3))
+    return min(once(files, commands, refusal) for _run in range(RUNS))
 
 
 def growth() -> bool:

@@ -19,7 +19,7 @@ from corrente import installation, playbooks, processes
 from corrente.compose import importing, reader
 from corrente.errors import Failure
 from corrente.project import common_options, find_root, option
-from corrente.user_text import read_yaml_text
+from corrente.user_text import read_yaml_text, slip_in
 
 Answers = dict[str, t.Any]
 LATER, COMPLETE = "later", "The project is complete."
@@ -28,12 +28,14 @@ SAMPLES = {"domain": "example.org", "image": "nginx", "backup_access_key": "a", 
 
 
 def read_file(path: pathlib.Path) -> Answers:
+    text = read_yaml_text(path)
     try:
-        content = yaml.safe_load(read_yaml_text(path))
+        content = yaml.safe_load(text)
     except yaml.YAMLError:
         content = None
     if not isinstance(content, dict):
-        raise Failure(f"{path} is not a YAML dictionary.", "Accepted are lines such as `init_domain: example.org`.")
+        advice = slip_in(text) or "Accepted are lines such as `init_domain: example.org`."
+        raise Failure(f"{path} is not a YAML dictionary.", advice)
     return {str(name).removeprefix("init_"): value for name, value in content.items()}
 
 

@@ -16,7 +16,7 @@ from corrente.compose.interpolation import Interpolation
 from corrente.compose.model import Service, Stack, is_true, listed, mapping, reading
 from corrente.compose.secret_values import SecretValues
 from corrente.errors import Failure
-from corrente.user_text import read_text, read_yaml_text
+from corrente.user_text import read_text, read_yaml_text, slip_in
 
 SECTIONS = ("volumes", "secrets", "configs")
 MAX_SERVICES = 500
@@ -44,7 +44,7 @@ def document_of(path: pathlib.Path) -> dict[str, t.Any]:
         # Its own message may quote a secret.
         mark = getattr(error, "problem_mark", None)
         cause = f"{path} is not valid YAML{f' in line {mark.line + 1}' if mark else ''}."
-        raise Failure(cause, "Check it with `docker compose config`.") from None
+        raise Failure(cause, slip_in(text) or "Check it with `docker compose config`.") from None
     for node in root.walk() if root else ():
         place = f"line {node.event.start_mark.line + 1} of {path}"
         if node.is_mapping and len(node.pairs()) * 2 != len(node.children):

@@ -117,7 +117,7 @@ def verdict_on(name: str, text: str, hosts: t.Iterable[str], is_parsed: bool, ar
 def undeclared_files(sources: t.Iterable[str]) -> list[str]:
     """A file that is itself a source was chosen by the user."""
     found = []
-    for source in filter(os.path.isdir, sources):
+    for source in filter(os.path.isdir, map(os.path.abspath, sources)):
         for path in filter(os.path.isfile, scanned(source)):
             if not is_declared(path, os.stat(path).st_mtime_ns):
                 found.append(path)

@@ -32,7 +32,10 @@ def machine(tmp_path):
 
 @contextlib.contextmanager
 def at_question(machine, last):
-    words, options = ["init", f"--answers={machine.home}/answers.yml"], {"cwd": machine.project, "env": machine.variables()}
+    words, options = (
+        ["init", f"--answers={machine.home}/answers.yml"],
+        {"cwd": machine.project, "env": machine.variables()},
+    )
     with pexpect.spawn(CORRENTE, words, **options, encoding="utf-8", timeout=300) as child:
         for question, answer in DIALOGUE.items():
             child.expect_exact(question)

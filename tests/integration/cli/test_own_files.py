@@ -48,7 +48,10 @@ def test_no_command_of_the_manual_gives_a_secret_to_an_application_that_it_does_
 
 
 def test_no_other_way_gives_an_application_a_secret_of_the_platform(machine):
-    for words, cause in [("backup_s3_access_key --app shop", "which no application gets"), ("tls_acme_dns_credentials", "several values")]:
+    for words, cause in [
+        ("backup_s3_access_key --app shop", "which no application gets"),
+        ("tls_acme_dns_credentials", "several values"),
+    ]:
         status, shown = piped(machine, f"secrets set {words}")
         assert status == 1 and cause in shown, shown
     write_files(machine.project, {".env": "backup_s3_secret_key=hush\n"})
@@ -66,7 +69,10 @@ def test_a_password_of_the_platform_is_set_only_while_it_is_missing(machine):
 def test_validation_says_how_to_remove_a_key_that_an_earlier_release_gave_to_an_application(machine):
     variable = "vault_shop__backup_s3_access_key"
     entry = SHOP.replace("app}", f"app, secrets: {{backup_s3_access_key: '{{{{ {variable} }}}}'}}}}")
-    write_files(machine.project, {APPS: entry, VAULT: files.new_vault({"vault_old": "a", variable: "hush"}, b"password").decode()})
+    write_files(
+        machine.project,
+        {APPS: entry, VAULT: files.new_vault({"vault_old": "a", variable: "hush"}, b"password").decode()},
+    )
     shown = " ".join(machine.run(CORRENTE, "playbook", "validate", "-e", "validate_online=false")[1].split())
     assert "SECRET_MISPLACED" in shown and "hush" not in shown, shown
     machine.succeed(CORRENTE, *re.findall(r"`corrente (secrets unset [^`]+)`", shown)[0].split())

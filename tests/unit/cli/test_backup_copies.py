@@ -7,7 +7,11 @@ from ansible_collections.novacorrente.platform.programs.backup.further_copies im
 from ansible_collections.novacorrente.platform.programs.backup_base.order import Snapshot
 from corrente import recovery
 
-OWN, BUCKET, OLD = "rest:https://192.0.2.5:8440/backup", "s3:https://s3.example.org/bucket", "rest:https://user:hush@old.example.org/a"
+OWN, BUCKET, OLD = (
+    "rest:https://192.0.2.5:8440/backup",
+    "s3:https://s3.example.org/bucket",
+    "rest:https://user:hush@old.example.org/a",
+)
 
 
 def shown(**state):

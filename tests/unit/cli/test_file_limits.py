@@ -72,11 +72,18 @@ def test_the_manual_states_the_limits():
 def test_ten_times_the_usual_input_is_translated(tmp_path):
     stack = read(tmp_path, {**inputs.services(200), ".env": inputs.variables(40)})
     last = translation.translate(stack, Target(tmp_path, "app", ["postgresql"], []), Choices()).apps[-1]
-    assert (last.app, sorted(last.entry["uses"]), len(last.entry["secrets"])) == ("part199", ["part99", "postgresql"], 11)
+    assert (last.app, sorted(last.entry["uses"]), len(last.entry["secrets"])) == (
+        "part199",
+        ["part99", "postgresql"],
+        11,
+    )
 
 
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
-@pytest.mark.parametrize(("mark", "encoding"), [(codecs.BOM_UTF8, "utf-8"), (codecs.BOM_UTF16_LE, "utf-16-le"), (codecs.BOM_UTF16_BE, "utf-16-be")])
+@pytest.mark.parametrize(
+    ("mark", "encoding"),
+    [(codecs.BOM_UTF8, "utf-8"), (codecs.BOM_UTF16_LE, "utf-16-le"), (codecs.BOM_UTF16_BE, "utf-16-be")],
+)
 def test_what_windows_writes_is_read(tmp_path, mark, encoding, newline):
     for name, text in {"compose.yaml": TEXT, ".env": "# é\nSTREET=Praça\n"}.items():
         (tmp_path / name).write_bytes(mark + text.replace("\n", newline).encode(encoding))
@@ -85,7 +92,12 @@ def test_what_windows_writes_is_read(tmp_path, mark, encoding, newline):
 
 @pytest.mark.parametrize(
     ("encoding", "cause"),
-    [("cp1252", "line 2 has a character in another encoding"), ("utf-16-le", "zero bytes"), ("utf-32", "in UTF-32"), ("utf-16", "in UTF-16")],
+    [
+        ("cp1252", "line 2 has a character in another encoding"),
+        ("utf-16-le", "zero bytes"),
+        ("utf-32", "in UTF-32"),
+        ("utf-16", "in UTF-16"),
+    ],
 )
 def test_another_encoding_is_refused_with_the_file_the_cause_and_the_fix(tmp_path, encoding, cause):
     write_files(tmp_path, {APPS: ""})
@@ -98,8 +110,29 @@ def test_another_encoding_is_refused_with_the_file_the_cause_and_the_fix(tmp_pat
             read_text(tmp_path / APPS)
 
 
+@pytest.mark.parametrize(
+    ("old", "new", "advice"),
+    [
+        ("# conf", "```yaml\n#", "Line 1 is the fence"),
+        ("  web", "\tweb", "Line 3 is indented with a tab"),
+        ("image: ", "image:\xa0", "Line 4 has a no-break"),
+    ],
+)
+def test_a_slip_that_is_hard_to_see_is_named(tmp_path, old, new, advice):
+    with pytest.raises(Failure, match=advice):
+        read(tmp_path, {"compose.yaml": TEXT.replace(old, new)})
+
+
 def test_files_that_ansible_does_not_read_are_not_checked(tmp_path):
-    write_files(tmp_path, {"group_vars/.DS_Store": "\0", "group_vars/.old/all.yml": "\0", "group_vars/all~": "\0", APPS: "\ufeffa: b\r\n"})
+    write_files(
+        tmp_path,
+        {
+            "group_vars/.DS_Store": "\0",
+            "group_vars/.old/all.yml": "\0",
+            "group_vars/all~": "\0",
+            APPS: "\ufeffa: b\r\n",
+        },
+    )
     inventory_checks.check_yaml_files([str(tmp_path)])
     write_files(tmp_path, {"group_vars/app": "\0"})
     with pytest.raises(input_limits.Refused, match="group_vars/app is not text"):
@@ -115,10 +148,19 @@ def test_a_secret_is_found_inside_a_text(others):
     secrets = SecretValues()
     for value in ["abc", "hush-1", "hush-22", *(f"other-{number}" for number in range(others))]:
         secrets.add(value)
-    assert [secrets.occur_in(text) for text in ("hush-1", "a hush-22", "hush-2", "abc", "")] == [True, True, False, False, False]
+    assert [secrets.occur_in(text) for text in ("hush-1", "a hush-22", "hush-2", "abc", "")] == [
+        True,
+        True,
+        False,
+        False,
+        False,
+    ]
 
 
-@pytest.mark.parametrize(("value", "is_secret"), [("x a://b://u:p@h", True), ("u:p@tcp(db)", True), ("a://b c@d", False), ("u@tcp(db):1", False)])
+@pytest.mark.parametrize(
+    ("value", "is_secret"),
+    [("x a://b://u:p@h", True), ("u:p@tcp(db)", True), ("a://b c@d", False), ("u@tcp(db):1", False)],
+)
 def test_a_login_in_an_address_looks_secret(value, is_secret):
     assert looks_secret("A", value) == is_secret
 
@@ -130,7 +172,14 @@ ENTRIES = {
     "alias": "platform_apps:\n  job: &job\n    env: {A: 1, B: 2}\n  shop: *job\n",
     "empty": "",
 }
-CHANGES = [(["env", "A"], None), (["env", "B"], None), (["env", "A"], "x"), (["env", "C"], "y"), (["secrets", "A"], "z"), ([], {"image": "b"})]
+CHANGES = [
+    (["env", "A"], None),
+    (["env", "B"], None),
+    (["env", "A"], "x"),
+    (["env", "C"], "y"),
+    (["secrets", "A"], "z"),
+    ([], {"image": "b"}),
+]
 
 
 def entries_of(tmp_path, monkeypatch, text):

@@ -60,7 +60,11 @@ def test_a_name_that_does_not_tell_is_refused(name, advice):
 
 
 def test_validation_names_an_application_that_has_a_secret_of_the_platform():
-    entries = {"web": {"secrets": {"backup_s3_access_key": "hush", "api_secret_key": "a", "KEY": "b"}}, "job": {"secrets": "{{ a }}"}, "odd": 1}
+    entries = {
+        "web": {"secrets": {"backup_s3_access_key": "hush", "api_secret_key": "a", "KEY": "b"}},
+        "job": {"secrets": "{{ a }}"},
+        "odd": 1,
+    }
     findings = Findings()
     secret_owners.check_secret_owners(findings, types.SimpleNamespace(own_applications=lambda: entries))
     (finding,) = findings.sorted()

@@ -37,7 +37,10 @@ def test_an_address_of_another_answer_is_refused(vip, others, owner):
     assert answers.read({**GIVEN, **others, "vip": "192.0.2.100"}).vip == "192.0.2.100"
 
 
-@pytest.mark.parametrize(("vip", "owner"), [("192.0.2.1", "a gateway of"), ("192.0.2.99", "from which you reach"), ("192.0.2.16", "an address of")])
+@pytest.mark.parametrize(
+    ("vip", "owner"),
+    [("192.0.2.1", "a gateway of"), ("192.0.2.99", "from which you reach"), ("192.0.2.16", "an address of")],
+)
 def test_an_address_that_a_host_knows_is_refused(vip, owner):
     known = {"ssh_client": "192.0.2.99", "gateways": ["192.0.2.1"]}
     hosts = [machines.Facts("root", "x86_64", 1, 2000, f"192.0.2.{last}", 22, {"eth1": f"192.0.2.1{last}"}, **known) for last in (5, 6, 7)]

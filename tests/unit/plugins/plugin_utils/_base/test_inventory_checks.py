@@ -42,7 +42,10 @@ def test_a_stray_file_is_refused_without_its_text(check, name, text):
     assert "hush" not in str(refused.value)
 
 
-@pytest.mark.parametrize(("name", "text"), [("notes", "[todo]\nother\n"), ("hosts.old", "other ansible_host=192.0.2.9\n"), ("more.ini", "other\n")])
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [("notes", "[todo]\nother\n"), ("hosts.old", "other ansible_host=192.0.2.9\n"), ("more.ini", "other\n")],
+)
 def test_a_file_that_may_be_an_inventory_gets_a_warning(check, name, text):
     hosts, (warning,) = check(name, text)
     assert hosts == ["node1", "other"] and f"{name} as an inventory" in warning
