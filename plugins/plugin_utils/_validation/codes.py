@@ -153,7 +153,7 @@ CODES: dict[str, Code] = {
     "SECRET_FORMAT": Code(ERROR, False, "A secret has characters in it, or more of them, than its system takes."),
     "SECRET_REUSED": Code(ERROR, False, "Two secrets have the same value."),
     "SECRET_PLAIN": Code(WARNING, False, "A secret is stored in the inventory as plain text."),
-    "SECRET_MISPLACED": Code(WARNING, True, "An application gets a secret that has the name of one of the platform."),
+    "SECRET_MISPLACED": Code(WARNING, False, "An application gets a secret that has the name of one of the platform."),
     "ACCESS_KEY_INVALID": Code(ERROR, False, "A MinIO access key is not one that MinIO accepts."),
     "CA_UNREADABLE": Code(ERROR, False, "The private CA's certificate or key cannot be read."),
     "CA_EXPIRED": Code(ERROR, False, "The private CA's certificate has expired."),
