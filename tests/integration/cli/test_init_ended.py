@@ -22,6 +22,7 @@ DIALOGUE = {
     "Store it in a password manager": "later",
 }
 *BEFORE_WRITING, LAST = DIALOGUE
+HIDDEN = ("Incoming webhook", LAST)
 
 
 @pytest.fixture
@@ -32,14 +33,15 @@ def machine(tmp_path):
 
 @contextlib.contextmanager
 def at_question(machine, last):
-    words, options = (
-        ["init", f"--answers={machine.home}/answers.yml"],
-        {"cwd": machine.project, "env": machine.variables()},
-    )
-    with pexpect.spawn(CORRENTE, words, **options, encoding="utf-8", timeout=300) as child:
+    # A test run in the background ignores Ctrl-C.
+    words = ["--default-signal=INT", CORRENTE, "init", f"--answers={machine.home}/answers.yml"]
+    options = {"cwd": machine.project, "env": machine.variables()}
+    with pexpect.spawn("env", words, **options, encoding="utf-8", timeout=300) as child:
         for question, answer in DIALOGUE.items():
             child.expect_exact(question)
-            child.expect_exact(":")
+            child.expect_exact(": ")
+            if question in HIDDEN:
+                child.waitnoecho()
             if question == last:
                 break
             child.sendline(answer)
