@@ -65,6 +65,7 @@ class Service:
     used: dict[str, Service] = dataclasses.field(default_factory=dict)
     entry: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     notes: list[str] = dataclasses.field(default_factory=list)
+    noted: set[str] = dataclasses.field(default_factory=set)
 
     @property
     def product(self) -> str:
@@ -84,7 +85,8 @@ class Service:
         self.obstacle = self.obstacle or obstacle
 
     def note(self, text: str) -> None:
-        if text not in self.notes:
+        if text not in self.noted:
+            self.noted.add(text)
             self.notes.append(text)
 
 
