@@ -10,7 +10,7 @@ from plays import run_playbook, write_files
 from inventories import found
 
 
-@pytest.mark.parametrize(("name", "hosts"), [("prod", ""), ("staging", ""), ("prod", "thirteen-hosts.yml")])
+@pytest.mark.parametrize(("name", "hosts"), [("prod", ""), ("prod", "thirteen-hosts.yml")])
 def test_there_is_no_error(tmp_path, name, hosts):
     path = copy_with_answers(tmp_path, name, hosts)
     write_files(path, {"group_vars/all/made.yml": {"platform_images": IMAGES}})

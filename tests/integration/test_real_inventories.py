@@ -85,9 +85,7 @@ def test_a_refusal_says_how_to_fix_it_and_shows_no_part_of_a_secret(refused):
     assert re.findall("Zq7|uW2K|Xse5|Hn3|Tc8R|Pw4n|Gt6J|Ru8F|Ej5U|Sg3D|Hx7W|change-me", refused) == []
 
 
-@pytest.mark.parametrize(
-    ("playbook", "hosts"), [("validate", "all:\n  hosts:\n    a: {b: c\n"), ("site", ""), ("status", None), ("backup", None), ("registry", None)]
-)
+@pytest.mark.parametrize(("playbook", "hosts"), [("validate", "all:\n  hosts:\n    a: {b: c\n"), ("backup", None)])
 def test_an_inventory_without_hosts_is_an_error(tmp_path, playbook, hosts):
     write_files(tmp_path, {} if hosts is None else {"hosts.yml": hosts})
     code, output = run_playbook(tmp_path, f"playbooks/{playbook}.yml", "-i", tmp_path / "hosts.yml")

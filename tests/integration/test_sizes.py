@@ -14,14 +14,24 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sizes
 
 
-@pytest.mark.parametrize("row", table("hosts"), ids=lambda row: row[0])
-def test_the_table_of_hosts_is_what_validation_counts(tmp_path, row):
+def read_row(row):
+    """Its groups, the MiB that its least host reports, and the MiB that each size needs."""
     services = [] if row[0] == "none" else row[0].split(", ")
-    groups, total = groups_with(services), int(row[1].split()[0]) * 1024 * 95 // 100
-    sums = dict(zip(ASCENDING, map(int, row[2:]), strict=True))
+    total = int(row[1].split()[0]) * 1024 * 95 // 100
+    return groups_with(services), total, dict(zip(ASCENDING, map(int, row[2:]), strict=True))
+
+
+@pytest.mark.parametrize("row", table("hosts"), ids=lambda row: row[0])
+def test_the_table_of_hosts_is_what_the_descriptors_need(row):
+    groups, total, sums = read_row(row)
     entries = catalog(groups, {}).values()
     assert {size: 384 + sum(sizes.needed_mib(entry, size, {}) for entry in entries) for size in ASCENDING} == sums
     assert check_memory(total // 2, sums["tiny"], {}), "half of that host would do"
+    assert not check_memory(total, sums[catalog(groups, memory(total))["web"]["size"]], {})
+
+
+def test_validation_counts_what_the_last_row_says(tmp_path):
+    groups, total, sums = read_row(table("hosts")[-1])
 
     variables = {**HERE, "platform_apps": {"web": WEB}, "platform_postgresql": True, "platform_host_memory_mib": total, "platform_address": "192.0.2.1"}
     tasks = [
@@ -35,5 +45,4 @@ def test_the_table_of_hosts_is_what_validation_counts(tmp_path, row):
     checked = json.loads((tmp_path / "checked.json").read_text())
     counted = checked["hosts"]["node1"]["memory_mib"]
     assert counted == sums[catalog(groups, memory(total))["web"]["size"]]
-    assert not check_memory(total, counted, {})
     assert not [each for each in checked["findings"] if re.search(r"memory|cache|heap", each["variable"])]

@@ -17,8 +17,9 @@ import typing as t
 
 import backup_runner
 from backup_program import settings_in
+from downloads import cached
 from program_names import python_path
-from store_servers import REPOSITORY, MongoDB, Server
+from store_servers import MongoDB, Server
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.programs.backup_base.containers import docker, wait
@@ -31,16 +32,17 @@ RUN apt-get update && apt-get install -y --no-install-recommends restic restic-r
 SECONDS = 900
 
 
+def copy_programs(folder: pathlib.Path) -> None:
+    folder.mkdir()
+    options = ["--quiet", "--network=host", "--force-rm", "--build-arg=http_proxy", "--build-arg=https_proxy"]
+    subprocess.run(["docker", "build", *options, f"--tag={PROGRAMS}", "-"], input=RECIPE, text=True, check=True)
+    files = [f"/usr/bin/{name}" for name in ("restic", "rclone", "restic-rest-server")]
+    docker("run", "--rm", f"--volume={folder}:/out", PROGRAMS, "cp", *files, "/out")
+
+
 def programs() -> pathlib.Path:
     """A directory with restic, its server and rclone in the versions that the hosts have."""
-    folder = REPOSITORY / ".cache/backup-programs"
-    if not (folder / "restic-rest-server").exists():
-        folder.mkdir(parents=True, exist_ok=True)
-        options = ["--quiet", "--network=host", "--force-rm", "--build-arg=http_proxy", "--build-arg=https_proxy"]
-        subprocess.run(["docker", "build", *options, f"--tag={PROGRAMS}", "-"], input=RECIPE, text=True, check=True)
-        files = [f"/usr/bin/{name}" for name in ("restic", "rclone", "restic-rest-server")]
-        docker("run", "--rm", f"--volume={folder}:/out", PROGRAMS, "cp", "--remove-destination", *files, "/out")
-    return folder
+    return cached("backup-programs", copy_programs)
 
 
 class Run(t.NamedTuple):

@@ -17,6 +17,7 @@ import pytest
 import yaml
 from authority import Authority
 from plays import REPOSITORY, write_files
+from ports import WORKER
 from program_names import COLLECTIONS, PACKAGE
 from projects import Machine
 
@@ -24,7 +25,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
 
 # Nothing listens on the second, as on a member that is down.
-ADDRESS, DOWN = "127.0.43.1", "127.0.43.2"
+ADDRESS, DOWN = f"127.{WORKER}.43.1", f"127.{WORKER}.43.2"
 SEED, USER = "the seed of this test", "10050:10050"
 TIERS = ("postgresql", "mongodb", "redis", "neo4j")
 SSH = """#!/bin/sh

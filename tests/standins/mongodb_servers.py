@@ -6,10 +6,8 @@
 from __future__ import annotations
 
 import contextlib
-import functools
 import os
 import pathlib
-import shutil
 import signal
 import subprocess
 import threading
@@ -18,12 +16,11 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import pymongo
-import pytest
 import yaml
 from authority import Authority
+from downloads import from_conda
 from ports import free_ports
 
-CACHE = pathlib.Path(__file__).resolve().parents[2] / ".cache" / "mongodb"
 VERSION, VERSION_BEFORE = "8.0.23", "7.0.34"
 KEY = "theKeyOfThisSet"
 ROOT_PASSWORD = "root-password"
@@ -45,20 +42,6 @@ def wait_for(condition: Callable[[], Any], what: str, timeout: float = PATIENCE)
             last = error
         time.sleep(0.05)
     raise AssertionError(f"{what}: not within {timeout} s, last {last!r}")
-
-
-@functools.cache
-def mongod(version: str) -> pathlib.Path:
-    """The server of that version, fetched once from conda-forge."""
-    prefix = CACHE / version
-    if not (prefix / "whole").exists():
-        if not shutil.which("micromamba"):
-            pytest.skip("micromamba is not on this machine: it fetches mongod")
-        shutil.rmtree(prefix, ignore_errors=True)
-        options = ["--quiet", "--yes", "--override-channels", "--channel=conda-forge", f"--root-prefix={CACHE / 'root'}", f"--prefix={prefix}"]
-        subprocess.run(["micromamba", "create", *options, f"mongodb={version}"], check=True)
-        (prefix / "whole").touch()
-    return prefix / "bin/mongod"
 
 
 class Member:
@@ -103,8 +86,9 @@ class Member:
 
     def start(self, *arguments: str) -> Member:
         (self.folder / "db").mkdir(exist_ok=True)
+        mongod = from_conda(f"mongodb={self.version}") / "mongod"
         with open(self.folder / "log", "ab") as log:
-            self.process = subprocess.Popen([mongod(self.version), "--config", self.config, *arguments], stdout=log, stderr=log)
+            self.process = subprocess.Popen([mongod, "--config", self.config, *arguments], stdout=log, stderr=log)
         return self
 
     def kill(self) -> None:

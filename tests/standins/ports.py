@@ -6,13 +6,26 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
+import os
+import random
 import socket
+
+# The number of this process among those of `pytest -n`. Tests with fixed ports put it into their loopback address.
+WORKER = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0").removeprefix("gw"))
+# Each of four workers has a range of its own, below the ports that the kernel gives to clients.
+RANGE = range(10000 + WORKER % 4 * 4000, 14000 + WORKER % 4 * 4000)
+# The random start keeps two runs on one machine apart.
+CANDIDATES = itertools.islice(itertools.cycle(RANGE), random.randrange(len(RANGE)), None)
 
 
 def free_ports(count: int, address: str = "127.0.0.1") -> list[int]:
-    """All different. Another process may take one until it is used, which the system makes unlikely by counting on."""
-    with contextlib.ExitStack() as stack:
-        sockets = [stack.enter_context(socket.socket()) for _number in range(count)]
-        for each in sockets:
-            each.bind((address, 0))
-        return [int(each.getsockname()[1]) for each in sockets]
+    """All different. A port is given out again only after all others of the range."""
+    found: list[int] = []
+    for port in itertools.islice(CANDIDATES, len(RANGE)):
+        with contextlib.suppress(OSError), socket.socket() as probe:
+            probe.bind((address, port))
+            found.append(port)
+        if len(found) == count:
+            return found
+    raise OSError(f"{address} has fewer than {count} free ports from {RANGE.start} to {RANGE.stop - 1}")

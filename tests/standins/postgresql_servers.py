@@ -22,6 +22,7 @@ import typing as t
 import yaml
 from authority import Authority
 from plays import HERE, REPOSITORY, start_playbook, write_files
+from ports import WORKER
 from s3_server import wait_for_port
 from templates import evaluate
 
@@ -33,9 +34,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
 
 IMAGE = os.environ.get("POSTGRESQL_TEST_IMAGE", "")
-PREFIX = os.environ.get("POSTGRESQL_TEST_PREFIX", "postgresql-test")
+PREFIX = os.environ.get("POSTGRESQL_TEST_PREFIX", "postgresql-test") + str(WORKER)
 CGROUP = os.environ.get("POSTGRESQL_TEST_CGROUP", "")
-NETWORK = os.environ.get("POSTGRESQL_TEST_NETWORK", "127.0.31")
+NETWORK = os.environ.get("POSTGRESQL_TEST_NETWORK", f"127.{WORKER}.31")
 CONFINED = [f"--cgroup-parent={CGROUP}"] if CGROUP else []
 ROLE = REPOSITORY / "roles" / "postgresql"
 ROLE_PORTS: dict[str, int] = yaml.safe_load((ROLE / "vars" / "main.yml").read_text(encoding="utf-8"))["__postgresql_ports"]
@@ -115,7 +116,7 @@ class Platform:
             "postgresql_memory_limit": "512m",
             "postgresql_wal_keep_limit": "256m",
             # A test machine may stall.
-            "postgresql_leader_ttl": int(os.environ.get("POSTGRESQL_TEST_TTL", "60")),
+            "postgresql_leader_ttl": int(os.environ.get("POSTGRESQL_TEST_TTL", "30")),
             "postgresql_pause_timeout": 10,
         }
         self.leaves: dict[str, dict[str, str]] = {}
@@ -232,17 +233,6 @@ class Platform:
         names = [name for name in docker("ps", "--all", "--format={{.Names}}").split() if name.startswith((f"{PREFIX}-", f"{PREFIX}."))]
         if names:
             docker("rm", "--force", "--volumes", *names)
-
-
-@contextlib.contextmanager
-def running(home: pathlib.Path) -> t.Iterator[Platform]:
-    platform = Platform(home)
-    try:
-        platform.converge()
-        platform.start_proxies()
-        yield platform
-    finally:
-        platform.remove()
 
 
 def connect(url: str) -> t.Any:

@@ -6,15 +6,13 @@ from __future__ import annotations
 import contextlib
 import json
 import pathlib
-import shutil
 import socket
 import subprocess
 import time
 import typing as t
 
-import pytest
 from authority import Leaf
-from plays import REPOSITORY
+from downloads import from_conda
 from ports import free_ports
 
 PACKAGE = "seaweedfs=4.18"
@@ -23,15 +21,7 @@ ACCESS_KEY, SECRET_KEY = "outside-access-key", "Outside/secret+key=1"
 
 def weed() -> pathlib.Path:
     """The program, fetched once."""
-    prefix = REPOSITORY / ".cache" / PACKAGE.replace("=", "-")
-    if not (prefix / "whole").exists():
-        if not shutil.which("micromamba"):
-            pytest.skip("micromamba is not on this machine: it fetches SeaweedFS")
-        shutil.rmtree(prefix, ignore_errors=True)
-        options = ["--quiet", "--yes", "--override-channels", "--channel=conda-forge", f"--prefix={prefix}"]
-        subprocess.run(["micromamba", "create", *options, PACKAGE], check=True)
-        (prefix / "whole").touch()
-    return prefix / "bin/weed"
+    return from_conda(PACKAGE) / "weed"
 
 
 def arguments(folder: pathlib.Path, address: str, leaf: Leaf | None = None) -> list[str]:

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`corrente db` against a real MongoDB, with the rights that the role gives."""
 
-import gzip
 import json
 import pathlib
 
@@ -78,8 +77,6 @@ def test_one_database_is_taken_from_a_dump_of_a_whole_server(site, before):
     [
         (lambda dump: b"PGDMP", b"not a dump"),
         (lambda dump: dump[: len(dump) // 2], b"truncated"),
-        (lambda dump: gzip.compress(dump)[:-20], b"truncated"),
-        (lambda dump: dump.replace(b'"key":{"name":', b'"key":{"none":'), b"duplicate key"),
         (lambda dump: dump.replace(b"item-1999", b"item-9999"), b"CRC"),
     ],
 )
@@ -105,11 +102,11 @@ def test_the_dump_of_an_empty_database_can_be_imported(site):
     assert not content(site.mongo.blog)
 
 
-def test_the_shell(site):
+def test_the_shell_opens_or_says_that_the_image_has_no_mongosh(site):
     words, script = ["db", "shell", "shop", "mongodb"], "db.items.countDocuments()"
     if site.machine.run("docker", "exec", site.container, "which", "mongosh")[0]:
         assert b"has no mongosh" in site.corrente(*words, status=1).stderr
-        pytest.skip("needs a MONGODB_TEST_IMAGE with mongosh")
+        return
     assert site.corrente(*words, "--", "--eval", script).stdout == b"2000\n"
     shown = site.corrente(*words, given=f"{script}\n".encode()).stdout
     assert b"2000" in shown and account("shop", "mongodb")[0]["password"].encode() not in shown

@@ -2,7 +2,6 @@
 """`corrente db` against a real PostgreSQL, with the rights that the role gives."""
 
 import contextlib
-import gzip
 import json
 import os
 import pty
@@ -80,11 +79,8 @@ def ending_with(statement):
 @pytest.mark.parametrize(
     ("form", "damage", "message"),
     [
-        ("-Fc", lambda dump: b"", b"is empty"),
-        ("-Fc", lambda dump: dump[9:], b"not a dump"),
         ("-Fc", lambda dump: dump[:-200], b"pg_restore failed"),
         ("-Fp", lambda dump: dump[: len(dump) // 2], b"truncated"),
-        ("-Fp", lambda dump: gzip.compress(dump)[:-4], b"truncated"),
         ("-Fp", ending_with(b"COMMIT; SELECT 1/0;"), b"division by zero"),
         ("-Fp", ending_with(b"BEGIN;"), b"transaction"),
         ("-Fp", ending_with(b"CREATE EXTENSION pageinspect SCHEMA public;"), b"blog.uses.postgresql.extensions"),

@@ -14,7 +14,7 @@ from postgresql_member import FILES, START, add_accounts, sql
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.extensions import creation
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql.extensions import BUILT_IN, PACKAGED
 
-pytestmark = pytest.mark.servers
+pytestmark = [pytest.mark.servers, pytest.mark.rare]
 
 HEROKU = """
 CREATE SCHEMA _heroku; CREATE SCHEMA heroku_ext;

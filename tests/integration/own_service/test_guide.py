@@ -87,7 +87,12 @@ def shop(tmp_path):
             os.kill(int(file.read_text()), signal.SIGKILL)
 
 
-def test_members_are_rolled_one_at_a_time_and_the_leader_last(shop):
+def test_a_bad_member_stops_the_roll_and_a_good_version_goes_one_at_a_time_with_the_leader_last(shop):
+    code, events, shown = shop.roll("bad")
+    assert code != 0 and "HTTP_STATUS" in shown, shown
+    assert events == ["stop web2", "start web2"]
+    assert shop.versions() == {"web1": "1.0", "web3": "1.0"}
+
     code, events, shown = shop.roll("2.0")
     assert code == 0, shown
     assert events == ["stop web2", "start web2", "stop web3", "start web3", "stop web1", "start web1"]
@@ -95,14 +100,3 @@ def test_members_are_rolled_one_at_a_time_and_the_leader_last(shop):
 
     code, events, shown = shop.roll("2.0")
     assert (code, events) == (0, []), shown
-
-
-def test_a_bad_member_stops_the_roll_and_a_good_version_repairs_it(shop):
-    code, events, shown = shop.roll("bad")
-    assert code != 0 and "HTTP_STATUS" in shown, shown
-    assert events == ["stop web2", "start web2"]
-    assert shop.versions() == {"web1": "1.0", "web3": "1.0"}
-
-    code, events, shown = shop.roll("1.0")
-    assert (code, events) == (0, ["stop web2", "start web2"]), shown
-    assert shop.versions() == {"web1": "1.0", "web2": "1.0", "web3": "1.0"}

@@ -8,17 +8,18 @@ import subprocess
 
 import pytest
 from kubernetes_store import wanted
+from monitoring_hosts import until
 from plays import HERE, REPOSITORY, run_playbook, write_files
 from ports import free_ports
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import ClusterError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import target
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, api_of
-from harness import kubernetes_programs, support
+from harness import kubernetes_programs
 
 # It has Debian 13's etcd.
 IMAGE = os.environ.get("POSTGRESQL_TEST_IMAGE")
-pytestmark = [pytest.mark.servers, pytest.mark.skipif(not IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
+pytestmark = [pytest.mark.servers, pytest.mark.rare, pytest.mark.skipif(not IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
 SHOP = {"image": "r/shop:1", "kubernetes": "prod", "port": 8000, "uses": ["mongodb"]}
 
 
@@ -52,7 +53,7 @@ def given(tmp_path_factory):
             with contextlib.suppress(ClusterError):
                 return api_of(target.cluster_of("prod", entry, "test")).get("Namespace", "default")
 
-        support.wait_for("the API server answers", answers, 180, 2)
+        until(answers, 180)
         yield entry
 
 

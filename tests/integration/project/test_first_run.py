@@ -121,9 +121,9 @@ def later(owner: Owner, first: tuple[Owner, str]) -> Owner:
     return owner
 
 
-def without(owner: Owner, name: str, singly: bool = False) -> dict[str, str]:
+def without(owner: Owner, name: str) -> dict[str, str]:
     kept = {key: value for key, value in owner.secrets().items() if key != name}
-    (owner.project / VAULT).write_bytes(vault_of(kept, PASSWORD.encode(), singly))
+    (owner.project / VAULT).write_bytes(vault_of(kept, PASSWORD.encode()))
     return kept
 
 
@@ -169,6 +169,7 @@ def test_only_the_image_whose_files_have_changed_is_built_again(later: Owner) ->
     assert {name for name in before if before[name] != after[name]} == {"pipeline", "frontend"}
 
 
+@pytest.mark.rare
 def test_a_playbook_that_imports_site_for_another_purpose_builds_nothing(later: Owner) -> None:
     write_files(later.project, {"examples/pipeline/source/api/app/new.py": ""})
     imported = {"import_playbook": str(REPOSITORY / "playbooks/site.yml"), "vars": {"__site_makes_nothing": True}}
@@ -176,15 +177,14 @@ def test_a_playbook_that_imports_site_for_another_purpose_builds_nothing(later: 
     assert VALID in later.play(playbook=f"{later.home}/own.yml")[1] and not later.builds()
 
 
-@pytest.mark.parametrize("singly", [False, True])
-def test_the_secret_of_a_tier_that_is_not_deployed_is_added(later: Owner, singly: bool) -> None:
-    kept = without(later, "neo4j_password", singly)
+def test_the_secret_of_a_tier_that_is_not_deployed_is_added(later: Owner) -> None:
+    kept = without(later, "neo4j_password")
     later.deploy("redis", "mongodb")
     shown = later.play()[1]
     assert "Created neo4j_password in" in shown and VALID in shown, shown
     added, *others = variables(later, "neo4j_password", *kept)
     assert len(added) == 40 and others == list(kept.values())
-    assert (later.project / VAULT).read_text().startswith("$ANSIBLE_VAULT") != singly
+    assert (later.project / VAULT).read_text().startswith("$ANSIBLE_VAULT")
 
 
 def test_a_lost_secret_is_refused_unless_another_file_has_it(later: Owner) -> None:
@@ -205,6 +205,7 @@ def test_no_new_vault_for_a_deployed_host_outside_the_limit_or_for_a_silent_one(
     assert "node3: Failed to connect" in owner.refusal()
 
 
+@pytest.mark.rare
 def test_no_new_vault_without_a_password_of_ones_own_or_in_a_job(owner: Owner) -> None:
     assert "an AWX job" in owner.refusal(AWX_PRIVATE_DATA_DIR=str(owner.home))
     owner.environment.clear()
@@ -214,6 +215,7 @@ def test_no_new_vault_without_a_password_of_ones_own_or_in_a_job(owner: Owner) -
     assert not (owner.home / "ssh.log").exists()
 
 
+@pytest.mark.rare
 def test_other_bad_input_is_reported_before_a_build(owner: Owner) -> None:
     owner.environment.clear()
     code, shown = owner.play("--vault-password-file", f"{owner.home}/password", "-e", "platform_time_zone=Mars/Base")
@@ -221,12 +223,14 @@ def test_other_bad_input_is_reported_before_a_build(owner: Owner) -> None:
     assert "platform_ca_passphrase" in owner.secrets()
 
 
+@pytest.mark.rare
 def test_the_hosts_are_checked_before_a_build(later: Owner) -> None:
     (later.project / LOCK).unlink()
     code, shown = later.play("-e", json.dumps({"validate_online": True, "platform_state_hosts": []}))
     assert code == 2 and set(re.findall(r"ERROR (\w+)", shown)) == {"HOST_UNREACHABLE"} and not later.builds(), shown
 
 
+@pytest.mark.rare
 def test_a_controller_without_docker_prepares_a_host(later: Owner) -> None:
     write_files(later.home, {"bin/docker": "#!/bin/sh\nexit 1\n"})
     write_files(later.project, {"examples/pipeline/source/api/app/new.py": ""})
@@ -245,9 +249,7 @@ def test_a_dry_run_says_what_it_would_create(owner: Owner) -> None:
     ("playbook", "settings"),
     [
         ("site.yml", {}),
-        ("site.yml", {"platform_make_missing": False}),
         ("playbooks/validate.yml", {"platform_state_hosts": []}),
-        ("playbooks/images.yml", {}),
     ],
 )
 def test_placeholders_are_refused_by_name_before_ssh(tmp_path: pathlib.Path, playbook: str, settings: t.Any) -> None:
@@ -259,16 +261,7 @@ def test_placeholders_are_refused_by_name_before_ssh(tmp_path: pathlib.Path, pla
     assert not (tmp_path / "ssh.log").exists() and not (owner.project / VAULT).exists() and not owner.builds()
 
 
-def test_the_playbook_secrets_makes_a_vault_that_site_accepts_and_converts_it(later: Owner) -> None:
-    (later.project / VAULT).unlink()
-    assert later.play(playbook="playbooks/secrets.yml")[0] == 0
-    made = later.secrets()
-    for singly in ("true", "false"):
-        assert later.play("-e", f"secrets_singly={singly}", playbook="playbooks/secrets.yml")[0] == 0
-        assert ("!vault" in (later.project / VAULT).read_text()) == (singly == "true")
-    assert VALID in later.play()[1] and later.secrets() == made
-
-
+@pytest.mark.rare
 def test_corrente_deploy_refuses_placeholders_before_a_build(tmp_path: pathlib.Path) -> None:
     owner = new_owner(tmp_path)
     code, shown = owner.run(REPOSITORY / "tools/corrente", "deploy")

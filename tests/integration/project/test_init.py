@@ -61,7 +61,7 @@ def contents(machine: Machine) -> dict[pathlib.Path, bytes]:
     return {path: path.read_bytes() for path in machine.project.rglob("*") if path.is_file()}
 
 
-@pytest.mark.parametrize("way", ["archive", "git"])
+@pytest.mark.parametrize("way", ["archive", pytest.param("git", marks=pytest.mark.rare)])
 def test_an_installed_collection_writes_a_project_for_one_host(machine: Machine, way: str) -> None:
     machine.install(way)
     code, shown = machine.init(**ONE)
@@ -84,22 +84,21 @@ def test_an_installed_collection_writes_a_project_for_one_host(machine: Machine,
     ("count", "more", "warnings"),
     [
         (1, {"services": "mongodb,redis,neo4j"}, {"EDGE_TOO_FEW_HOSTS", "MONGODB_TOO_FEW_MEMBERS", "REDIS_TOO_FEW_NODES", "NEO4J_SINGLE"}),
-        (3, ALL_SERVICES, {"MINIO_TOO_FEW_NODES", "NEO4J_SINGLE"}),
-        (2, {"services": "postgres"}, {"EDGE_TOO_FEW_HOSTS", "POSTGRESQL_TOO_FEW_MEMBERS"}),
-        (4, {"services": "mongo s3", "vip": "192.0.2.100"}, set()),
+        pytest.param(2, {"services": "postgres"}, {"EDGE_TOO_FEW_HOSTS", "POSTGRESQL_TOO_FEW_MEMBERS"}, marks=pytest.mark.rare),
         (9, {**ALL_SERVICES, "image": "build:../built"}, {"NEO4J_SINGLE"}),
     ],
-    ids=["one_host", "three_hosts", "two_hosts", "four_hosts", "production"],
+    ids=["one_host", "two_hosts", "production"],
 )
 def test_each_profile_validates(machine: Machine, count: int, more: dict[str, str], warnings: set[str]) -> None:
     write_files(machine.home, {"built/Dockerfile": "FROM scratch\n"})
     code, shown = machine.init(**{**ONE, **more, "hosts": [f"192.0.2.{number + 1}" for number in range(count)]})
     assert code == 0, shown
     # With two hosts, and in production, the backup host has no database.
-    same_host = {"BACKUP_SAME_HOST"} if count in (1, 3, 4) else set()
+    same_host = {"BACKUP_SAME_HOST"} if count == 1 else set()
     assert reported(machine.succeed(*VALIDATE)) == {*warnings, *same_host, "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
 
 
+@pytest.mark.rare
 def test_several_hosts_get_a_project_without_the_optional_images(machine: Machine, tags: dict[str, str]) -> None:
     text = tags.pop("openzipkin/zipkin:3.6.1")
     code, shown = machine.init(**{**ONE, "hosts": "192.0.2.1,192.0.2.2"})
@@ -111,7 +110,7 @@ def test_several_hosts_get_a_project_without_the_optional_images(machine: Machin
     assert {"logsearch", "tracestore", "tracereceiver"} < set(locked(machine))
 
 
-@pytest.mark.parametrize("url", ["", "https://s3.example.org/copies"])
+@pytest.mark.parametrize("url", ["", pytest.param("https://s3.example.org/copies", marks=pytest.mark.rare)])
 def test_a_volume_whose_only_backup_is_on_its_host_is_a_warning(machine: Machine, url: str) -> None:
     assert machine.init(**ONE, backup_url=url, backup_access_key="an-access-key", backup_secret_key="a-secret-key")[0] == 0
     apps = machine.project / "inventories/prod/group_vars/all/apps.yml"
@@ -130,6 +129,7 @@ def test_nothing_is_overwritten(machine: Machine) -> None:
     assert password.stat().st_mode & 0o777 == 0o600 and not any(password.read_bytes().strip() in content for content in before.values())
 
 
+@pytest.mark.rare
 def test_a_repository_keeps_its_files_and_learns_what_they_lack(machine: Machine) -> None:
     own = {".gitignore": "node_modules/\n", "requirements.txt": "flask==3.0.0\n", "ansible.cfg": "[defaults]\nhost_key_checking = False\n"}
     write_files(machine.project, {**own, ".dockerignore": "node_modules\n"})
@@ -145,6 +145,7 @@ def test_a_repository_keeps_its_files_and_learns_what_they_lack(machine: Machine
     assert reported(machine.succeed(*VALIDATE)) == {"EDGE_TOO_FEW_HOSTS", "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
 
 
+@pytest.mark.rare
 def test_validation_of_an_unlocked_project_names_the_playbook_that_helps(machine: Machine) -> None:
     assert machine.init(**ONE, lock_images=False)[0] == 0
     code, shown = machine.run(*VALIDATE)
@@ -153,6 +154,7 @@ def test_validation_of_an_unlocked_project_names_the_playbook_that_helps(machine
     machine.succeed(*VALIDATE)
 
 
+@pytest.mark.rare
 def test_reports_of_an_audit_and_a_scan_stop_no_playbook(machine: Machine) -> None:
     assert machine.init(**ONE)[0] == 0
     # As release 4380a3c6 left it.

@@ -83,6 +83,7 @@ def test_keys_from_the_environment_reach_only_the_vault(tmp_path):
     assert settings(machine)["backup_s3_region"] == "eu-1"
 
 
+@pytest.mark.rare
 def test_a_script_at_a_terminal_is_asked_nothing(tmp_path):
     machine = Machine(tmp_path)
     shown = at_a_terminal(machine, {**GIVEN, "init_hosts": "192.0.2.5"}, {})

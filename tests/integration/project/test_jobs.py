@@ -30,6 +30,9 @@ WITHOUT_HOST = {
     "run_pipeline": "no hosts matched",
     "test_release": "cannot be had",
 }
+# Each job takes several seconds, and unit tests check all surveys.
+COMMON = ("site", "rollback", "restore")
+JOBS = [pytest.param(name, marks=() if name in COMMON else pytest.mark.rare) for name in TEMPLATES]
 SSH = '#!/bin/sh\necho "$*" >> "$HOME/ssh.log"\necho "The stand-in of ssh reaches no host." >&2\nexit 255\n'
 
 
@@ -53,7 +56,7 @@ def awx(tmp_path_factory: pytest.TempPathFactory) -> Awx:
     return Awx(machine, "prod", password, "deploy")
 
 
-@pytest.mark.parametrize("template", TEMPLATES)
+@pytest.mark.parametrize("template", JOBS)
 def test_a_job_accepts_its_survey_and_reaches_for_the_hosts(awx: Awx, template: str) -> None:
     log = awx.machine.home / "ssh.log"
     log.write_text("")

@@ -75,7 +75,7 @@ SITE = [
 
 
 @pytest.mark.servers
-@pytest.mark.parametrize("store", ["whole", "singly", "sops"])
+@pytest.mark.parametrize("store", ["whole", pytest.param("singly", marks=pytest.mark.rare), pytest.param("sops", marks=pytest.mark.rare)])
 def test_one_command_walks_the_steps_and_resumes(tmp_path: pathlib.Path, store: str) -> None:
     machine, inventory = Machine(tmp_path), tmp_path / "project/prod"
     old = {**OLD, "redis_admin_password": "old-Zq7-admin", "other": "kept"}

@@ -158,6 +158,7 @@ def test_files_of_an_earlier_release_do_not_become_hosts(tmp_path: pathlib.Path)
     assert code != 0 and "prod/reports as hosts. Move them into" in shown and "TASK" not in shown, shown
 
 
+@pytest.mark.rare
 @pytest.mark.servers
 def test_an_old_checkout_takes_the_ca_that_a_recovery_has_made(tmp_path):
     platform = Platform(tmp_path)

@@ -6,6 +6,7 @@ import json
 
 import advisories
 import image_registry
+import pytest
 from monitoring_hosts import needs
 from plays import HERE, REPOSITORY, run_playbook, write_files
 from projects import Machine
@@ -21,6 +22,7 @@ def project(folder, text, **more):
     return image, functools.partial(run_playbook, folder, "playbooks/update.yml", "-e", f"update_file={folder}/tried")
 
 
+@pytest.mark.servers
 @needs("syft", "osv-scanner")
 def test_a_vulnerable_image_is_skipped_until_its_fix_exists(tmp_path, monkeypatch):
     monkeypatch.setenv("HOME", str(tmp_path))

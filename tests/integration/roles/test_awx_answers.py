@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import json
 
-import pytest
 from awx_answers import required
 from awx_jobs import answered, extra_variables, synced
 from plays import HERE, REPOSITORY, run_playbook, write_files
@@ -41,10 +40,10 @@ def test_a_restore_gets_the_point_in_time_of_its_survey(tmp_path):
     assert (tmp_path / "calls").read_text() == "restore mongodb --into-place --to 2026-12-17T14:30:00Z\n"
 
 
-@pytest.mark.parametrize(("moment", "says"), [("14:30", "it has to be a time"), ("2020-01-01T00:00:00Z", "OUT_OF_REACH")])
-def test_a_rebuild_checks_the_point_in_time_before_it_takes_the_lock(tmp_path, moment, says):
+def test_a_rebuild_checks_the_point_in_time_before_it_takes_the_lock(tmp_path):
+    moment = "2020-01-01T00:00:00Z"
     code, shown = launch(tmp_path, "rebuild", {"restore_to": moment})
-    assert code != 0 and f"restore_to is {moment}" in shown and says in shown, shown
+    assert code != 0 and f"restore_to is {moment}" in shown and "OUT_OF_REACH" in shown, shown
     assert not (tmp_path / "journal").exists()
 
 

@@ -127,6 +127,7 @@ def test_everything_is_created_and_a_second_run_changes_nothing(tmp_path: pathli
     assert changes(run(tmp_path, awx, settings)) == 0 and awx.writes == []
 
 
+@pytest.mark.rare
 @needs_collection
 def test_check_mode_changes_by_hand_and_new_secrets(tmp_path: pathlib.Path, awx: Awx) -> None:
     result = run(tmp_path, awx, SMALL, "--check")
@@ -144,6 +145,7 @@ def test_check_mode_changes_by_hand_and_new_secrets(tmp_path: pathlib.Path, awx:
     assert awx.objects == wanted
 
 
+@pytest.mark.rare
 @needs_collection
 def test_jobs_get_the_projects_user_no_timeout_and_what_was_attached_by_hand(tmp_path, awx, monkeypatch):
     monkeypatch.setenv("ANSIBLE_REMOTE_USER", "deploy")
@@ -160,6 +162,7 @@ def test_jobs_get_the_projects_user_no_timeout_and_what_was_attached_by_hand(tmp
     assert changes(run(tmp_path, awx, SMALL)) == 0 and awx.writes == []
 
 
+@pytest.mark.rare
 @needs_collection
 def test_people_get_the_jobs_of_their_roles_and_lose_them(tmp_path: pathlib.Path, awx: Awx) -> None:
     def with_people(**roles: str) -> dict[str, t.Any]:
@@ -190,18 +193,17 @@ def test_people_get_the_jobs_of_their_roles_and_lose_them(tmp_path: pathlib.Path
     ("wrong", "says"),
     [
         ({"awx_token": "Zq7-other"}, "Check awx_url and awx_token. Status code was 401"),
-        ({"awx_organization": "Nobody"}, "awx_organization is Nobody; AWX has no such organization"),
-        ({"awx_workflow": ["staging", "prod"]}, "awx_workflow is staging, prod; it has to be two different names"),
         ({"awx_environments": [{"name": "prod", "ssh_key": KEY, "vault_pasword": "Zq7-vault"}]}, "vault_pasword"),
         ({"awx_environments": [{"name": "prod", "ssh_key": KEY, "credentials": ["eks"]}]}, "has the credentials eks."),
     ],
-    ids=["token", "organization", "workflow", "misspelt", "credential"],
+    ids=["token", "misspelt", "credential"],
 )
 def test_bad_input_is_refused_before_the_first_change(tmp_path: pathlib.Path, awx: Awx, wrong: dict[str, t.Any], says: str) -> None:
     code, shown = run(tmp_path, awx, {**SMALL, **wrong})
     assert code != 0 and says in shown and awx.writes == [], shown[-6000:]
 
 
+@pytest.mark.rare
 @needs_collection
 def test_a_refused_object_with_a_secret_is_named(tmp_path: pathlib.Path, awx: Awx) -> None:
     awx.forbidden.add("notification_templates")

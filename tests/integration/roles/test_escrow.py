@@ -90,6 +90,7 @@ def test_an_inventory_is_put_into_escrow_once(site: Site) -> None:
     assert sorted(files(site.opened(first[0])["inventory"])) == ["group_vars/all/main.json", "group_vars/all/vault.yml", "hosts.json"]
 
 
+@pytest.mark.rare
 def test_an_escrow_that_is_current_is_not_touched_and_one_that_is_not_the_newest_is(site: Site) -> None:
     (kept,) = (site.home / "keeper1/escrow").glob("escrow-*.age")
     role = {"name": "novacorrente.platform.backup", "tasks_from": "escrow.yml", "rolespec_validate": False}
@@ -144,6 +145,7 @@ def test_a_rollout_leaves_the_records_of_all_hosts(site: Site) -> None:
     assert files(first["app1"]) == {"journal/journal.jsonl": "what happened", "api/releases/1/compose.yml": "image: a@sha256:1"}
 
 
+@pytest.mark.rare
 def test_a_controller_without_gnu_tar_makes_a_whole_escrow(tmp_path, monkeypatch):
     site = Site(tmp_path)
     role = {"name": "novacorrente.platform.backup", "tasks_from": "escrow.yml", "rolespec_validate": False}

@@ -108,6 +108,7 @@ def test_a_key_that_a_person_adds_does_not_count(host):
     assert "sftp" in host.shell("sshd -T -C user=operator | grep ^subsystem")[1], "what follows the Match block still applies to all"
 
 
+@pytest.mark.rare
 def test_an_account_that_exists_is_not_taken_over(host):
     code, shown = host.play("host", platform_people=[{"name": "daemon", "role": "admin", "keys": []}])
     assert (code, "this host has such an account or group already" in shown) == (2, True), shown
@@ -132,6 +133,7 @@ def test_the_integrity_check_lists_a_changed_file_once(host):
     assert [(code, "/usr/local/bin/example" in shown) for code, shown in runs] == [(0, True), (0, False)], runs
 
 
+@pytest.mark.rare
 def test_the_audit_writes_a_report_and_fails_on_what_has_no_exception(host):
     code, shown = host.play("audit", host_audit_minimum_index=100, host_audit_exceptions=[{"check": "lynis *-*", "reason": "It is a container."}])
     report = (host.home / "reports/audit.md").read_text()

@@ -145,6 +145,7 @@ def test_vulnerable_and_unsigned_images_are_refused_before_any_change(tmp_path, 
     assert {("libexample1", "2.0-1"), ("example-library", "2.0")} <= {(each["name"], each.get("version")) for each in components}
 
 
+@pytest.mark.rare
 def test_a_waiver_counts_until_it_expires(tmp_path, registry):
     for expires, status in (("2099-01-01", 0), ("2020-01-01", 2)):
         waivers = [{"id": name, "reason": "Not reachable.", "expires": expires} for name in ("CVE-2099-0001", "TEST-4")]
@@ -152,6 +153,7 @@ def test_a_waiver_counts_until_it_expires(tmp_path, registry):
         assert (code, "its waiver expired on 2020-01-01" in shown) == (status, bool(status)), shown
 
 
+@pytest.mark.rare
 def test_a_missing_or_stale_database_is_not_clean(tmp_path, registry):
     advisories.write_database(tmp_path / "database", {"Debian": advisories.ADVISORIES["Debian"]})
     os.utime(tmp_path / "database/osv-scanner/Debian/all.zip", (time.time() - 8 * 86400,) * 2)
@@ -159,6 +161,7 @@ def test_a_missing_or_stale_database_is_not_clean(tmp_path, registry):
     assert (code, "Debian packages is 8.0 days old" in shown, "no readable database for its PyPI" in shown) == (2, True, True), shown
 
 
+@pytest.mark.rare
 def test_an_image_that_the_registry_does_not_have_yet_is_taken_from_its_source(tmp_path, registry):
     registry.run("skopeo", "copy", "--dest-compress", "--dest-compress-format=zstd", "oci:vulnerable", f"oci:{tmp_path}/layout:image")
     digest = json.loads((tmp_path / "layout/index.json").read_text())["manifests"][0]["digest"]
@@ -186,6 +189,7 @@ def test_what_runs_passes_the_gate_and_raises_an_alert_until_it_is_fixed(tmp_pat
                 assert (code, [alert["labels"]["alertname"] for alert in json.load(answer)]) == (status, firing), shown
 
 
+@pytest.mark.rare
 def test_a_scan_that_cannot_run_refuses_the_rollout(tmp_path, registry):
     waivers = [{"id": "TEST-1", "reason": "Not reachable.", "expires": "never"}]
     code, shown = play(tmp_path, registry, "internal/image_gate", [registry.pinned("clean")], image_scan_waivers=waivers)

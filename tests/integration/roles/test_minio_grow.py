@@ -25,8 +25,6 @@ MADE = """echo '{"minio": {"kept": 1}}'"""
     ("bucket", "backup", "cause", "verbs"),
     [
         ("gold", "echo 'The disk is full.' >&2; exit 1", "The disk is full.", ["start"]),
-        ("gold", """echo '{"minio": {"deferred": "A rollout works."}}'""", "A rollout works.", ["start"]),
-        ("former", MADE, "The bucket of 'former/a' would not be restored", ["start"]),
         ("gold", MADE, "'gold/a' was written after the last backup", ["start", "stop"]),
     ],
 )

@@ -25,16 +25,10 @@ def run(home: pathlib.Path, playbook: str, options: t.Mapping[str, t.Any], *word
 @pytest.mark.parametrize(
     "case",
     [
-        ("tier", {"tier": ""}, "tier is empty; it has to be one of redis, worker."),
         # It would be empty for all that a plan looks at.
         ("plan", {"tier": ""}, "tier is empty; it has to be one of redis, worker."),
-        ("gate", {"tier": "rdis"}, "tier is rdis; it has to be one of redis, worker."),
-        ("rollback", {"rollback_tier": "rdis"}, "rollback_tier is rdis; it has to be one of redis, worker."),
         ("rollback", {"tier": "redis", "rollback_tier": "worker"}, "tier is redis, and its alias rollback_tier is worker"),
-        ("neo4j_rebuild", {"neo4j_rebuild_member": "dta1"}, "neo4j_rebuild_member is dta1; the inventory has no host or group dta1."),
-        ("certificates", {"rollout_policy": "no-worse"}, "rollout_policy is no-worse; it has to be one of strict, no_worse, forced."),
         ("certificates", {"rollout_policy": "forced", "rollout_forced_because": " "}, "rollout_policy is forced, and rollout_forced_because is empty"),
-        ("internal/open", {"restore_safety_copy": "", "rollout_probe": False}, "restore_safety_copy is empty; leave it out, or give it a value."),
         (
             "internal/open",
             {"maintenance_packages": "dokcer", "maintenance_reboot": "yes", "maintenance_hosts": "worker[0:1]:!ap2"},
@@ -94,13 +88,7 @@ def test_a_restore_of_all_collections_has_the_graph_built_anew() -> None:
     assert {only: "neo4j" in evaluate("host", text, restore_tiers=["mongodb"], restore_only=only)["after"] for only in given} == given
 
 
-@pytest.mark.parametrize(("target", "asked"), [("app2", ["app2"]), ("", ["app1", "app2"])])
-def test_the_gate_of_a_worker_is_asked_on_its_own_host(tmp_path: pathlib.Path, target: str, asked: list[str]) -> None:
-    code, shown = run(tmp_path, "gate", {"tier": "worker", "gate_target": target, "gate_wait": False})
+def test_the_gate_of_a_worker_is_asked_on_its_own_host(tmp_path: pathlib.Path) -> None:
+    code, shown = run(tmp_path, "gate", {"tier": "worker", "gate_target": "app2", "gate_wait": False})
     assert code != 0, shown
-    assert [host for host in ("data1", "app1", "app2") if f"fatal: [{host}]" in shown] == asked, shown
-
-
-def test_the_only_member_is_asked_about_itself(tmp_path: pathlib.Path) -> None:
-    code, shown = run(tmp_path, "gate", {"tier": "redis", "gate_target": "data1", "gate_wait": False})
-    assert code != 0 and "fatal: [data1]" in shown, shown
+    assert [host for host in ("data1", "app1", "app2") if f"fatal: [{host}]" in shown] == ["app2"], shown

@@ -23,9 +23,9 @@ case "$*" in *platform-applications*) echo {name} > {home}/mark ;; *) exec /bin/
 @pytest.mark.parametrize(
     ("confirm", "answer", "said", "mark"),
     [
-        ("", "", "-e restore_confirm=test", ""),
+        pytest.param("", "", "-e restore_confirm=test", "", marks=pytest.mark.rare),
         ("test", '{"unchanged": "FULL: no room"}', "keep their releases and data", "rm"),
-        ("test", "FAILED: partly restored", "keep their maintenance page", "touch"),
+        pytest.param("test", "FAILED: partly restored", "keep their maintenance page", "touch", marks=pytest.mark.rare),
         ("test", json.dumps({"undo": {**POINT, "name": "r3"}, "days": 14}), "--with-data --point r3", "touch"),
     ],
     ids=["not confirmed", "nothing replaced", "half replaced", "no start"],

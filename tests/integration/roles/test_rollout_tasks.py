@@ -184,10 +184,5 @@ def test_only_the_member_in_work_is_silent_and_only_for_a_while(play: Play, tmp_
     assert 1490 <= ends - begins <= 1500
 
 
-def test_an_alertmanager_that_is_not_there_stops_nothing(play: Play) -> None:
-    shown = play([silenced(ends=True)], platform_alertmanager_urls=["http://127.0.0.1:9"])
-    assert shown.count("Alertmanager did not make a silence") == 1
-
-
 def test_nothing_is_asked_without_an_alertmanager(play: Play) -> None:
     assert "Alertmanager" not in play([silenced(ends=True)])

@@ -114,6 +114,7 @@ def test_another_controller_respects_a_rollout_that_waits_and_takes_over_from_on
     assert holder_of(home)["run"] != holder["run"]
 
 
+@pytest.mark.rare
 def test_the_heartbeat_ends_with_the_lock(home: pathlib.Path):
     first = start_playbook(home, "playbooks/internal/open.yml", home / "hold.yml", "-e", "lock_heartbeat=0.1")
     try:

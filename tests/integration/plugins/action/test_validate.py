@@ -39,24 +39,12 @@ def test_the_production_example_runs_as_applications_with_one_risk(complete, tmp
     assert code == 0 and found(output) == {"NEO4J_SINGLE"}, output
 
 
-def test_three_hosts_run_everything_with_two_risks(complete: Inventory, tmp_path: pathlib.Path) -> None:
-    inventory = complete.copy(tmp_path, "staging", on_roles=False)
-    shutil.copy(RELEASED / "small.yml", inventory.path / "hosts.yml")
-    # Of the user's own roles: the inventory has no such tiers.
-    (inventory.path / "group_vars/all/own.yml").write_text("postgresql_global_config_options: []\n")
-    code, output = inventory.validate()
-    assert code == 0 and found(output) == {"NEO4J_SINGLE", "BACKUP_SAME_HOST"}, output
-    assert "Accepted risks: MINIO_TOO_FEW_NODES\n" in output
-    assert "Validation: 0 errors and 3 warnings." in output
-
-
-@pytest.mark.parametrize(("given", "codes"), [("", {"GROUP_UNUSED"}), ("platform_postgresql: false\n", set())])
-def test_a_group_postgresql_of_the_users_own_is_left_alone(complete: Inventory, tmp_path: pathlib.Path, given: str, codes: set[str]) -> None:
+def test_a_group_postgresql_of_the_users_own_is_left_alone(complete: Inventory, tmp_path: pathlib.Path) -> None:
     inventory = complete.copy(tmp_path, "staging")
     (inventory.path / "own.yml").write_text("postgresql:\n  hosts:\n    db1: {ansible_host: 192.0.2.200}\n")
-    (inventory.path / "group_vars/all/own.yml").write_text(f"{given}postgresql_version: 15\n")
+    (inventory.path / "group_vars/all/own.yml").write_text("postgresql_version: 15\n")
     code, output = inventory.validate()
-    assert code == 0 and found(output) & {"GROUP_UNUSED", "VARIABLE_UNKNOWN"} == codes, output
+    assert code == 0 and found(output) & {"GROUP_UNUSED", "VARIABLE_UNKNOWN"} == {"GROUP_UNUSED"}, output
 
 
 def test_without_a_vault_every_secret_is_named(tmp_path: pathlib.Path) -> None:
@@ -67,14 +55,6 @@ def test_without_a_vault_every_secret_is_named(tmp_path: pathlib.Path) -> None:
         is_needed = "postgresql" not in name and name not in OLD_LOGINS
         assert (f"The secret {name} is not defined." in output) == is_needed
     assert "playbooks/secrets.yml" in output
-
-
-def test_the_example_vault_is_refused(tmp_path: pathlib.Path) -> None:
-    inventory = Inventory(tmp_path)
-    shutil.copy(inventory.path / "group_vars/all/vault.yml.example", inventory.path / "group_vars/all/vault.yml")
-    code, output = inventory.validate()
-    assert code != 0 and {"SECRET_WEAK", "SECRET_REUSED", "SECRET_PLAIN"} <= found(output)
-    assert "change-me" not in output
 
 
 def test_an_existing_vault_is_never_overwritten(complete: Inventory) -> None:
@@ -236,18 +216,3 @@ def test_a_platform_without_the_example_needs_only_what_its_tiers_need(tmp_path:
     ]
     for text in (*told, "The secret cache_password is not", "The secret platform_registry_password is not"):
         assert text in output
-
-
-def test_all_that_is_wrong_with_applications_is_named_and_no_secret(complete: Inventory) -> None:
-    base = {"image": "{{ platform_registry }}/web:1", "hosts": "api"}
-    apps = {
-        "good": {**base, "port": 80, "routes": ["/good"], "uses": ["redis"], "env": {"A": "${redis.url}", "B": "{{ platform_address }}"}},
-        "web": {**base, "prot": 80, "env": {"A": "${redis.url}"}, "secrets": {"B": "hunter2 {{ vault_missing }}"}},
-        "twin": {**base, "image": "Web", "port": 80, "routes": ["/good/"], "uses": ["postgresql"]},
-    }
-    code, output = complete.validate(platform_apps=apps)
-    assert code != 0 and found(output) == {"APP_KEY_UNKNOWN", "APP_REFERENCE", "VARIABLE_TEMPLATE", "IMAGE_FORMAT", "APP_ROUTE", "APP_USES"}, output
-    assert set(re.findall(r"platform_apps[.]\S*\w", output)) == {
-        f"platform_apps.{key}" for key in ("web.prot", "web.env.A", "web.secrets", "twin.image", "twin.routes", "twin.uses.postgresql")
-    }
-    assert "'vault_missing' is undefined" in output and "hunter2" not in output

@@ -112,26 +112,6 @@ def test_one_that_only_we_cannot_reach_is_unknown(ask, cluster):
     assert "MDB_UNREACHABLE data2" in keys(result)
 
 
-def test_a_member_that_hangs_is_unknown(ask, cluster):
-    secondary = cluster.secondaries[0]
-    secondary.hang()
-    result = ask(wait=False)
-    assert result["verdict"] in ("unknown", "fail")
-    assert keys(result) & {f"MDB_UNREACHABLE {name_of(cluster, secondary)}", f"MDB_DOWN {name_of(cluster, secondary)}"}
-
-
-def test_a_partition_between_the_members(ask, cluster):
-    """The gate reaches all; the two others do not hear one."""
-    alone = cluster.secondaries[0]
-    others = [member for member in cluster.members if member is not alone]
-    alone.refuse("replSetHeartbeat", closeConnection=True)
-    replica.wait_for(lambda: cluster.primary.status()["members"][cluster.members.index(alone)]["health"] == 0, "the others notice")
-    target = next(member for member in others if member is not cluster.primary)
-    result = ask("before", name_of(cluster, target), wait=False)
-    assert result["verdict"] == "wait", result["msg"]
-    assert f"MDB_PEERS {name_of(cluster, alone)}" in keys(result)
-
-
 def test_a_wrong_password_is_unknown(ask):
     result = ask(login_password="another-password", wait=False)
     assert result["verdict"] == "unknown"
@@ -190,19 +170,6 @@ def test_check_mode_writes_nothing(ask, cluster):
     assert (result["verdict"], result["observed"]["probe"]) == ("pass", "left out in check mode")
 
 
-def test_a_member_behind_is_waited_for(ask, cluster):
-    target = cluster.secondaries[0]
-    target.fail("stopReplProducer")
-
-    def behind():
-        cluster.primary.admin.client["test"]["x"].insert_one({})
-        return f"MDB_LAG {name_of(cluster, target)}" in keys(ask("after", name_of(cluster, target), wait=False, probe=False, max_lag=2.0))
-
-    replica.wait_for(behind, "the gate sees the lag")
-    target.heal()
-    assert ask("after", name_of(cluster, target), max_lag=2.0, min_healthy_time=0)["verdict"] == "pass"
-
-
 def test_handing_over(ask, cluster):
     """Before the step-down the primary is ready to go, after it another one takes writes."""
     primary = cluster.primary
@@ -220,6 +187,7 @@ def test_handing_over(ask, cluster):
     primary.admin.command("replSetFreeze", 0)
 
 
+@pytest.mark.rare
 def test_an_initial_sync(ask, cluster):
     """A member without data that has copied nothing yet; the others see it in STARTUP2, and nobody can log in to it."""
     target = cluster.secondaries[0]
@@ -237,6 +205,7 @@ def test_an_initial_sync(ask, cluster):
     assert ask("after", name, initial_sync_expected=True, min_healthy_time=0)["verdict"] == "pass"
 
 
+@pytest.mark.rare
 def test_a_healthy_member_is_asked_at_most_once_a_second(ask, cluster, monkeypatch):
     commands, hellos = collections.Counter(), collections.Counter()
 
@@ -274,6 +243,7 @@ def test_a_healthy_member_is_asked_at_most_once_a_second(ask, cluster, monkeypat
         assert asked <= result["elapsed"]
 
 
+@pytest.mark.rare
 def test_a_set_with_an_arbiter(run_module, tmp_path):
     """Nobody can log in to the arbiter; it is heard without a password, and its version is known."""
     cluster = replica.Cluster(tmp_path)

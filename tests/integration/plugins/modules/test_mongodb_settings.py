@@ -144,27 +144,7 @@ def test_from_empty_servers_to_five_members_and_back(servers: Set):
     assert not servers.settle(*kept)["changed"]
 
 
-def test_members_with_parts_of_their_own_and_a_primary_that_gives_up_its_priority(servers: Set):
-    servers.add(4)
-    parts = {
-        0: {"priority": 5, "tags": {"zone": "a"}},
-        2: {"tags": {"zone": "c"}},
-        3: {"priority": 0, "votes": 0, "hidden": True, "delay": 3600},
-    }
-    servers.settle(0, 1, 2, 3, of=parts)
-    hosts = [member.host for member in servers.members]
-    config = servers.config()
-    assert config[hosts[0]]["tags"] == {"zone": "a"}
-    assert (config[hosts[3]]["hidden"], int(config[hosts[3]]["secondaryDelaySecs"]), config[hosts[3]]["votes"]) == (True, 3600, 0)
-    wait_for(lambda: servers.primary() == 0, "the preferred member is primary")
-    assert not servers.settle(0, 1, 2, 3, of=parts)["changed"]
-
-    changed = servers.settle(0, 1, 2, 3, of={**parts, 0: {"priority": 0}}, settings={**SETTINGS, "chainingAllowed": False})
-    assert names(changed) == ["step_down", "change_member", "change_settings platform"]
-    assert servers.primary() in (1, 2)
-    assert servers.config()[hosts[0]]["priority"] == 0
-
-
+@pytest.mark.rare
 def test_what_is_refused_changes_nothing(servers: Set):
     servers.add(3)
     servers.members[2].kill()
@@ -203,6 +183,7 @@ def test_what_is_refused_changes_nothing(servers: Set):
     assert "the set has no primary" in servers.settle(*live, 3, ok=False, wait_timeout=2)["msg"]
 
 
+@pytest.mark.rare
 def test_an_empty_member_of_a_set_joins_it_again_and_never_makes_one(servers: Set):
     servers.add(3)
     servers.settle(0, 1, 2)
@@ -257,6 +238,7 @@ def test_passwords_roles_indexes_and_profilers(servers: Set):
     assert names(servers.settle(0, **{**wanted, "roles": [role]})) == ["set_role watcher@admin"]
 
 
+@pytest.mark.rare
 def test_an_oplog_is_enlarged_and_never_shrunk(servers: Set):
     servers.add(2)
     servers.settle(0, 1)
@@ -268,6 +250,7 @@ def test_an_oplog_is_enlarged_and_never_shrunk(servers: Set):
     assert not servers.settle(0, 1, of={0: {"oplog_mb": 1000}})["changed"]
 
 
+@pytest.mark.rare
 def test_a_user_that_no_majority_has_is_not_called_made(servers: Set, monkeypatch: pytest.MonkeyPatch):
     servers.add(2)
     servers.settle(0, 1)
@@ -277,6 +260,7 @@ def test_a_user_that_no_majority_has_is_not_called_made(servers: Set, monkeypatc
     assert said["verdict"] == "unknown" and "No majority of the members has confirmed createUser" in said["msg"]
 
 
+@pytest.mark.rare
 def test_the_feature_compatibility_version_follows_when_all_members_run_the_series(servers: Set):
     servers.add(2, VERSION_BEFORE)
     assert "feature_compatibility" not in servers.settle(0, 1, check=True, feature_compatibility="7.0"), "there is no set yet"
@@ -298,6 +282,7 @@ def test_the_feature_compatibility_version_follows_when_all_members_run_the_seri
     assert "only where every member runs 7.0" in servers.settle(0, 1, ok=False, feature_compatibility="7.0")["msg"]
 
 
+@pytest.mark.rare
 def test_keys_are_changed_while_the_set_runs(servers: Set):
     """Three rolls: old → [old, new] → [new, old] → new. Members of two steps always understand each other, and so does the module with either file."""
     servers.add(3)

@@ -95,6 +95,7 @@ def test_a_secondary_and_one_that_does_not_run_have_nothing_to_give_away(servers
     assert (servers.primary.status()["term"], len(servers.journal())) == (term, events)
 
 
+@pytest.mark.rare
 def test_who_copies_from_a_member_that_goes_is_told_to_copy_from_the_primary(servers: Set):
     going, cut = servers.secondaries
     primary = servers.primary
@@ -147,6 +148,7 @@ def test_a_dry_run_names_the_successor_and_changes_nothing(servers: Set):
     assert servers.primary is old
 
 
+@pytest.mark.rare
 def test_nobody_is_caught_up(servers: Set, monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(drain, "WAIT_TIMEOUT", 3.0)
     old = servers.primary

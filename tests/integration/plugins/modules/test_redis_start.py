@@ -109,6 +109,7 @@ def test_an_empty_host_in_the_place_of_the_master_does_not_empty_the_one_that_is
         assert [queue.get("job") for queue in (first, second, third)] == ["1"] * 3
 
 
+@pytest.mark.rare
 def test_all_begin_again_where_only_the_sentinels_have_kept_their_data(tmp_path: pathlib.Path, authority: t.Any) -> None:
     with contextlib.closing(Hosts(tmp_path, authority, redis_start_patience=5)) as hosts:
         for host in HOSTS:
@@ -156,7 +157,7 @@ def test_one_member_grows_to_three_and_stays_the_master(tmp_path, authority):
         wait_for(lambda: sentinel.sentinel_master("queue").items() >= wanted, "the old Sentinel is one of three")
 
 
-@pytest.mark.parametrize("renewed", ["certificate", "ca"])
+@pytest.mark.parametrize("renewed", ["certificate", pytest.param("ca", marks=pytest.mark.rare)])
 def test_a_reload_restarts_a_sentinel_only_for_files_that_it_has_not_loaded(tmp_path, authority, renewed):
     host = HOSTS[0]
     tls = tmp_path / host / "live/tls"

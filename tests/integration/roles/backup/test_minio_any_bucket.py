@@ -108,6 +108,7 @@ def test_a_recovery_creates_the_buckets_with_their_settings(host):
     assert settings(host.server.client) == wanted and not host.server.client.bucket_exists("scratch")
 
 
+@pytest.mark.rare
 def test_a_bucket_is_backed_up_until_it_is_deleted_and_comes_back_alone(host):
     server = host.server
     server.client.make_bucket("gold")
@@ -144,7 +145,7 @@ def test_the_drive_shows_what_a_backup_lacks(host):
     assert lacking() == {"scratch/c", "shop/a/b", "shop/folder/b"}
 
 
-@pytest.mark.parametrize(("access", "buckets"), [("all", ["gold", "new", "plain", "shop"]), ("write", ["new"])])
+@pytest.mark.parametrize(("access", "buckets"), [("all", ["gold", "new", "plain", "shop"]), pytest.param("write", ["new"], marks=pytest.mark.rare)])
 def test_a_copy_has_the_buckets_that_the_application_may_use(host, access, buckets):
     host.server.client.make_bucket("gold")
     host.server.write("a", "text", "gold")

@@ -39,43 +39,39 @@ def described(client, bucket, name):
     return kept, client.get_object_tags(bucket, name)
 
 
-def test_an_object_from_a_clock_that_was_ahead_is_backed_up(host):
+def test_names_metadata_tags_and_an_object_from_a_clock_that_was_ahead_come_back(host):
+    client, data, tags = host.server.client, gzip.compress(b"text"), Tags.new_object_tags()
+    names = {name: "" if name.endswith("/") else name for name in NAMES}
+    for bucket in BUCKETS:
+        for name, value in names.items():
+            host.server.write(name, value, bucket)
+    tags["a b"] = "c+d"
+    for kind, metadata in METADATA.items():
+        client.put_object("shop", kind, io.BytesIO(data), len(data), "text/x-page", metadata, tags=tags)
+    pages = {kind: described(client, "shop", kind) for kind in METADATA}
     ahead = datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=365)
     # MinIO's own replication sets an object's time by this header.
-    headers = {"x-minio-source-mtime": f"{ahead:%Y-%m-%dT%H:%M:%SZ}"}
-    host.server.client._put_object("shop", "ahead", b"text", headers)
-    assert host.server.client.stat_object("shop", "ahead").last_modified.date() == ahead.date()
-    host.back_up()
-    host.recover()
-    assert host.server.read("shop") == {"ahead": "text"}
-
-
-def test_each_name_comes_back(host):
-    wanted = {name: "" if name.endswith("/") else name for name in NAMES}
-    for bucket in BUCKETS:
-        for name, value in wanted.items():
-            host.server.write(name, value, bucket)
-    host.back_up()
-    print(host.succeed("drill")["systems"]["minio"]["phases"])
-    host.recover()
-    assert [host.server.read(bucket) for bucket in BUCKETS] == [wanted, wanted]
-
-
-@pytest.mark.parametrize("kind", METADATA)
-def test_metadata_and_tags_come_back(host, kind):
-    client, data, tags = host.server.client, gzip.compress(b"text"), Tags.new_object_tags()
-    tags["a b"] = "c+d"
-    client.put_object("shop", "page", io.BytesIO(data), len(data), "text/x-page", METADATA[kind], tags=tags)
-    wanted = described(client, "shop", "page")
+    client._put_object("shop", "ahead", b"text", {"x-minio-source-mtime": f"{ahead:%Y-%m-%dT%H:%M:%SZ}"})
+    assert client.stat_object("shop", "ahead").last_modified.date() == ahead.date()
     moment = f"--to={host.back_up()}"
     host.succeed("drill")
-    client.put_object("shop", "page", io.BytesIO(data), len(data))
+
+    for kind in METADATA:
+        client.put_object("shop", kind, io.BytesIO(data), len(data))
     for _ in range(2):
         host.restore(moment, "--no-safety-copy")
-        assert described(client, "shop", "page") == wanted
-        assert len(list(client.list_objects("shop", include_version=True))) == 3
+        assert {kind: described(client, "shop", kind) for kind in METADATA} == pages
+        # The second restore adds no version.
+        assert len(list(client.list_objects("shop", "headers", include_version=True))) == 3
+
+    host.recover()
+    for kind in METADATA:
+        assert described(host.server.client, "shop", kind) == pages[kind]
+        host.server.client.remove_object("shop", kind)
+    assert [host.server.read(bucket) for bucket in BUCKETS] == [{**names, "ahead": "text"}, names]
 
 
+@pytest.mark.rare
 def test_a_locked_bucket_with_more_versions_than_one_listing_holds(host):
     server, wanted = host.server, {"large": os.urandom(10 << 20).hex()}
     server.client.set_object_lock_config("shop", ObjectLockConfig(COMPLIANCE, 1, DAYS))
@@ -98,6 +94,7 @@ def test_a_locked_bucket_with_more_versions_than_one_listing_holds(host):
     assert server.read() == wanted
 
 
+@pytest.mark.rare
 def test_writes_during_a_restore_stay_in_a_bucket_without_versions(host):
     for name in ("damaged", "rewritten"):
         host.server.write(name, "old", "plain")
@@ -111,6 +108,7 @@ def test_writes_during_a_restore_stay_in_a_bucket_without_versions(host):
     assert host.server.read("plain") == {"damaged": "old", **during}
 
 
+@pytest.mark.rare
 def test_a_damaged_object_stops_only_the_restore_of_its_bucket(host):
     def write_all(value):
         for bucket, name in (("shop", "bad"), ("shop", "good"), ("plain", "good")):
@@ -133,6 +131,7 @@ def test_a_damaged_object_stops_only_the_restore_of_its_bucket(host):
     assert host.server.read() == {"good": "old", "bad": "live"}
 
 
+@pytest.mark.rare
 def test_an_unreadable_object_does_not_stop_the_backup_of_the_others(host):
     client, key = host.server.client, SseCustomerKey(bytes(32))
     client.put_object("plain", "sealed", io.BytesIO(b"x"), 1, sse=key)

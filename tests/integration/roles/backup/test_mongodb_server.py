@@ -72,7 +72,12 @@ def views(shop):
     shop.create_collection("again", viewOn="ever", pipeline=[])
 
 
-@pytest.mark.parametrize("fill", [options_and_indexes, large_documents, longest_name, name_like_a_leftover, time_series, views])
+def all_kinds(shop):
+    for fill in (options_and_indexes, longest_name, name_like_a_leftover, time_series, views):
+        fill(shop)
+
+
+@pytest.mark.parametrize("fill", [all_kinds, pytest.param(large_documents, marks=pytest.mark.rare)])
 def test_what_passes_the_drill_is_restored(host, fill):
     host.server.write("plain")
     fill(host.server.client.shop)
@@ -84,6 +89,7 @@ def test_what_passes_the_drill_is_restored(host, fill):
     print(drilled["phases"])
 
 
+@pytest.mark.rare
 def test_a_name_that_has_become_another_kind_of_collection_is_restored(host):
     shop = host.server.client.shop
     for name in ("one", "two"):
@@ -120,6 +126,7 @@ def next_second():
     return moment
 
 
+@pytest.mark.rare
 def test_a_write_during_a_restore_is_in_a_backup_although_the_oplog_rolls_over(host):
     host.server.write("orders", "old")
     host.back_up()
@@ -133,6 +140,7 @@ def test_a_write_during_a_restore_is_in_a_backup_although_the_oplog_rolls_over(h
     assert host.server.read() == {"orders": "during"}
 
 
+@pytest.mark.rare
 def test_a_dump_may_take_longer_than_the_oplog_lasts(host):
     admin = host.server.client.admin
     host.server.write("first", "old")

@@ -17,7 +17,7 @@ from ansible_collections.novacorrente.platform.programs.neo4j import client as n
 from ansible_collections.novacorrente.platform.programs.neo4j import community as neo4j_community
 from ansible_collections.novacorrente.platform.programs.neo4j.agent.transfer import Problem
 
-pytestmark = pytest.mark.servers
+pytestmark = [pytest.mark.servers, pytest.mark.rare]
 
 BATCH = "UNWIND range(1, 100) AS k CREATE (:Item {{batch: {0}, k: k, text: randomUUID(), at: datetime()}})-[:OF]->(:Part {{batch: {0}}})"
 BATCHES = "MATCH (n:Item)-[:OF]->() RETURN n.batch AS batch, count(n) ORDER BY batch"

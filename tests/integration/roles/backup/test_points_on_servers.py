@@ -35,7 +35,7 @@ def returning(point, name, resumes=False):
     return words("return", point=point, aside={"name": name, "apps": ["shop"]}, resumes=resumes)
 
 
-@pytest.mark.parametrize("kind", STORES)
+@pytest.mark.parametrize("kind", [Redis, pytest.param(MongoDB, marks=pytest.mark.rare), pytest.param(MinIO, marks=pytest.mark.rare)])
 def test_a_killed_return_is_repeated_and_undone(tmp_path, kind):
     server, (name, write_other, count_other) = kind(tmp_path), STORES[kind]
     with backed_up(server) as host:

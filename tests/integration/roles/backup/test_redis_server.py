@@ -55,6 +55,7 @@ def test_data_that_do_not_fit_fail_the_drill_and_change_nothing(host):
     assert client.dbsize() == 10
 
 
+@pytest.mark.rare
 def test_more_than_a_gibibyte_is_restored(host):
     client = host.server.client
     client.config_set("maxmemory", "2gb")

@@ -17,22 +17,14 @@ pytestmark = pytest.mark.servers
 
 GOOD = {"one": "good", "two": "good"}
 # Breakpoints (backup_runner.py): each is reached after its step.
-COMMON = {
-    "fetched": "programs.backup.restore:fetch:",
-    "checked": "programs.backup.restore:bring_back:",
-    "replaced": "programs.{driver}:bring:",
-}
-OWN = {
-    MongoDB: {
-        "exported": "subprocess:run:--out=/set/final",
-        "loaded": "subprocess:run:--dir=/set/final",
-        "half-renamed": "pymongo.database:Database.command:shop.*dropTarget",
-    },
-    Redis: {"half-copied": "programs.redis.copying:copy_batch:first-database"},
-    MinIO: {"half-copied": "http.client:HTTPSConnection.request:'PUT', '/shop/one"},
-    Neo4j: {"half-sent": "shutil:copyfileobj:neostore", "sent": "programs.neo4j.client:send:"},
-}
-STEPS = [(kind, step) for kind, own in OWN.items() for step in (*COMMON, *own)]
+REPLACED = "programs.redis.backup:bring:"
+STEPS = [
+    pytest.param(MongoDB, "pymongo.database:Database.command:shop.*dropTarget", id="MongoDB-half-renamed"),
+    pytest.param(Redis, "programs.redis.copying:copy_batch:first-database", id="Redis-half-copied"),
+    pytest.param(Redis, REPLACED, id="Redis-replaced", marks=pytest.mark.rare),
+    pytest.param(MinIO, "http.client:HTTPSConnection.request:'PUT', '/shop/one", id="MinIO-half-copied", marks=pytest.mark.rare),
+    pytest.param(Neo4j, "shutil:copyfileobj:neostore", id="Neo4j-half-sent", marks=pytest.mark.rare),
+]
 
 
 def write_all(server, value):
@@ -48,17 +40,16 @@ def settle(server):
         wait("Neo4j answers", lambda: not order.exists() and succeeds(server.read), 600)
 
 
-@pytest.mark.parametrize(("kind", "step"), STEPS)
-def test_after_a_killed_restore_a_backup_a_drill_a_restore_and_a_recovery_pass(tmp_path, kind, step):
+@pytest.mark.parametrize(("kind", "where"), STEPS)
+def test_after_a_killed_restore_a_backup_a_drill_a_restore_and_a_recovery_pass(tmp_path, kind, where):
     server = kind(tmp_path)
-    where = {**COMMON, **OWN[kind]}[step].format(driver="neo4j.community" if kind is Neo4j else f"{kind.tier}.backup")
     with backed_up(server) as host:
         write_all(server, "good")
         if kind is Redis:
             server.client.set("first-database", 1)
         host.back_up()
         write_all(server, "damage")
-        if step == "replaced" and kind is not Neo4j:
+        if where == REPLACED:
             time.sleep(60 - time.time() % 60)  # for an entry of the ledger that the backup lacks
             host.succeed("ledger")
         time.sleep(3)
@@ -78,7 +69,7 @@ def test_after_a_killed_restore_a_backup_a_drill_a_restore_and_a_recovery_pass(t
         host.succeed("run")
 
 
-@pytest.mark.parametrize("kind", OWN)
+@pytest.mark.parametrize("kind", [MongoDB, Redis, MinIO, Neo4j])
 def test_a_backup_of_the_last_release_is_restored_and_continued(tmp_path, kind):
     server = kind(tmp_path)
     with backed_up(server) as host:
@@ -111,16 +102,7 @@ def test_a_key_that_is_written_while_the_backup_is_loaded_is_in_a_backup(tmp_pat
         assert host.server.read() == {"one": "during"}
 
 
-def test_a_replaced_graph_stays_until_the_next_backup(tmp_path):
-    with backed_up(Neo4j(tmp_path)) as host:
-        host.server.program = host.source()
-        host.back_up()
-        host.restore("--no-safety-copy")
-        assert len(replace.kept(host.server.member.work)) == 1
-        host.succeed("run")
-        assert replace.kept(host.server.member.work) == []
-
-
+@pytest.mark.rare
 @pytest.mark.parametrize("kind", [MongoDB, MinIO])
 def test_a_restore_that_does_not_fit_on_the_member_changes_nothing(tmp_path, kind):
     server = kind(tmp_path)

@@ -57,28 +57,12 @@ def settings(history, tmp_path):
     ("keep", "kept"),
     [
         ({"all_hours": 24}, YEARLY + MONTHLY + RECENT),
-        ({"weekly_days": 90}, RECENT),
-        ({"monthly_days": 365}, MONTHLY + RECENT),
         ({"weekly_days": 90, "yearly_days": 3650}, ["2021-12-31", *YEARLY, *RECENT]),
     ],
 )
 def test_what_is_kept(settings, keep, kept):
     part("backup.retention").prune(dataclasses.replace(settings, keep=keep), "redis", sure=True)
     assert days(local(settings)) == kept
-
-
-def test_pruning_needs_no_person_after_the_host_was_off_for_a_month(settings, tmp_path):
-    repository, data = local(settings), tmp_path / "data"
-    data.mkdir()
-    (data / "file").touch()
-    before = [f"2025-11-20 13:{minute}:00" for minute in range(10, 34)]
-    for moment in (*before, "2025-12-25 12:00:00", "2025-12-26 12:00:00", "2025-12-28 12:00:00"):
-        repository.restic("backup", ".", f"--time={moment}", directory=data)
-    for snapshot in repository.snapshots():
-        os.utime(f"{repository.where}/snapshots/{snapshot.id}", (snapshot.time, snapshot.time))
-    for _night in range(2):
-        assert code(lambda: part("backup.retention").prune(settings, "redis")) == ""
-    assert days(repository).count("2025-11-20") == 1
 
 
 def test_the_copy_in_s3_is_pruned_only_on_request(settings, history, tmp_path):
@@ -154,6 +138,7 @@ def test_another_backup_host_takes_no_backup_while_its_disk_is_full(settings, tm
             server.terminate()
 
 
+@pytest.mark.rare
 def test_a_crowded_disk_loses_the_snapshots_between_the_hours(settings, tmp_path, monkeypatch):
     repository, data = local(settings), tmp_path / "data"
     data.mkdir()

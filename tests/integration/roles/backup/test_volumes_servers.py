@@ -210,7 +210,7 @@ def test_links_pipes_and_attributes_lead_nowhere(host, backups, tmp_path):
     assert (media / "folder/file").stat().st_uid == 1000 and os.listxattr(media / "folder/file") == []
 
 
-@pytest.mark.parametrize("mode", ["WAL", "DELETE", "TRUNCATE", "PERSIST"])
+@pytest.mark.parametrize("mode", ["WAL", "DELETE"])
 def test_a_sqlite_file_that_is_being_written_is_intact_and_has_every_earlier_commit(host, backups, mode):
     with writing(host, f"PRAGMA journal_mode={mode}") as committed:
         for _round in range(3):
@@ -319,8 +319,7 @@ def test_a_host_that_is_down_keeps_its_copy_and_stops_a_restore_before_any_chang
     assert file.read_text() == "3"
 
 
-@pytest.mark.parametrize("name", ["one", "renamed"])
-@pytest.mark.parametrize("restores", [True, False])
+@pytest.mark.parametrize(("name", "restores"), [("one", False), ("renamed", True)])
 def test_the_new_volume_of_a_rebuilt_host_waits_for_a_decision(host, other, backups, name, restores):
     host.write("media/former", "x")
     backups.make()

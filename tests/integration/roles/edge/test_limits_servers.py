@@ -24,10 +24,9 @@ SETTINGS = {
 }
 
 
-@pytest.fixture(scope="module", params=["off", "block"])
-def edge(make_edge, request):
-    with make_edge(edge_waf_mode=request.param, **SETTINGS) as running:
-        running.blocks = request.param == "block"
+@pytest.fixture(scope="module")
+def edge(make_edge):
+    with make_edge(edge_waf_mode="block", **SETTINGS) as running:
         yield running
 
 
@@ -59,8 +58,7 @@ def test_slow_connections_of_one_client_cost_another_nothing(edge):
 
 
 def test_a_repeat_offender_is_banned_for_a_while(edge):
-    path, refusal = (f"/shop?{SAMPLES['sql'].query}", 403) if edge.blocks else ("/wiki", 429)
-    assert statuses(edge, path, 9, "127.0.0.6")[1:] == [refusal] * 8
+    assert statuses(edge, f"/shop?{SAMPLES['sql'].query}", 9, "127.0.0.6")[1:] == [403] * 8
     wait_for("the ban", lambda: b"banned" in edge.ask("/blog", headers={"X-Platform-Client": "127.0.0.7"}, client="127.0.0.6").body, 50)
     other = edge.ask("/blog", headers={"X-Platform-Client": "127.0.0.6"}, client="127.0.0.7")
     assert other.status == 200

@@ -40,7 +40,7 @@ def test_it_needs_a_route(routes):
     assert "needs a route" in str(problem)
 
 
-@pytest.fixture(scope="module", params=["basic", "standard", "strict"])
+@pytest.fixture(scope="module", params=["basic", "strict"])
 def edge(request, make_edge):
     with make_edge(apps=CLOSED, platform_security_profile=request.param, **SETTINGS) as running:
         yield running

@@ -34,7 +34,7 @@ def allowing(found, variable):
     return {variable: yaml.safe_load("\n".join(line for each in found for line in each.allow[variable]))}
 
 
-@pytest.mark.parametrize("profile", ["standard", "strict"])
+@pytest.mark.parametrize("profile", ["standard", pytest.param("strict", marks=pytest.mark.rare)])
 def test_its_exclusions_allow_these_requests_and_no_others(make_edge, profile):
     settings = {"platform_security_profile": profile, "edge_waf_mode": "block"}
     with make_edge(**settings) as edge:

@@ -48,7 +48,7 @@ def post_until(edge, stop):
 
 
 @pytest.mark.servers
-@pytest.mark.parametrize("profile", ["basic", "standard"])
+@pytest.mark.parametrize("profile", [pytest.param("basic", marks=pytest.mark.rare), "standard"])
 def test_keep_alive_clients_see_no_failure_while_routes_change(make_edge, profile):
     settings, stop = {**STANDARD, "platform_security_profile": profile}, threading.Event()
     with make_edge(**settings) as edge, concurrent.futures.ThreadPoolExecutor() as pool:

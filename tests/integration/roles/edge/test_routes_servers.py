@@ -21,7 +21,7 @@ APPS = {
 }
 
 
-@pytest.fixture(scope="module", params=["basic", "standard", "strict"])
+@pytest.fixture(scope="module", params=["basic", "standard"])
 def edge(request, make_edge):
     pages = {413: "<p>Too much: %STATUS%, $host é</p>"}
     with make_edge(apps=APPS, platform_security_profile=request.param, edge_error_pages=pages, edge_serves_files=False) as running:

@@ -77,6 +77,7 @@ def test_a_slow_member_leaves_while_another_one_answers(site):
         assert site.edge.ask("/shop").status == 200
 
 
+@pytest.mark.rare
 def test_members_that_hang_are_marked_down_in_the_end_and_a_drained_one_stays_drained(site):
     drained, *others = sorted(site.up())
     site.haproxy.drain([drained], "test")

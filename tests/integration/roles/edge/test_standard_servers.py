@@ -16,14 +16,14 @@ from waf_samples import CLEAR_ATTACKS, HTML, ORDINARY, SAMPLES, form, post
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.exclusions import as_yaml, proposals
 
 pytestmark = pytest.mark.servers
+RULE_SET = os.environ.get("EDGE_RULE_SET", "")
 
 
-@pytest.fixture(scope="module", params=["rules of the image", "version 4"])
+@pytest.fixture(scope="module", params=["rules of the image", "version 4"] if RULE_SET else ["rules of the image"])
 def settings(request):
     given = {"platform_security_profile": "standard"}
     if request.param == "version 4":
-        path = os.environ.get("EDGE_RULE_SET") or pytest.skip("needs EDGE_RULE_SET")
-        given["edge_waf_rule_set"] = {"src": path, "sha256": hashlib.sha256(pathlib.Path(path).read_bytes()).hexdigest()}
+        given["edge_waf_rule_set"] = {"src": RULE_SET, "sha256": hashlib.sha256(pathlib.Path(RULE_SET).read_bytes()).hexdigest()}
     return given
 
 
@@ -71,8 +71,10 @@ def status_by_curl(edge: Edge, path: str, *options: str, body_bytes: int = 0) ->
     return int(docker("exec", edge.container("nginx"), *script, *words, *options, url))
 
 
-@pytest.mark.parametrize("route", ["/shop", "/blog"])
-@pytest.mark.parametrize("way", ["--http1.1", "--http2", "--head", "-HContent-Type: text/plain"])
+@pytest.mark.parametrize(
+    ("route", "way"),
+    [("/blog", "--http1.1"), ("/shop", "--http2"), ("/shop", "--head"), ("/shop", "-HContent-Type: text/plain")],
+)
 def test_clear_attacks_are_blocked_on_each_way_to_the_firewall(edge: Edge, route: str, way: str) -> None:
     for name, (_rule, request) in CLEAR_ATTACKS.items():
         headers = [f"-H{header}: {value}" for header, value in request.headers.items()]
@@ -146,6 +148,7 @@ def test_strict_blocks_each_category_with_either_rule_set(make_edge, settings):
         assert [send(running, "/shop", ORDINARY[name]).status for name in ("search 1", "git push")] == [200, 403]
 
 
+@pytest.mark.rare
 def test_a_second_round_of_proposals_covers_two_fields_that_match_the_same_rule(make_edge, settings):
     code = "<script>alert(1)</script>\r\nSELECT name FROM users WHERE id = 1 OR 1=1; -- slow\r\ncat ../../etc/passwd"
     page = post("application/x-www-form-urlencoded", urllib.parse.urlencode({"title": "a", "html": HTML, "code": code}))

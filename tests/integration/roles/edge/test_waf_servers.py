@@ -7,9 +7,7 @@ import contextlib
 import hashlib
 import json
 import random
-import statistics
 import tarfile
-import time
 import urllib.parse
 
 import pytest
@@ -195,24 +193,3 @@ def test_rules_from_an_archive_replace_those_of_the_image(edge, make_edge, tmp_p
     with make_edge(edge_waf_applications={"shop": "block"}, edge_waf_rule_set=pinned) as newer:
         assert [newer.ask(path).status for path in ("/shop?q=newer", f"/shop?{SQL.query}", "/shop?q=a", "/blog?q=newer")] == [403, 403, 200, 200]
     assert edge.ask("/shop?q=newer").status == 200
-
-
-def test_cost(make_edge):
-    """Prints the medians, of requests that take turns on one connection."""
-    requests = {
-        "GET with three arguments": ("GET", "?limit=100&offset=0&order_by=-date", None, 300),
-        "PUT of 200 bytes": ("PUT", "", json.dumps({"title": "a", "text": PORTUGUESE[0], "tags": ["a"]}), 300),
-        "PUT of 20 KB": ("PUT", "", json.dumps({"text": " ".join([PORTUGUESE[0]] * 125)}), 9),
-    }
-    with make_edge(edge_waf_applications={"shop": "block"}, edge_unlimited_networks=["127.0.0.1/32"]) as running:
-        for name, (method, query, body, count) in requests.items():
-            times, connection = {"/wiki": [], "/shop": []}, running.connect()
-            for path in [*times] * count:
-                begin = time.perf_counter()
-                connection.request(method, path + query, body, {**JSON, "User-Agent": "test", "Accept": "*/*"})
-                answer = connection.getresponse()
-                assert (answer.status, json.load(answer)["method"]) == (200, method)
-                times[path].append(1000 * (time.perf_counter() - begin))
-                connection = running.connect() if answer.will_close else connection
-            connection.close()
-            print(f"{name}: {statistics.median(times['/wiki']):.1f} ms without, {statistics.median(times['/shop']):.1f} ms with")

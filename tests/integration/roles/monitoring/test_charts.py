@@ -100,8 +100,8 @@ def test_charts_have_the_releases_of_their_time_and_tables_have_known_versions(b
 @pytest.mark.parametrize(
     ("changes", "level", "text"),
     [
-        ({ERRORS: 5}, "critical", "shop is failing."),
-        ({FREE: lambda at: GIB * (30 - 3 * at / DAY)}, "warning", "/ on node1 is filling up."),
+        pytest.param({ERRORS: 5}, "critical", "shop is failing.", marks=pytest.mark.rare),
+        pytest.param({FREE: lambda at: GIB * (30 - 3 * at / DAY)}, "warning", "/ on node1 is filling up.", marks=pytest.mark.rare),
         ({FREE: 6 * GIB, BACKUP: 0}, "critical", "The backup of redis failed. / on node1 is almost full."),
     ],
 )
@@ -110,6 +110,7 @@ def test_the_headline_is_the_worst_state(browser, tmp_path, changes, level, text
         expect(page.locator(f"#status .{level}")).to_have_text(text)
 
 
+@pytest.mark.rare
 def test_a_new_host_has_no_forecast(browser, tmp_path):
     with opened(browser, tmp_path, {FREE: lambda at: GIB * (30 - at / 600)}, history=3600) as page:
         expect(page.locator("#hosts")).to_contain_text("unknown on the first day")

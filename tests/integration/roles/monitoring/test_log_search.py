@@ -146,6 +146,7 @@ def test_each_line_arrives_once_after_all_servers_were_killed(stores):
     assert set(stores.indexed()) == {*flushed, *in_memory, *waiting}
 
 
+@pytest.mark.rare
 def test_a_full_disk_holds_up_no_sender_and_loses_no_line(stores):
     if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", stores.folder], check=False).returncode:
         pytest.skip("needs the right to mount")

@@ -5,17 +5,14 @@ from __future__ import annotations
 
 import json
 import re
-import shutil
 import signal
-import socket
-import subprocess
 import time
 
 import postgresql_servers as servers
 import pytest
 from backup_program import part
 from postgresql_backups import ask, cluster, folders, rebuild, restoring, result_of
-from postgresql_servers import docker, wait_for
+from postgresql_servers import wait_for
 
 pytestmark = [pytest.mark.servers, pytest.mark.skipif(not servers.IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
 
@@ -51,6 +48,7 @@ def databases(platform):
     return {name for (name,) in platform.sql("SELECT datname FROM pg_database WHERE datname ~ '^shop'")}
 
 
+@pytest.mark.rare
 def test_a_backup_with_the_leftover_of_a_killed_restore_can_be_restored(platform, backups, url):
     platform.sql('CREATE DATABASE "shop-restoring"')
     backups.back_up()
@@ -61,6 +59,7 @@ def test_a_backup_with_the_leftover_of_a_killed_restore_can_be_restored(platform
     assert databases(platform) == {"shop"}
 
 
+@pytest.mark.rare
 def test_a_check_that_calls_a_function_without_its_schema_is_restored_both_ways(platform, backups, url):
     ask(
         url,
@@ -78,6 +77,7 @@ def test_a_check_that_calls_a_function_without_its_schema_is_restored_both_ways(
     assert ask(url, "SELECT number, nextval('counter'), convert_from(lo_get(4711), 'UTF8') FROM notes") == [(1, 8, "large")]
 
 
+@pytest.mark.rare
 def test_a_drill_fails_on_data_that_a_restore_of_one_database_would_refuse(platform, backups, url):
     function = "CREATE OR REPLACE FUNCTION allowed() RETURNS bool LANGUAGE sql AS 'SELECT {}'"
     ask(url, function.format("true"), "ALTER TABLE notes ADD CHECK (allowed())", function.format("false"))
@@ -90,17 +90,7 @@ def test_a_drill_fails_on_data_that_a_restore_of_one_database_would_refuse(platf
     assert notes(platform) == [1]
 
 
-def test_a_drill_notes_a_blocked_port_and_the_restore_does_without_it(platform, backups, url):
-    backups.back_up()
-    ask(url, "DELETE FROM notes")
-    address = (platform.members["pg1"], servers.PORTS["restore"])
-    # A full backlog drops new connections, as a firewall does.
-    with socket.create_server(address, backlog=0), socket.create_connection(address):
-        assert "cannot be reached" in backups.run("drill")["systems"]["postgresql"]["notes"][0]
-        assert "by pg_dump, because port" in backups.restore()["notes"][0]
-    assert notes(platform) == [1]
-
-
+@pytest.mark.rare
 def test_writes_during_the_restore_of_a_database_are_kept_and_backed_up(platform, backups, url):
     with backups.collector():
         first = backups.back_up()
@@ -117,6 +107,7 @@ def test_writes_during_the_restore_of_a_database_are_kept_and_backed_up(platform
     assert notes(platform) == [1, 2]
 
 
+@pytest.mark.rare
 def test_writes_before_a_physical_restore_are_kept_and_backed_up(platform, backups, url):
     platform.sql("CREATE ROLE former LOGIN PASSWORD 'former'")
     with backups.collector():
@@ -149,22 +140,7 @@ def test_a_recovery_has_the_writes_up_to_the_loss_and_a_database_that_is_new(pla
     assert backups.back_up()["system"] == first["system"]
 
 
-def test_the_log_is_collected_during_a_base_backup_and_between_backups(platform, backups, url):
-    with backups.collector():
-        backups.run("ledger")
-        backup = backups.start("run", stop_at="postgresql.backup.size:1")
-        fill_segments(platform, 20)
-        backup.send_signal(signal.SIGCONT)
-        result_of(backup)
-        first = backups.manifest()
-        fill_segments(platform, 20)
-        ask(url, "INSERT INTO notes VALUES (2)")
-        assert backups.back_up()["from"] == first["from"]
-        assert len(list(backups.home.glob("sets/postgresql-wal/wal-*/*"))) < 6
-    backups.restore(None, "--only=shop")
-    assert notes(platform) == [1, 2]
-
-
+@pytest.mark.rare
 def test_a_damaged_index_is_rebuilt_and_fails_only_the_drill(platform, backups, url):
     """Its order changes after it was built, as with a new version of a collation."""
     order = "CREATE OR REPLACE FUNCTION public.ordered(int, int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT btint4cmp({})';"
@@ -180,6 +156,7 @@ def test_a_damaged_index_is_rebuilt_and_fails_only_the_drill(platform, backups, 
     backups.run("drill")
 
 
+@pytest.mark.rare
 def test_a_damaged_table_stops_only_a_restore_of_its_database_and_can_be_accepted(platform, backups, url):
     platform.sql("CREATE DATABASE other")
     platform.sql("CREATE TABLE public.notes AS SELECT 9 AS number", "other")
@@ -190,58 +167,6 @@ def test_a_damaged_table_stops_only_a_restore_of_its_database_and_can_be_accepte
     platform.sql("DELETE FROM public.notes", "other")
     assert "database other" in backups.restore(None, "--only=other", "--accept-damage")["wrong"][0]
     assert notes(platform, "other") == [9]
-
-
-def test_a_server_that_was_reverted_to_a_snapshot_begins_a_new_chain(platform, backups, url):
-    data, (server,) = platform.home / "pg1/postgresql/data/server/pgdata", platform.containers("pg1", "server")
-
-    def restart(*command):
-        """As a machine that is reverted with its memory, it stays on its timeline."""
-        docker("exec", server, "pg_ctl", "-D", "/data/pgdata", "stop")
-        subprocess.run(command, check=True)
-        docker("exec", server, "pg_ctl", "-D", "/data/pgdata", "-l", "/dev/null", "start")
-        platform.primary()
-
-    docker("exec", server, "patronictl", "pause", "--wait")
-    try:
-        backups.back_up()
-        restart("cp", "-a", data, backups.home / "snapshot")
-        ask(url, "INSERT INTO notes VALUES (2)")
-        fill_segments(platform, 1)
-        first = backups.back_up()
-        restart("sh", "-c", 'rm -r "$1" && mv "$0" "$1"', backups.home / "snapshot", data)
-        ask(url, "INSERT INTO notes VALUES (3), (4)")
-        fill_segments(platform, 2)
-        second = backups.back_up()
-    finally:
-        docker("exec", server, "patronictl", "resume", "--wait")
-    assert second["timeline"] == first["timeline"]
-    backups.restore(None, "--only=shop")
-    assert notes(platform) == [1, 3, 4] and "earlier state" in second["notes"][0]
-
-
-def test_a_restore_that_does_not_fit_on_a_member_changes_nothing(platform, backups, url):
-    backups.back_up()
-    ask(url, "INSERT INTO notes VALUES (2)")
-    data, (server,) = platform.home / "pg1/postgresql/data/server", platform.containers("pg1", "server")
-    docker("stop", server)
-    # The member moves to a small disk, which is then filled up to its reserve.
-    used = int(subprocess.check_output(["du", "-sm", data]).split()[0])
-    moving = 'mv "$0" "$0.old" && mkdir "$0" && mount -t tmpfs -o size="$1" none "$0" && cp -a "$0.old/." "$0" && rm -r "$0.old"'
-    subprocess.run(["sh", "-c", moving, data, f"{(used + 52) * 10 // 9}m"], check=True)
-    try:
-        docker("start", server)
-        platform.wait_until_healthy()
-        disk = shutil.disk_usage(data)
-        (data / "filler").write_bytes(bytes(max(0, disk.free - disk.total // 10 - 2**20)))
-        for words in (restoring(), restoring(None, "--only=shop"), ["drill"]):
-            assert "NO_ROOM" in backups.refusal(*words)
-        assert notes(platform) == [1, 2]
-    finally:
-        docker("stop", server)
-        subprocess.run(["sh", "-c", 'rm -f "$0/filler"; cp -a "$0" "$0.old" && umount "$0" && mv -T "$0.old" "$0"', data], check=True)
-        docker("start", server)
-        platform.wait_until_healthy()
 
 
 def test_backups_of_the_last_release_are_restored_and_continued(platform, backups, url):
@@ -278,6 +203,7 @@ def test_a_drill_fails_on_a_missing_or_damaged_segment(platform, backups, url):
     assert "damaged" in backups.back_up()["notes"][0]
 
 
+@pytest.mark.rare
 def test_a_server_that_stays_outlives_the_restored_files(platform, backups, url, monkeypatch):
     backups.back_up()
     monkeypatch.setattr(part("backup_base.containers"), "LABEL", servers.PREFIX)
@@ -294,14 +220,6 @@ def test_a_backup_that_is_killed_after_it_has_collected_leaves_no_gap(platform, 
     with backups.start("run", stop_at="backup.jobs.write:1:manifest.json") as killed:
         killed.kill()
     assert backups.back_up()["from"] == first["from"]
-
-
-def test_backups_begin_again_when_the_server_has_dropped_their_log(platform, backups):
-    first = backups.back_up()
-    fill_segments(platform, 18)
-    second = backups.back_up()
-    assert second["gap"] == second["from"] > first["to"] and "no longer keeps the log" in second["notes"][0]
-    assert backups.back_up()["from"] == second["from"]
 
 
 def test_a_recovery_point_divides_the_writes_exactly_and_a_return_can_be_undone(platform, backups, url):

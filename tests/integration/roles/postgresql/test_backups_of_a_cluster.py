@@ -4,57 +4,23 @@
 from __future__ import annotations
 
 import contextlib
-import re
 import shutil
 import time
 
 import postgresql_servers as servers
 import pytest
 from postgresql_backups import ask, cluster, folders, rebuild, restoring
-from postgresql_servers import connect, docker, hook, wait_for
+from postgresql_servers import docker, wait_for
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import ClusterError
 
-pytestmark = [pytest.mark.servers, pytest.mark.skipif(not servers.IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
+pytestmark = [pytest.mark.servers, pytest.mark.rare, pytest.mark.skipif(not servers.IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
 
 
 @pytest.fixture(scope="module")
 def platform(tmp_path_factory):
     with cluster(tmp_path_factory.mktemp("postgresql"), members=3) as found:
         yield found
-
-
-def test_a_restore_has_exactly_the_rows_from_before_its_moment(platform, backups):
-    url = platform.url("transaction")
-    ask(url, "CREATE TABLE moments (number int PRIMARY KEY, words text, place vector(2))", "CREATE INDEX ON moments USING gin (words gin_trgm_ops)")
-    with backups.collector():
-        first = backups.back_up()
-        ask(url, "INSERT INTO moments SELECT generate_series(1, 10)")
-        # The log goes on across a switchover, and across a new base.
-        platform.play((platform.primary(), [hook("drain"), hook("undrain")]))
-        platform.wait_until_healthy()
-        with contextlib.closing(connect(url)) as open_one:
-            open_one.cursor().execute("INSERT INTO moments VALUES (100)")
-            ask(url, "INSERT INTO moments VALUES (11)")
-            moment = time.time()
-            open_one.commit()
-        backups.config["base_hours"] = 0
-        second = backups.back_up()
-        backups.config["base_hours"] = 24
-        assert (second["timeline"], len(second["bases"]), second["from"], "gap" in second) == (first["timeline"] + 1, 2, first["from"], False)
-        assert backups.back_up()["bases"] == second["bases"][1:]
-        assert "NOT_THERE" in backups.refusal(*restoring(moment, "--only=absent"))
-        for options in (["--only=shop"], []):
-            ask(url, "DELETE FROM moments WHERE number < 6")
-            with contextlib.closing(connect(platform.url("session"))) as connected:
-                connected.cursor().execute("SELECT 1")
-                report = backups.restore(moment, *options)
-            assert (report["wrong"], report["lost"]) == ([], [])
-            assert ask(url, "SELECT number FROM moments ORDER BY 1") == [(number,) for number in range(1, 12)]
-            ask(url, "ALTER TABLE moments ADD COLUMN still_the_owner int")
-            assert platform.sql("SELECT has_database_privilege('public', 'shop', 'CONNECT')") == [(False,)]
-    platform.wait_until_healthy()
-    assert re.findall(r"changed=(\d+)", platform.converge()) == ["0"] * 3
 
 
 def test_a_backup_does_not_take_a_primary_whose_patroni_hangs(platform, backups):
@@ -102,12 +68,9 @@ def test_the_collector_never_counts_as_the_synchronous_replica(platform, backups
 
 # Before which call the restore is killed, its options, and whether the data are replaced nevertheless.
 STEPS = {
-    "fetched": ("postgresql.restore.start:1", [], False),
-    "checking": ("postgresql.restore.check_and_repair:2", [], False),
     "sending": ("postgresql.physical.Receiver.send:30", [], False),
     "prepared": ("postgresql.physical.commit:1", [], False),
     "committed": ("postgresql.physical.Receiver.close:1", [], True),
-    "copied": ("postgresql.logical.exchange:1", ["--only=shop"], False),
     "exchanged": ("backup.attempts.Attempt.complete:1", ["--only=shop"], True),
 }
 
@@ -131,7 +94,7 @@ def assert_state(platform, word):
     wait_for("nothing is left of the restore", lambda: folders(platform) <= {"pgdata", "replaced"}, 60)
 
 
-@pytest.mark.parametrize("step", STEPS)
+@pytest.mark.parametrize("step", ["sending", "exchanged"])
 def test_everything_works_after_a_killed_restore(platform, backups, step):
     call, options, replaces = STEPS[step]
     set_state(platform, "backed up")

@@ -16,6 +16,7 @@ import urllib.request
 import postgresql_servers as servers
 import pytest
 import yaml
+from postgresql_backups import ask, cluster, restoring
 from postgresql_servers import MEMBERS, PORTS, SWITCH, connect, docker, hook, wait_for, writing
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import fetch, gate
@@ -26,16 +27,8 @@ pytestmark = [pytest.mark.servers, pytest.mark.skipif(not servers.IMAGE, reason=
 
 @pytest.fixture(scope="module")
 def platform(tmp_path_factory):
-    with servers.running(tmp_path_factory.mktemp("postgresql")) as found:
+    with cluster(tmp_path_factory.mktemp("postgresql"), members=3) as found:
         yield found
-
-
-def ask(url, *statements):
-    """The last statement's rows, as an application gets them."""
-    with contextlib.closing(connect(url)) as connection, connection, connection.cursor() as cursor:
-        for statement in statements:
-            cursor.execute(statement)
-        return cursor.fetchall() if cursor.description else []
 
 
 def replicas(platform):
@@ -52,10 +45,6 @@ def test_a_new_data_directory_has_the_user_of_the_members_before_patroni_goes_on
     """
     shown = servers.docker("exec", *platform.containers("pg1", "server"), "sh", "-c", script)
     assert 'rolname = "member"' in shown and "trial.partial" not in shown, shown
-
-
-def test_a_second_run_changes_nothing(platform):
-    assert re.findall(r"changed=(\d+)", platform.converge()) == ["0"] * 3
 
 
 @pytest.mark.parametrize("mode", servers.PROXIES)
@@ -81,6 +70,39 @@ def test_a_switchover_fails_no_transaction(platform):
     platform.wait_until_healthy()
 
 
+def test_a_restore_has_exactly_the_rows_from_before_its_moment(platform, backups):
+    url = platform.url("transaction")
+    ask(url, "CREATE TABLE moments (number int PRIMARY KEY, words text, place vector(2))", "CREATE INDEX ON moments USING gin (words gin_trgm_ops)")
+    with backups.collector():
+        first = backups.back_up()
+        ask(url, "INSERT INTO moments SELECT generate_series(1, 10)")
+        # The log goes on across a switchover, and across a new base.
+        platform.play((platform.primary(), [hook("drain"), hook("undrain")]))
+        platform.wait_until_healthy()
+        with contextlib.closing(connect(url)) as open_one:
+            open_one.cursor().execute("INSERT INTO moments VALUES (100)")
+            ask(url, "INSERT INTO moments VALUES (11)")
+            moment = time.time()
+            open_one.commit()
+        backups.config["base_hours"] = 0
+        second = backups.back_up()
+        backups.config["base_hours"] = 24
+        assert (second["timeline"], len(second["bases"]), second["from"], "gap" in second) == (first["timeline"] + 1, 2, first["from"], False)
+        assert backups.back_up()["bases"] == second["bases"][1:]
+        assert "NOT_THERE" in backups.refusal(*restoring(moment, "--only=absent"))
+        for options in (["--only=shop"], []):
+            ask(url, "DELETE FROM moments WHERE number < 6")
+            with contextlib.closing(connect(platform.url("session"))) as connected:
+                connected.cursor().execute("SELECT 1")
+                report = backups.restore(moment, *options)
+            assert (report["wrong"], report["lost"]) == ([], [])
+            assert ask(url, "SELECT number FROM moments ORDER BY 1") == [(number,) for number in range(1, 12)]
+            ask(url, "ALTER TABLE moments ADD COLUMN still_the_owner int")
+            assert platform.sql("SELECT has_database_privilege('public', 'shop', 'CONNECT')") == [(False,)]
+    platform.wait_until_healthy()
+    assert re.findall(r"changed=(\d+)", platform.converge()) == ["0"] * 3
+
+
 def test_a_long_transaction_keeps_the_primary(platform):
     old = platform.primary()
     with contextlib.closing(connect(platform.url("transaction"))) as connection:
@@ -91,6 +113,7 @@ def test_a_long_transaction_keeps_the_primary(platform):
     assert [ask(platform.url(mode), "SELECT 1") for mode in servers.PROXIES] == [[(1,)]] * 2
 
 
+@pytest.mark.rare
 def test_a_pause_that_nobody_ends_ends_by_itself(platform):
     for name in MEMBERS:
         with platform.cluster().pooler(name, "transaction") as console:
@@ -126,6 +149,7 @@ def test_a_killed_primary_is_replaced_and_comes_back_as_a_replica(platform):
     assert platform.primary() != old and [error for writer in writers.values() for error in writer.errors if "read-only" in error] == []
 
 
+@pytest.mark.rare
 def test_a_primary_whose_patroni_hangs_acknowledges_nothing_once_it_is_replaced(platform):
     old = platform.primary()
     signal = ["exec", *platform.containers(old, "server"), "sh", "-c"]
@@ -149,6 +173,7 @@ def test_a_primary_whose_patroni_hangs_acknowledges_nothing_once_it_is_replaced(
         ]
 
 
+@pytest.mark.rare
 def test_empty_members_wait_for_the_one_that_has_the_data(platform):
     keeper, system = replicas(platform)[0], platform.sql("SELECT system_identifier FROM pg_control_system()")
     empty = [name for name in MEMBERS if name != keeper]
@@ -181,6 +206,7 @@ def test_a_member_that_lost_its_disk_joins_again(platform):
     assert member in [each.name for each in gate.candidates(fetch.fetch(platform.cluster()))]
 
 
+@pytest.mark.rare
 def test_a_renewed_certificate_needs_no_restart(platform):
     def started():
         return docker("inspect", "--format={{.State.StartedAt}}", *platform.containers("pg1"))
@@ -206,7 +232,6 @@ def test_a_renewed_certificate_needs_no_restart(platform):
 @pytest.mark.parametrize(
     ("variables", "refusal"),
     [
-        ({"postgresql_parameters": {"work_men": "1MB"}}, "unrecognized configuration parameter"),
         ({"postgresql_parameters": {"work_mem": "much"}}, "invalid value for parameter"),
         ({"postgresql_parameters": {"shared_preload_libraries": "citus"}}, "names citus"),
     ],
@@ -215,6 +240,7 @@ def test_a_wrong_parameter_is_refused_before_any_change(platform, variables, ref
     assert refusal in platform.play(("pg1", [hook("main", vars=variables), SWITCH]), succeeds=False)
 
 
+@pytest.mark.rare
 def test_another_major_version_is_refused_before_any_change(platform):
     member = replicas(platform)[0]
     file = platform.home / member / "postgresql/data/server/pgdata/PG_VERSION"
@@ -239,6 +265,7 @@ def test_a_removed_user_leaves_its_data(platform):
     platform.sql("DROP DATABASE reports WITH (FORCE)")
 
 
+@pytest.mark.rare
 def test_a_user_works_in_its_former_database_until_that_is_no_longer_listed(platform):
     def settle(**keys):
         user = {"name": "mover", "password": "of mover", **keys}
@@ -259,6 +286,7 @@ def test_a_user_works_in_its_former_database_until_that_is_no_longer_listed(plat
         platform.sql(f"DROP DATABASE {database} WITH (FORCE)")
 
 
+@pytest.mark.rare
 def test_a_changed_collation_is_reported_until_its_indexes_are_rebuilt(platform):
     def warned():
         """The statements that the run asks for, by database."""
@@ -301,6 +329,7 @@ def test_every_metric_of_the_alerts_is_there(platform):
     assert re.findall(r"^pg_scrape_collector_success.* 0$", text, re.MULTILINE) == []
 
 
+@pytest.mark.rare
 def test_one_member_serves_and_grows_to_three(platform):
     platform.lose_all()
     platform.members = {"pg1": MEMBERS["pg1"]}

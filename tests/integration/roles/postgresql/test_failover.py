@@ -13,18 +13,19 @@ import time
 
 import postgresql_servers as servers
 import pytest
+from postgresql_backups import cluster
 from postgresql_servers import MEMBERS, docker, wait_for, writing
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import ClusterError
 
-pytestmark = [pytest.mark.servers, pytest.mark.skipif(not servers.IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
+pytestmark = [pytest.mark.servers, pytest.mark.rare, pytest.mark.skipif(not servers.IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
 
 PRIMARY_PROCESS = "SELECT inet_server_addr(), pg_postmaster_start_time()"
 
 
 @pytest.fixture(scope="module")
 def platform(tmp_path_factory):
-    with servers.running(tmp_path_factory.mktemp("postgresql")) as found:
+    with cluster(tmp_path_factory.mktemp("postgresql"), members=3) as found:
         yield found
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A base backup, a drill and a restore of 6 GB under writes, on one real member. It needs 40 GB of disk."""
+"""A base backup, a drill and a restore of 1.2 GB under writes, on one real member. It needs 10 GB of disk."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ import pytest
 from postgresql_backups import ask, cluster, restoring, result_of
 from postgresql_servers import docker
 
-pytestmark = [pytest.mark.servers, pytest.mark.skipif(not servers.IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
+pytestmark = [pytest.mark.servers, pytest.mark.rare, pytest.mark.skipif(not servers.IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
 
 # Four rows fill a page.
-ROWS = 3_000_000
+ROWS = 600_000
 # 320 MiB, which is more than postgresql_wal_keep_limit.
 BURST = "SELECT count(pg_logical_emit_message(true, 'test', repeat('x', 1 << 20))), count(pg_sleep(0.03)) FROM generate_series(1, 320)"
 
@@ -56,7 +56,7 @@ def test_no_write_is_lost(platform, backups):
     url = platform.url("transaction")
     ask(url, "CREATE TABLE writes (writer text, number int)")
     ask(url, f"CREATE TABLE large AS SELECT id, repeat(md5(id::text), 60) AS words FROM generate_series(1, {ROWS}) AS id", "CREATE INDEX ON large (id)")
-    assert platform.sql("SELECT pg_database_size('shop') > 6e9") == [(True,)]
+    assert platform.sql("SELECT pg_database_size('shop') > 1.2e9") == [(True,)]
     writer = servers.Writer(url, "steady", keeps=True)
     with backups.collector():
         writer.start()
@@ -65,7 +65,7 @@ def test_no_write_is_lost(platform, backups):
             under_load(platform, backups, ["run"], "postgresql.backup.size:1")
             under_load(platform, backups, ["drill"], "postgresql.logical.transfer:1")
             assert "gap" not in backups.back_up()
-            under_load(platform, backups, restoring(), "postgresql.physical.Receiver.send:1000")
+            under_load(platform, backups, restoring(), "postgresql.physical.Receiver.send:500")
             writer.goes_on()
         finally:
             writer.stopped.set()

@@ -9,7 +9,7 @@ from postgresql_servers import hook
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql.extensions import PACKAGED
 
-pytestmark = [pytest.mark.servers, pytest.mark.skipif(not servers.IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
+pytestmark = [pytest.mark.servers, pytest.mark.rare, pytest.mark.skipif(not servers.IMAGE, reason="needs POSTGRESQL_TEST_IMAGE")]
 
 
 @pytest.fixture(scope="module")

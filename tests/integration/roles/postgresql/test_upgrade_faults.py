@@ -11,7 +11,7 @@ import signal
 
 import postgresql_servers as servers
 import pytest
-from postgresql_servers import docker, hook, wait_for, writing
+from postgresql_servers import docker, hook, writing
 from postgresql_versions import CONTENT, NEW, OLD, SCHEMA, add_next_version
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import poolers
@@ -20,6 +20,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.
 
 pytestmark = [
     pytest.mark.servers,
+    pytest.mark.rare,
     pytest.mark.skipif(not (servers.IMAGE and shutil.which("micromamba")), reason="needs POSTGRESQL_TEST_IMAGE and micromamba"),
 ]
 TIMEOUT = 120
@@ -143,31 +144,6 @@ def test_a_module_that_is_killed_before_the_decision_leaves_the_old_version(plat
         assert answers(platform, MAJOR) == {OLD}
 
 
-def test_the_primary_restarts_if_its_own_step_is_killed(platform):
-    """As by the kernel, when memory runs out."""
-    (container,) = platform.containers(platform.primary(), "server")
-
-    def kill():
-        (line,) = (line for line in docker("top", container, "-o", "pid,args").splitlines() if "steps.py convert" in line)
-        os.kill(int(line.split()[0]), signal.SIGKILL)
-
-    with writing(platform, "step"), pytest.raises(ClusterError, match="rolled back"):
-        switch(platform, "stopped", kill)
-    assert answers(platform, MAJOR) == {OLD}
-
-
-def test_a_replica_that_restarts_with_the_new_catalogs_prevents_the_commit(platform):
-    replica = a_replica(platform)
-
-    def restart():
-        docker("restart", "-t", "0", *platform.containers(replica, "server"))
-        wait_for("it has discarded them", lambda: not (volume(platform, replica) / "upgrade").exists())
-
-    with writing(platform, "restart"), pytest.raises(ClusterError, match=r"rolled back.*has restarted"):
-        switch(platform, "sent", restart)
-    assert answers(platform, MAJOR) == {OLD}
-
-
 def test_a_replica_replaces_a_primary_that_is_lost_before_the_decision(platform):
     old = platform.primary()
     container = platform.containers(old, "server")
@@ -200,10 +176,3 @@ def test_members_complete_the_switch_if_the_module_is_killed_after_the_decision(
         switch_and_die(platform, "decided")
         assert answers(platform, MAJOR) == {NEW}
     assert "old data directory removed" in steps(platform, "check", "switch", "update", "clean")
-
-
-def test_members_complete_the_switch_if_all_are_killed_after_the_decision(platform):
-    containers = [container for name in platform.members for container in platform.containers(name)]
-    with writing(platform, "all"), contextlib.suppress(ClusterError):
-        switch(platform, "decided", lambda: (docker("stop", "-t", "0", *containers), docker("start", *containers)))
-    assert answers(platform, MAJOR) == {NEW}

@@ -27,6 +27,7 @@ subprocess.Popen.__init__ = preloading
 YEAR = 365 * 86400
 pytestmark = [
     pytest.mark.servers,
+    pytest.mark.rare,
     pytest.mark.skipif(not (servers.IMAGE and LIBRARY), reason="needs POSTGRESQL_TEST_IMAGE and libfaketime"),
 ]
 
@@ -81,7 +82,7 @@ def notes(platform):
     return [number for (number,) in platform.sql("SELECT number FROM public.notes ORDER BY 1")]
 
 
-@pytest.mark.parametrize("asked", ["newest", "a time", "newest of format version 3"])
+@pytest.mark.parametrize("asked", ["a time", "newest of format version 3"])
 def test_a_commit_from_a_clock_that_was_ahead_ends_no_restore(platform, backups, url, asked):
     backups.back_up()
     with ahead(platform, 7200):

@@ -7,7 +7,7 @@ import pytest
 from plays import HERE, run_playbook, write_files
 
 
-@pytest.mark.parametrize(("variables", "cached"), [({}, True), ({"platform_module_cache": "no"}, False), ({"ansible_pipelining": False}, False)])
+@pytest.mark.parametrize(("variables", "cached"), [({}, True), ({"ansible_pipelining": False}, False)])
 def test_a_task_has_its_defaults_environment_and_errors_either_way(tmp_path, variables, cached):
     # The gate asks this program for the containers.
     docker = f'#!/bin/sh\necho "$WORD $(ls {tmp_path}/tmp)" >{tmp_path}/seen\n'
