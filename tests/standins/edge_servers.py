@@ -119,7 +119,7 @@ def release_files(apps: t.Mapping[str, t.Any] = APPS, **variables: t.Any) -> dic
     given = {
         "__platform_catalog": catalog,
         "groups": inventory()[0],
-        "hostvars": {host: {"platform_address": "127.0.0.1"} for host in ("a1", "a2")},
+        "hostvars": inventory()[1] | {host: {"platform_address": "127.0.0.1"} for host in ("a1", "a2")},
         "edge_api_members": {"a1": "127.0.0.1"},
         "edge_s3_members": {},
         "platform_address": "127.0.0.1",
