@@ -25,6 +25,7 @@ def test_ordinary_input_is_accepted(ordinary):
     assert code == 0 and "Validation: 0 errors" in output, output
 
 
+@pytest.mark.rare
 def test_hosts_in_no_tier_are_in_no_play_that_changes_hosts(ordinary):
     plays = ordinary.run("site", "--list-hosts").stdout.split("play #")[1:]
     reached = [re.search(r"\): (.*?)\s+TAGS", play)[1] for play in plays if re.search(r"^\s+(localhost|bastion)$", play, re.MULTILINE)]

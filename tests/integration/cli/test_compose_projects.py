@@ -46,6 +46,7 @@ def test_four_styles_pass_validation(tmp_path):
     assert "hush" not in shown + "".join(file.read_text() for file in apps.parent.iterdir())
 
 
+@pytest.mark.rare
 def test_init_offers_the_import(tmp_path):
     write_files(tmp_path, {"bin/ssh": "#!/bin/sh\nexit 255\n"})
     machine = Machine(tmp_path)

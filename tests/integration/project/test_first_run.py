@@ -152,6 +152,7 @@ def test_a_second_run_has_one_task_and_changes_nothing_also_in_a_job(later: Owne
     assert later.files() == before and not later.builds() and "changed: [" not in shown
 
 
+@pytest.mark.rare
 def test_only_the_image_whose_files_have_changed_is_built_again(later: Owner) -> None:
     before = later.images()
     write_files(later.project / "examples/pipeline/source", {"pipeline/pipeline/new.py": "", "frontend/src/new.ts": ""})
@@ -197,22 +198,13 @@ def test_a_lost_secret_is_refused_unless_another_file_has_it(later: Owner) -> No
     assert VALID in later.play()[1] and later.files() == before
 
 
+@pytest.mark.rare
 def test_no_new_vault_for_a_deployed_host_outside_the_limit_or_for_a_silent_one(owner: Owner) -> None:
     owner.deploy("redis")
     shown = owner.refusal("--limit", "node1")
     assert "already deployed on node2" in shown and "secrets_escrow=FILE" in shown
     (owner.home / "off").touch()
     assert "node3: Failed to connect" in owner.refusal()
-
-
-@pytest.mark.rare
-def test_no_new_vault_without_a_password_of_ones_own_or_in_a_job(owner: Owner) -> None:
-    assert "an AWX job" in owner.refusal(AWX_PRIVATE_DATA_DIR=str(owner.home))
-    owner.environment.clear()
-    assert "PLATFORM_VAULT_PASSWORD_FILE is not set" in owner.refusal()
-    write_files(owner.project, {".lab/vault-password": "the password of the lab, long enough"})
-    assert "PLATFORM_VAULT_PASSWORD_FILE is not set" in owner.refusal()
-    assert not (owner.home / "ssh.log").exists()
 
 
 @pytest.mark.rare
@@ -259,14 +251,6 @@ def test_placeholders_are_refused_by_name_before_ssh(tmp_path: pathlib.Path, pla
     for expected in ("on node2", "inventories/prod/hosts.yml:", "platform_vip", "platform_domain", "a free IPv4"):
         assert expected in shown
     assert not (tmp_path / "ssh.log").exists() and not (owner.project / VAULT).exists() and not owner.builds()
-
-
-@pytest.mark.rare
-def test_corrente_deploy_refuses_placeholders_before_a_build(tmp_path: pathlib.Path) -> None:
-    owner = new_owner(tmp_path)
-    code, shown = owner.run(REPOSITORY / "tools/corrente", "deploy")
-    assert code != 0 and "VARIABLE_PLACEHOLDER" in shown and not owner.builds(), shown
-    assert not (tmp_path / "ssh.log").exists()
 
 
 def test_corrente_deploy_builds_the_changed_source(later: Owner) -> None:

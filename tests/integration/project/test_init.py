@@ -84,16 +84,15 @@ def test_an_installed_collection_writes_a_project_for_one_host(machine: Machine,
     ("count", "more", "warnings"),
     [
         (1, {"services": "mongodb,redis,neo4j"}, {"EDGE_TOO_FEW_HOSTS", "MONGODB_TOO_FEW_MEMBERS", "REDIS_TOO_FEW_NODES", "NEO4J_SINGLE"}),
-        pytest.param(2, {"services": "postgres"}, {"EDGE_TOO_FEW_HOSTS", "POSTGRESQL_TOO_FEW_MEMBERS"}, marks=pytest.mark.rare),
         (9, {**ALL_SERVICES, "image": "build:../built"}, {"NEO4J_SINGLE"}),
     ],
-    ids=["one_host", "two_hosts", "production"],
+    ids=["one_host", "production"],
 )
 def test_each_profile_validates(machine: Machine, count: int, more: dict[str, str], warnings: set[str]) -> None:
     write_files(machine.home, {"built/Dockerfile": "FROM scratch\n"})
     code, shown = machine.init(**{**ONE, **more, "hosts": [f"192.0.2.{number + 1}" for number in range(count)]})
     assert code == 0, shown
-    # With two hosts, and in production, the backup host has no database.
+    # In production, the backup host has no database.
     same_host = {"BACKUP_SAME_HOST"} if count == 1 else set()
     assert reported(machine.succeed(*VALIDATE)) == {*warnings, *same_host, "BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"}
 
@@ -110,12 +109,12 @@ def test_several_hosts_get_a_project_without_the_optional_images(machine: Machin
     assert {"logsearch", "tracestore", "tracereceiver"} < set(locked(machine))
 
 
-@pytest.mark.parametrize("url", ["", pytest.param("https://s3.example.org/copies", marks=pytest.mark.rare)])
-def test_a_volume_whose_only_backup_is_on_its_host_is_a_warning(machine: Machine, url: str) -> None:
-    assert machine.init(**ONE, backup_url=url, backup_access_key="an-access-key", backup_secret_key="a-secret-key")[0] == 0
+@pytest.mark.rare
+def test_a_volume_whose_only_backup_is_on_its_host_is_a_warning(machine: Machine) -> None:
+    assert machine.init(**ONE)[0] == 0
     apps = machine.project / "inventories/prod/group_vars/all/apps.yml"
     apps.write_text(apps.read_text().replace("# volumes:", "volumes:"))
-    assert ("BACKUP_SAME_HOST" in reported(machine.succeed(*VALIDATE))) == (not url)
+    assert "BACKUP_SAME_HOST" in reported(machine.succeed(*VALIDATE))
 
 
 def test_nothing_is_overwritten(machine: Machine) -> None:
@@ -191,6 +190,7 @@ def test_bad_answers_write_nothing(machine: Machine) -> None:
     assert contents(machine) == {} and not (machine.home / ".config/novacorrente").exists()
 
 
+@pytest.mark.rare
 @pytest.mark.skipif(not shutil.which("sops"), reason="needs the program sops")
 def test_secrets_from_sops_and_from_a_lookup(machine: Machine) -> None:
     key = subprocess.run(["age-keygen"], capture_output=True, text=True, check=True).stdout

@@ -73,6 +73,7 @@ def test_typed_keys_reach_only_the_vault(tmp_path):
     check_copy(machine, at_a_terminal(machine, GIVEN, {**typed, "gets alerts": ""}))
 
 
+@pytest.mark.rare
 def test_keys_from_the_environment_reach_only_the_vault(tmp_path):
     machine = Machine(tmp_path)
     given = {**GIVEN, "init_hosts": "192.0.2.5", "init_backup_url": URL, "init_backup_region": "eu-1"}

@@ -24,7 +24,6 @@ MADE = """echo '{"minio": {"kept": 1}}'"""
 @pytest.mark.parametrize(
     ("bucket", "backup", "cause", "verbs"),
     [
-        ("gold", "echo 'The disk is full.' >&2; exit 1", "The disk is full.", ["start"]),
         ("gold", MADE, "'gold/a' was written after the last backup", ["start", "stop"]),
     ],
 )

@@ -95,8 +95,8 @@ def test_prometheus_warns_of_trouble(tmp_path: pathlib.Path) -> None:
         }
         for name, (series, tier, values, alert, when, severities) in WARNINGS.items()
     ]  # fmt: skip
-    # What is compared with the day before is not asked of each of its minutes, which would take ten seconds.
-    days = [test for test in tests if "BackupSizeChanged" in json.dumps(test)]
+    # Evaluating all rules for each minute of a day would take most of this test's time.
+    days = [test for test in tests if int(test["promql_expr_test"][0]["eval_time"].removesuffix("m")) > 1000]
     minutes = [test for test in tests if test not in days]
     assert days and minutes
     files = ["backup.yml", "platform.yml", "tiers.yml"]

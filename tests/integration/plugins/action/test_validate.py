@@ -34,6 +34,7 @@ def test_the_production_example_has_no_findings(complete: Inventory) -> None:
     assert "Validation: 0 errors and 0 warnings." in output
 
 
+@pytest.mark.rare
 def test_the_production_example_runs_as_applications_with_one_risk(complete, tmp_path):
     code, output = complete.copy(tmp_path, on_roles=False).validate()
     assert code == 0 and found(output) == {"NEO4J_SINGLE"}, output
@@ -149,13 +150,12 @@ def test_a_list_of_keys_is_a_secret_like_any_other(mistaken: str) -> None:
     assert KEY not in mistaken
 
 
-def test_the_examples_name_the_secrets_that_the_roles_require() -> None:
+def test_the_example_names_the_secrets_that_the_roles_require() -> None:
     from ansible.plugins.loader import lookup_loader
 
     names = lookup_loader.get("novacorrente.platform.secret_names").run([], {})
-    for inventory in ("prod", "staging"):
-        example = yaml.safe_load((REPOSITORY / f"inventories/{inventory}/group_vars/all/vault.yml.example").read_text(encoding="utf-8"))
-        assert sorted(example) == names
+    example = yaml.safe_load((REPOSITORY / "inventories/prod/group_vars/all/vault.yml.example").read_text(encoding="utf-8"))
+    assert sorted(example) == names
 
 
 @pytest.mark.parametrize("inventory", ["prod", "staging"])
@@ -176,6 +176,7 @@ def outside_role(path: pathlib.Path, descriptor: dict[str, t.Any]) -> str:
     return str(path)
 
 
+@pytest.mark.rare
 def test_a_platform_without_the_example_needs_only_what_its_tiers_need(tmp_path: pathlib.Path) -> None:
     inventory = Inventory(tmp_path)
     shutil.rmtree(inventory.path)

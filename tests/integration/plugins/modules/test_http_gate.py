@@ -113,8 +113,14 @@ def test_a_connection_that_was_closed_while_idle_is_no_finding(service, ask):
 def test_after_waits_until_the_new_version_answers(service, ask):
     app1 = service()
     app1.status = 503
-    timer = threading.Timer(0.5, lambda: setattr(app1, "status", 200))
-    timer.start()
+
+    def recover():
+        """The second request shows that the first one was refused."""
+        while len(app1.requests) < 2:
+            time.sleep(0.02)
+        app1.status = 200
+
+    threading.Thread(target=recover, daemon=True).start()
     result = ask({"app1": app1}, phase="after", target="app1", expect_version="1.4.2", not_before=1000, started_key="started")
     assert result["verdict"] == "pass"
     assert result["polls"] > 1

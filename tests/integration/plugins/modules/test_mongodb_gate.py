@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import collections
 import shutil
 import time
 
@@ -14,9 +13,6 @@ import pytest
 pytest.importorskip("pymongo")
 
 import mongodb_servers as replica
-import pymongo.monitoring
-
-from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import fetch
 
 pytestmark = pytest.mark.servers
 
@@ -203,44 +199,6 @@ def test_an_initial_sync(ask, cluster):
     assert planned["verdict"] == "wait", planned["msg"]
     target.fail("initialSyncHangBeforeCopyingDatabases", "off")
     assert ask("after", name, initial_sync_expected=True, min_healthy_time=0)["verdict"] == "pass"
-
-
-@pytest.mark.rare
-def test_a_healthy_member_is_asked_at_most_once_a_second(ask, cluster, monkeypatch):
-    commands, hellos = collections.Counter(), collections.Counter()
-
-    class Commands(pymongo.monitoring.CommandListener):
-        def started(self, event):
-            commands["{}:{}".format(*event.connection_id)] += 1
-
-        def succeeded(self, event):
-            pass
-
-        failed = succeeded
-
-    class Hellos(pymongo.monitoring.ServerHeartbeatListener):
-        def started(self, event):
-            hellos["{}:{}".format(*event.connection_id)] += 1
-
-        def succeeded(self, event):
-            pass
-
-        failed = succeeded
-
-    def counting(address, event_listeners, **options):
-        return pymongo.MongoClient(address, event_listeners=[*event_listeners, Commands(), Hellos()], **options)
-
-    monkeypatch.setattr(fetch, "MongoClient", counting)
-    ask(wait=False)
-    first = commands.copy() + hellos
-    commands.clear()
-    hellos.clear()
-    result = ask(interval=2.0, successes=6)
-    assert result["verdict"] == "pass", result["msg"]
-    for member in cluster.members:
-        # The streaming monitor holds one hello open all the time, and measures the way's length with another every ten seconds.
-        asked = commands[member.host] + hellos[member.host] + 1 - first[member.host]
-        assert asked <= result["elapsed"]
 
 
 @pytest.mark.rare

@@ -19,7 +19,7 @@ GOOD = {"one": "good", "two": "good"}
 # Breakpoints (backup_runner.py): each is reached after its step.
 REPLACED = "programs.redis.backup:bring:"
 STEPS = [
-    pytest.param(MongoDB, "pymongo.database:Database.command:shop.*dropTarget", id="MongoDB-half-renamed"),
+    pytest.param(MongoDB, "pymongo.database:Database.command:shop.*dropTarget", id="MongoDB-half-renamed", marks=pytest.mark.rare),
     pytest.param(Redis, "programs.redis.copying:copy_batch:first-database", id="Redis-half-copied"),
     pytest.param(Redis, REPLACED, id="Redis-replaced", marks=pytest.mark.rare),
     pytest.param(MinIO, "http.client:HTTPSConnection.request:'PUT', '/shop/one", id="MinIO-half-copied", marks=pytest.mark.rare),

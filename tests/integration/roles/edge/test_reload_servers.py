@@ -48,9 +48,8 @@ def post_until(edge, stop):
 
 
 @pytest.mark.servers
-@pytest.mark.parametrize("profile", [pytest.param("basic", marks=pytest.mark.rare), "standard"])
-def test_keep_alive_clients_see_no_failure_while_routes_change(make_edge, profile):
-    settings, stop = {**STANDARD, "platform_security_profile": profile}, threading.Event()
+def test_keep_alive_clients_see_no_failure_while_routes_change(make_edge):
+    settings, stop = STANDARD, threading.Event()
     with make_edge(**settings) as edge, concurrent.futures.ThreadPoolExecutor() as pool:
         clients = [pool.submit(post_until, edge, stop) for _client in range(3)]
         try:

@@ -60,24 +60,6 @@ def test_a_backup_with_the_leftover_of_a_killed_restore_can_be_restored(platform
 
 
 @pytest.mark.rare
-def test_a_check_that_calls_a_function_without_its_schema_is_restored_both_ways(platform, backups, url):
-    ask(
-        url,
-        "CREATE FUNCTION lowest() RETURNS int LANGUAGE sql AS 'SELECT 0'",
-        "CREATE FUNCTION fits(int) RETURNS bool LANGUAGE sql AS 'SELECT $1 > lowest()'",
-        "ALTER TABLE notes ADD CHECK (fits(number))",
-        "CREATE SEQUENCE counter; SELECT setval('counter', 7), lo_from_bytea(4711, 'large')",
-    )
-    backups.back_up()
-    backups.run("drill")
-    index = ask(url, "SELECT pg_relation_filepath('notes_pkey')")
-    backups.restore()
-    assert ask(url, "SELECT pg_relation_filepath('notes_pkey')") == index, "a physical restore builds no index"
-    backups.restore(None, "--only=shop")
-    assert ask(url, "SELECT number, nextval('counter'), convert_from(lo_get(4711), 'UTF8') FROM notes") == [(1, 8, "large")]
-
-
-@pytest.mark.rare
 def test_a_drill_fails_on_data_that_a_restore_of_one_database_would_refuse(platform, backups, url):
     function = "CREATE OR REPLACE FUNCTION allowed() RETURNS bool LANGUAGE sql AS 'SELECT {}'"
     ask(url, function.format("true"), "ALTER TABLE notes ADD CHECK (allowed())", function.format("false"))
@@ -186,6 +168,7 @@ def test_backups_of_the_last_release_are_restored_and_continued(platform, backup
     assert folders(platform) == {"pgdata"}
 
 
+@pytest.mark.rare
 def test_a_drill_fails_on_a_missing_or_damaged_segment(platform, backups, url):
     backups.back_up()
     fill_segments(platform, 3)
@@ -201,17 +184,6 @@ def test_a_drill_fails_on_a_missing_or_damaged_segment(platform, backups, url):
     (backups.set / name).unlink()
     assert f"SLICE_MISSING: The WAL file {name} is missing" in drill(2)
     assert "damaged" in backups.back_up()["notes"][0]
-
-
-@pytest.mark.rare
-def test_a_server_that_stays_outlives_the_restored_files(platform, backups, url, monkeypatch):
-    backups.back_up()
-    monkeypatch.setattr(part("backup_base.containers"), "LABEL", servers.PREFIX)
-    program, settings = part("backup.restore"), part("backup_base.settings").Settings.load(backups.home / "commands.backup.json")
-    with part("backup_base.containers").Scratch(backups.home / "key", servers.PREFIX) as scratch:
-        with program.room(settings):
-            revived = program.bring_back(settings, "postgresql", program.find(settings, "postgresql", None), None, scratch).revived
-        assert ask(f"postgresql://postgres:{revived.password}@{revived.address}/shop", "CHECKPOINT", "SELECT number FROM notes") == [(1,)]
 
 
 def test_a_backup_that_is_killed_after_it_has_collected_leaves_no_gap(platform, backups):

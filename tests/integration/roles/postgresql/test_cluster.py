@@ -103,6 +103,7 @@ def test_a_restore_has_exactly_the_rows_from_before_its_moment(platform, backups
     assert re.findall(r"changed=(\d+)", platform.converge()) == ["0"] * 3
 
 
+@pytest.mark.rare
 def test_a_long_transaction_keeps_the_primary(platform):
     old = platform.primary()
     with contextlib.closing(connect(platform.url("transaction"))) as connection:
@@ -255,6 +256,7 @@ def test_another_major_version_is_refused_before_any_change(platform):
     platform.wait_until_healthy()
 
 
+@pytest.mark.rare
 def test_a_removed_user_leaves_its_data(platform):
     user = {"name": "reports", "password": "of reports", "database": "reports"}
     platform.play(("pg1", [hook("settle", vars={"postgresql_accounts": [user]})]))

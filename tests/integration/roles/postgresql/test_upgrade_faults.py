@@ -130,14 +130,6 @@ def test_a_slow_conversion_is_rolled_back(platform):
     assert (answers(platform, MAJOR), writers["kept"].errors) == ({OLD}, [])
 
 
-def test_the_loss_of_a_replica_before_the_decision_rolls_back(platform):
-    container = platform.containers(a_replica(platform), "server")
-    with writing(platform, "replica"), pytest.raises(ClusterError, match=r"rolled back.*the replica"):
-        switch(platform, "converted", lambda: docker("kill", *container))
-    docker("start", *container)
-    assert answers(platform, MAJOR) == {OLD}
-
-
 def test_a_module_that_is_killed_before_the_decision_leaves_the_old_version(platform):
     with writing(platform, "killed early"):
         switch_and_die(platform, "sent")

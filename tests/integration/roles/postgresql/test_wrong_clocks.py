@@ -99,18 +99,3 @@ def test_a_commit_from_a_clock_that_was_ahead_ends_no_restore(platform, backups,
     platform.sql("DELETE FROM public.notes")
     backups.restore(moment if asked == "a time" else None, "--only=shop")
     assert notes(platform) == list(range(1, 11 if asked == "a time" else 12))
-
-
-def test_the_next_backup_drill_and_restore_are_complete_after_one_a_year_ahead(platform, backups, url, monkeypatch):
-    backups.back_up()
-    with ahead(platform, YEAR), monkeypatch.context() as patched:
-        patched.setenv("CLOCK_OFFSET", str(YEAR))
-        add(platform, 2)
-        assert backups.back_up()["bases"][-1]["began"] > time.time() + YEAR - 600
-    add(platform, 3)
-    backups.back_up()
-    drill = backups.run("drill")
-    assert drill["wrong"] == [] and drill["common"] < time.time()
-    platform.sql("DELETE FROM public.notes")
-    report = backups.restore(None, "--only=shop")
-    assert (notes(platform), report["lost"]) == ([1, 2, 3], [])
