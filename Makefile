@@ -109,7 +109,7 @@ unit-plugins: setup-test
 
 integration: setup-test ## Run the tests that start a playbook, or a small server on loopback
 	@$(call heading,Integration tests)
-	@$(env); $(unit_tests) -m "not servers" tests/integration
+	@$(env); $(unit_tests) -n 2 --dist=loadfile -m "not servers and not rare" tests/integration
 
 unit-long: integration
 

@@ -58,6 +58,33 @@ move:
   lane: one-host
   minutes: 6
   paths: [roles/move, programs/move, cli/corrente/commands/move.py, docs/guides/move-to-another-server.md]
+refusals:
+  run: pytest tests/e2e/one_host/test_refusals.py
+  lane: one-host
+  minutes: 5
+  paths: [playbooks, roles/backup, "plugins/*/_backup", programs/backup, cli/corrente/commands/recover.py]
+boot:
+  run: pytest tests/e2e/one_host/test_boot.py
+  lane: one-host
+  minutes: 5
+  paths: [roles/app, programs/ops, examples/mariadb]
+people:
+  run: pytest tests/e2e/one_host/test_people.py
+  lane: one-host
+  minutes: 4
+  paths: [roles/host, "plugins/*/_host"]
+stateful-service:
+  run: pytest tests/e2e/one_host/test_stateful_service.py
+  lane: one-host
+  minutes: 6
+  paths: [programs/copies, programs/ops, "plugins/*/_copies", docs/guides/run-a-database.md,
+          docs/runbooks/recover-single-items.md]
+off-site-backups:
+  run: pytest tests/e2e/one_host/test_off_site_backups.py
+  lane: one-host
+  minutes: 8
+  paths: [roles/backup, programs/backup, cli/corrente/commands/secrets.py, cli/corrente/commands/recover.py,
+          docs/guides/off-site-backups.md, docs/runbooks/site-lost.md]
 
 lint:
   run: make lint
@@ -69,7 +96,52 @@ unit:
   lane: beside
   minutes: 4
   paths: ["*"]
-# SERVERS
+integration:
+  run: make integration
+  lane: beside
+  minutes: 14
+  paths: [cli, playbooks, plugins, programs, roles, inventories, docs/runbooks, tests/integration, tests/standins]
+servers-plugins:
+  run: tools/check-servers -n 2 tests/integration/plugins
+  lane: beside
+  minutes: 8
+  paths: [plugins/modules, plugins/module_utils, tests/standins]
+servers-cli:
+  run: tools/check-servers -n 2 tests/integration/cli tests/integration/project
+  lane: beside
+  minutes: 10
+  paths: [cli, programs/ops, programs/ops_base, roles/init, "plugins/*/_project", "plugins/*/_state",
+          "plugins/*/_updates", "plugins/*/_secrets", tests/standins]
+servers-edge:
+  run: tools/check-servers -n 2 tests/integration/roles/edge
+  lane: beside
+  minutes: 6
+  paths: [roles/edge, "plugins/*/_edge", tests/standins]
+servers-monitoring:
+  run: tools/check-servers tests/integration/roles/monitoring
+  lane: beside
+  minutes: 8
+  paths: ["roles/prometheus*", roles/healing, "roles/log*", roles/tracestore, programs/watch, tests/standins]
+servers-backup:
+  run: tools/check-servers -n 2 tests/integration/roles/backup
+  lane: beside
+  minutes: 10
+  paths: [roles/backup, programs/backup, programs/backup_base, programs/volumes, tests/standins]
+servers-postgresql:
+  run: tools/check-servers -n 2 tests/integration/roles/postgresql
+  lane: beside
+  minutes: 10
+  paths: [roles/postgresql, "plugins/*/_postgresql", images/postgresql, tests/standins]
+servers-roles:
+  run: tools/check-servers -n 2 --ignore-glob='*/roles/*/*' tests/integration/roles
+  lane: beside
+  minutes: 10
+  paths: [roles, tests/standins]
+example:
+  run: make apps && tools/check-servers apps
+  lane: beside
+  minutes: 6
+  paths: [examples/pipeline]
 molecule:
   run: make molecule-quick
   lane: beside
@@ -115,6 +187,16 @@ sanity:
   run: tools/check-sanity
   lane: beside
   minutes: 5
+  rare: true
+integration-rare:
+  run: pytest -n 2 --dist=loadfile -m "rare and not servers" tests/integration
+  lane: beside
+  minutes: 10
+  rare: true
+servers-rare:
+  run: tools/check-servers -n 2 -m "rare and servers" tests/integration
+  lane: one-host
+  minutes: 22
   rare: true
 scenarios:
   run: make molecule S="default host docker tls minio neo4j backup frontend api"

@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import input_limits
 from corrente.errors import Failure
+from corrente.text import printable
 
 # A byte order mark may precede the first one.
 COMMENT = re.compile(rb"(?m)^(?:\xef\xbb\xbf)?[ \t]*+#.*")
@@ -74,7 +75,3 @@ def slip_in(text: str) -> str:
             if re.match(pattern, line):
                 return f"Line {number} {advice}."
     return ""
-
-
-def printable(text: str) -> str:
-    return "".join(character if character.isprintable() else ascii(character)[1:-1] for character in text)

@@ -79,9 +79,7 @@ def from_a_failed_command(log):
     return "\n".join(summary.causes_of({"stderr": log}))
 
 
-@pytest.mark.parametrize(
-    "show", [in_a_rollout, in_a_gate, in_a_copy, in_a_release_test, in_a_drill, from_a_failed_command]
-)
+@pytest.mark.parametrize("show", [in_a_rollout, in_a_gate, in_a_copy, in_a_release_test, in_a_drill, from_a_failed_command])
 def test_the_output_of_an_application_is_inert_and_has_no_secret(show):
     shown = show(LOG)
     assert "olá" in shown and "password=" in shown and "hunter2" not in shown and not OBEYED.search(shown)

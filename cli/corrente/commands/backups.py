@@ -3,13 +3,12 @@
 
 from __future__ import annotations
 
-import json
 import typing as t
 
 import click
 from ansible.template import trust_as_template
 
-from corrente import playbooks, recovery
+from corrente import playbooks, recovery, text
 from corrente.cache import layout_of
 from corrente.confirmation import confirm
 from corrente.errors import Failure
@@ -54,7 +53,8 @@ def backups_command(project: Project, tiers: tuple[str, ...], now: bool, everyth
         playbooks.play(project, "backup", quiet=as_json, backup_tier=",".join(names))
         answer = remote.ask(RUN, "recovery_points")
     summary = recovery.summary_of({name: answer[name] for name in names or answer})
-    click.echo(json.dumps(summary, indent=2) if as_json else "\n".join(recovery.lines_of(summary, everything)))
+    shown = text.as_json(summary, indent=2) if as_json else "\n".join(recovery.lines_of(summary, everything))
+    click.echo(text.inert(shown))
 
 
 @click.command()

@@ -20,6 +20,7 @@ from corrente.database import BLOCK, Server, database_of, line
 from corrente.errors import Failure
 from corrente.project import Project, common_options, pass_project
 from corrente.remote import has_terminal
+from corrente.text import inert
 
 
 class WithArguments(click.Command):
@@ -193,7 +194,7 @@ def import_dump(project: Project, app: str, service: str, host: str | None, **op
     with database.held("db_receive", [] if path else framed(stream), tier=login["tier"], path=path) as (name, held):
         if options["dry_run"]:
             with database.held("db_inspect", [line(login)], path=name) as (report, _stream):
-                click.echo(report)
+                click.echo(inert(report))
             return
         variables = {
             "db_import_app": app,

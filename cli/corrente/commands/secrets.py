@@ -18,7 +18,8 @@ from corrente.inventory import Inventory
 from corrente.project import Project, common_options, pass_project
 from corrente.secret_names import OWN_TEMPLATES, ROTATION_STATE, Names
 from corrente.secret_store import Store, application_of, opened, users_of
-from corrente.user_text import printable, read_stream
+from corrente.text import printable
+from corrente.user_text import read_stream
 
 app_option = click.option(
     "-a", "--app", "apps", metavar="APP", multiple=True, help="Repeat it for several. Default: the only one."

@@ -6,7 +6,6 @@ from __future__ import annotations
 import concurrent.futures
 import dataclasses
 import datetime
-import json
 import pathlib
 import tempfile
 import time
@@ -142,7 +141,7 @@ def status_command(project: Project, name: str | None, as_json: bool, full: bool
     if as_json:
         report = {"ok": not faulty and not faults, "members": list(map(dataclasses.asdict, members))}
         report["problems"] = [*problems, *faults]
-        click.echo(json.dumps({**report, "unowned": listed.result()}, indent=2))
+        click.echo(text.as_json({**report, "unowned": listed.result()}, indent=2))
     else:
         heading = ["NAME", "HOST", "STATE", "CONTAINERS", "UP", "RESTARTS", "IMAGE"]
         click.echo(text.table([heading, *map(row_of, members)]))

@@ -21,7 +21,7 @@ from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.project import Project
 from corrente.secret_store import opened
-from corrente.user_text import printable
+from corrente.text import printable
 
 FILES = ("compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml")
 # The image of the entry that `init` writes before the import.

@@ -11,7 +11,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import input_limits
 from corrente import dotenv
 from corrente.errors import Failure
-from corrente.user_text import printable
+from corrente.text import printable
 
 DOLLAR = re.compile(r"\$(\$|\{|[A-Za-z_]\w*)", re.ASCII)
 BRACE = re.compile("[{}]")

@@ -11,7 +11,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from corrente.compose import builds, container, stores
 from corrente.compose.model import Choices, Service, Stack, Target, listed, reading
 from corrente.errors import Failure
-from corrente.user_text import printable
+from corrente.text import printable
 
 LEFT_OUT = {
     "traefik|nginx-proxy|acme-companion|certbot": "the edge has the routes and certificates",

@@ -11,7 +11,7 @@ import typing as t
 from corrente import variables
 from corrente.compose.secret_values import SecretValues
 from corrente.errors import Failure
-from corrente.user_text import printable
+from corrente.text import printable
 
 
 class Port(t.NamedTuple):

@@ -11,7 +11,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from corrente.compose import container, environment, kinds, links, mounts, network, recipes, routes, stores
 from corrente.compose.model import Choices, Service, Stack, Target, reading
 from corrente.errors import Failure
-from corrente.user_text import printable
+from corrente.text import printable
 
 Step = t.Callable[[Service, Stack, Target], None]
 # Each runs for all services before the next: a port may be known only from the service that calls it.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/guides/off-site-backups.md as it is written, with SeaweedFS as the provider."""
+"""docs/guides/off-site-backups.md and docs/runbooks/site-lost.md as written, with SeaweedFS as the provider."""
 
 import json
 
@@ -8,7 +8,7 @@ import yaml
 from authority import Authority
 from s3_server import ACCESS_KEY, SECRET_KEY
 
-from harness import lab_hosts, one_host, outside_servers, pages
+from harness import lab_hosts, one_host, outside_servers, pages, support
 
 pytestmark = pytest.mark.long
 
@@ -18,11 +18,21 @@ STORES = {"postgresql", "redis", "volumes"}
 
 
 @pytest.fixture(scope="module")
-def provider(notes, tmp_path_factory):
-    """Its host and port. The host trusts its authority, as it would a public one."""
-    authority = Authority(tmp_path_factory.mktemp("provider"))
-    lab_hosts.docker("cp", str(authority.file), f"{one_host.CONTAINER}:/usr/local/share/ca-certificates/provider.crt")
-    notes.site.on_host("update-ca-certificates")
+def authority(tmp_path_factory):
+    return Authority(tmp_path_factory.mktemp("provider"))
+
+
+def trust(authority, host):
+    """As it would a public authority."""
+    container = f"{support.LAB}-{host}"
+    lab_hosts.docker("cp", str(authority.file), f"{container}:/usr/local/share/ca-certificates/provider.crt")
+    lab_hosts.docker("exec", container, "update-ca-certificates")
+
+
+@pytest.fixture(scope="module")
+def provider(notes, authority):
+    """Its host and port."""
+    trust(authority, one_host.HOST)
     address = f"{notes.site.address.rpartition('.')[0]}.{one_host.PROVIDER}"
     with outside_servers.s3(address, authority):
         yield f"{address}:8333"
@@ -50,3 +60,21 @@ def test_no_application_has_the_keys(notes, provider):
     for app in ("web", "worker", "other"):
         variables = notes.said("exec", app, "--", "env")
         assert "DATABASE_URL=" in variables and not any(key in variables for key in KEYS.values())
+
+
+def test_a_clone_the_password_and_the_bucket_recover_the_site(notes, provider, authority):
+    with notes.unnoticed("before the loss"):
+        notes.machine.commit(notes.directory)
+    notes.corrente("backups", "--now")
+    new, second = one_host.rent_server(notes), next(iter(one_host.SPARE_HOSTS))
+    trust(authority, second)
+    heir = notes.clone("Bea")
+    heir.site.hosts, heir.site.address = [second], new
+    recover = pages.command("docs/runbooks/site-lost.md", "recover", address=new) + " --yes"
+    code, shown = heir.run(recover)
+    assert code != 0 and "answers and has a platform" in shown, shown
+    lab_hosts.cut_power([one_host.HOST])
+    heir.type(recover)
+    with heir.unnoticed("after the recovery"):
+        heir.corrente("status")
+    assert heir.machine.run("git", "grep", "--fixed-strings", notes.site.address) == (1, "")

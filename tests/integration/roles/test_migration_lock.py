@@ -55,7 +55,7 @@ class ActionModule(ActionBase):
         "play.json": [{"hosts": "a", "gather_facts": False, "ignore_unreachable": True, "tasks": steps}],
         "action_plugins/begin_record.py": plugin,
         "journal/lock.json": {"run": rollout["run"], "since": 0},
-        "bin/platform-backup": f"#!/bin/sh\ncd {tmp_path}\n{meanwhile}\necho '{{\"problem\": \"none is made\"}}'\n",
+        "bin/platform-backup": f'#!/bin/sh\ncd {tmp_path}\n{meanwhile}\necho \'{{"problem": "none is made"}}\'\n',
         "bin/docker": "#!/bin/sh\n",
     }
     write_files(tmp_path, files)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which poolers are told of a migration. tests/e2e/postgresql/test_availability.py has the effect on real ones."""
+"""Which poolers are told of a migration."""
 
 import pytest
 from plays import HERE, NOWHERE, run_playbook, write_files

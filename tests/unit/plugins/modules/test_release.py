@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How live files are taken up by services. The rest of the module is tested on a real host (tests/e2e/releases/test_release_module.py)."""
+"""How live files are taken up by services."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tunnel's routes and its ssh commands. tests/e2e/install/test_rented_server.py sends traffic through it."""
+"""The tunnel's routes and its ssh commands."""
 
 import json
 import os

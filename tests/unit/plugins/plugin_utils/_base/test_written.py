@@ -34,7 +34,6 @@ def read(path, text):
 
 @pytest.mark.parametrize("seed", range(25))
 def test_every_value_reaches_the_release_as_written(tmp_path, seed):
-    """tests/e2e/apps/test_behaviour.py follows such a file to the process."""
     text, variables, arguments = yaml_texts.entry(seed, 30, "serve")
     member = compose.Member(read(tmp_path / "apps.yml", HEAD + text), image.ImageConfig("shop@sha256:0", user="node"), "a1", "", "", {}, {}, "")
     files = compose.files_of(member)
