@@ -13,7 +13,7 @@ import importlib
 import sys
 import typing as t
 
-from docs_variables import ROOT, rows  # type: ignore[import-not-found]
+from docs_variables import ROOT, rows
 
 MARK = "<!-- The rest is written by tools/docs_tables.py. -->"
 

@@ -19,7 +19,8 @@ class Attempt:
     """Which backups a restore has chosen. A newer one may be its safety copy, or of what it has half replaced, so a repeated restore takes the same."""
 
     def __init__(self, settings: Settings, only: str, named: bool) -> None:
-        self.file, self.asked = settings.directory / "restoring.json", {"only": only, "named": named}
+        self.file = settings.directory / "restoring.json"
+        self.asked: Json = {"only": only, "named": named}
         self.before = {tier: one for tier, one in (read(self.file) or {}).items() if abs(time.time() - one["time"]) < REPEATED}
         self.chosen: Json = {}
         self.checks_file = settings.directory / "checked.json"

@@ -35,6 +35,7 @@ from ...plugins.module_utils._base.times import iso
 from ..backup import checks, escrow, outcome, point_making, point_return, postgresql_upgrade
 from ..backup.beside import beside, end, tidy
 from ..backup.drill import drill
+from ..backup.further_copies import further_copies
 from ..backup.jobs import SYSTEMS, back_up, backed_up, enter, renew, state_of, system_of
 from ..backup.points import check, load
 from ..backup.replacement import into_place
@@ -79,6 +80,7 @@ def points(settings: Settings, tier: str) -> Json:
     return {
         "spans": [(each.begin if replays else each.end, each.end) for _repository, each in copies],
         "replays": replays,
+        "copies": further_copies(settings, tier, copies, replays),
         "verified": state.get("drill_success"),
         "problems": [str(problem) for problem in [state.get("problem"), *silent] if problem],
     }

@@ -21,7 +21,7 @@ SCRIPT = "/.platform/boot.sh"
 # In the short form, with which the engine creates the directory. So its age is the time since the boot.
 MOUNTS = [f"./config/boot.sh:{SCRIPT}:ro", "/run/platform-boot:/.platform/boot:ro"]
 # Servers on these ports accept connections before they take sessions, as during the recovery from a power cut.
-PROTOCOLS = {3306: "mysql", 5432: "postgresql postgres postgres", 6379: "redis"}
+PROTOCOLS = {3306: "mysql", 5432: "pgwire check check", 6379: "redis"}
 
 Entry = t.Mapping[str, t.Any]
 

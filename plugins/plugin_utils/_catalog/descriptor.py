@@ -310,7 +310,7 @@ OFFERS: Spec = {
     "proxy": optional("The proxy beside each member of the application passes connections on, and adds TLS.", PROXY),
     "boot_check": text(
         "How an application asks through its proxy whether the service takes sessions, before it starts after a boot: "
-        "`tcp`, `http PATH`, `postgresql USER DATABASE`, `mysql`, `redis` or `bolt`.",
+        "`tcp`, `http PATH`, `pgwire USER DATABASE`, `mysql`, `redis` or `bolt`.",
         "tcp",
     ),
     "copy": optional(

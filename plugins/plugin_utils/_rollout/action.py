@@ -40,7 +40,7 @@ class RolloutAction(CachedModuleAction):
 
     def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
         result = super().run(tmp, task_vars)
-        self._display = InertDisplay()
+        self._display = t.cast(Display, InertDisplay())
         variables: Result = {}
         for role in DEFAULTS:
             variables.update(role_variables(self._loader, os.path.join(ROLES, role)))

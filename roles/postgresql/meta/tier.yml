@@ -78,7 +78,7 @@ offers:
     advice: >-
       If queries fail with "cached plan must not change result type", see "Migrations" in roles/postgresql/README.md.
   account: {name: "{username}", password: "{password}", database: "{database}", extensions: ["{extensions}"], state: "{state}"}
-  boot_check: postgresql {username} {database}
+  boot_check: pgwire {username} {database}
   # Every member leads to the primary. One that is being drained answers 404, and keeps its connections.
   proxy:
     listen: 5432

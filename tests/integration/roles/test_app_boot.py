@@ -87,7 +87,7 @@ def test_it_waits_until_postgresql_takes_sessions_and_keeps_its_variables(create
     server = create("--network-alias=db", "--user=postgres", "--entrypoint=sh", POSTGRESQL, "-c", STANDBY)
     docker("start", server)
     wait_for_log(server, "entering standby mode")
-    app = start("db db 5432 postgresql app_shop shop")
+    app = start("db db 5432 pgwire app_shop shop")
     wait_for_log(app, "Waiting for db")
     assert "FATAL:  the database system is" in docker("logs", server) and "a.b" not in docker("logs", app)
     docker("exec", server, "sh", "-c", "$(ls /usr/lib/postgresql/*/bin/pg_ctl | tail -n 1) promote -D /tmp/data")
@@ -106,7 +106,7 @@ def test_it_waits_for_each_service_by_a_name_that_does_not_resolve_yet(lab, crea
     assert (code, "without it" in log, "a.b=1" in log) == ("0", False, True), log
 
 
-@pytest.mark.parametrize("protocol", ["mysql", "redis", "bolt", "postgresql a b", "http /"])
+@pytest.mark.parametrize("protocol", ["mysql", "redis", "bolt", "pgwire a b", "http /"])
 def test_an_open_port_is_no_answer_and_the_wait_has_an_end(lab, create, start, protocol):
     closes = [BUSYBOX, "nc", "-ll", "-p", "8080", "-e", BUSYBOX, "true"]
     docker("start", create("--network-alias=db", lab.name, *closes))

@@ -328,7 +328,7 @@ def test_report_of_a_drill(tmp_path: pathlib.Path) -> None:
     for number, wrong in enumerate([[], ["a.b has 1 documents,\n2 were <dumped>"]]):
         report = {"time": NOW + number, "seconds": 4.0 + number, "systems": {"mongodb": {**good, "wrong": wrong}}, "wrong": wrong}
         part("backup.report").publish(tmp_path, report)
-    assert "| a.b has 1 documents, 2 were <dumped> |" in (tmp_path / "latest.md").read_text()
+    assert r"| a.b has 1 documents, 2 were \<dumped> |" in (tmp_path / "latest.md").read_text()
     page = (tmp_path / "index.html").read_text()
     assert "2 were &lt;dumped&gt;" in page and "in 2 drills" in page and "http" not in page
 

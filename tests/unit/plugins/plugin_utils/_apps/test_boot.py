@@ -35,7 +35,7 @@ def checks(member):
 @pytest.mark.parametrize(
     ("uses", "expected"),
     [
-        ({"postgresql": {"database": "books"}}, ["postgresql postgresql 5432 postgresql app_shop books"]),
+        ({"postgresql": {"database": "books"}}, ["postgresql postgresql 5432 pgwire app_shop books"]),
         ({"redis": {"instance": "both"}}, ["redis redis 6379 redis", "redis redis 6378 redis"]),
         (["s3", "neo4j"], ["neo4j neo4j 7687 bolt", "s3 s3 9000 http /minio/health/cluster"]),
         (["mongodb"], ["mongodb 192.0.2.1,192.0.2.2 27017 tcp"]),
@@ -45,8 +45,8 @@ def checks(member):
             ["postgresql", "own"],
             [
                 f"own own.internal 9300 {READY}",
-                "own links2.invalid 5432 postgresql postgres postgres",
-                "postgresql postgresql 5432 postgresql app_shop shop",
+                "own links2.invalid 5432 pgwire check check",
+                "postgresql postgresql 5432 pgwire app_shop shop",
             ],
         ),
     ],
