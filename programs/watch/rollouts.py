@@ -19,6 +19,19 @@ from . import metrics
 from .metrics import Sample
 
 KEPT = 20
+SUMMARY_CHARACTERS = 400
+OMITTED = "…"
+
+
+def summary_of(text: str) -> str:
+    """The first lines that fit. Only a first line that is too long is cut, between two words."""
+    lines = [" ".join(line.split()) for line in text.splitlines() if line.strip()]
+    whole = "\n".join(lines)
+    if len(whole) <= SUMMARY_CHARACTERS:
+        return whole
+    beginning = whole[: SUMMARY_CHARACTERS + 1]
+    separator = "\n" if "\n" in beginning else " "
+    return f"{beginning.rpartition(separator)[0]}{separator}{OMITTED}".lstrip()
 
 
 def record(home: pathlib.Path, rollout: Json, now: float) -> None:
@@ -27,7 +40,8 @@ def record(home: pathlib.Path, rollout: Json, now: float) -> None:
         raise ValueError(f"run is {run!r}. Accepted are letters, digits, _ and -.")
     if rollout["report"]:
         files.write(folder / f"{run}.html", rollout["report"])
-    labels = {"run": run, "outcome": rollout["outcome"], "text": " ".join(rollout["text"].split())[:200], "report": "yes" if rollout["report"] else ""}
+    report = "yes" if rollout["report"] else ""
+    labels = {"run": run, "outcome": rollout["outcome"], "text": summary_of(rollout["text"]), "report": report}
     times = {"started": float(rollout["started"]), "ended": now}
     files.write_json(folder / f"{run}.json", {"labels": labels, **times, "releases": rollout.get("releases", {})})
     known = sorted((files.read_json(path) for path in folder.glob("*.json")), key=lambda each: each["ended"])
