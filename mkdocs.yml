@@ -23,14 +23,18 @@ nav:
       - Overview: index.md
       - tutorial.md
       - concepts.md
+      - guides/whole-system.md
       - guides/inventories.md
       - Install, and add staging: guides/install.md
+      - guides/first-run-errors.md
+      - guides/static-site.md
       - guides/move-from-compose.md
       - guides/commands-compared.md
       - guides/domains.md
       - guides/behind-a-proxy.md
       - guides/production-checklist.md
       - Português: pt-BR.md
+      - guides/whole-system.pt-BR.md
   - Every day:
       - guides/operate.md
       - guides/deploy-an-application.md
@@ -39,11 +43,13 @@ nav:
       - guides/update-images.md
       - guides/roll-back-with-data.md
       - guides/secrets.md
+      - guides/secrets-manager.md
       - guides/logs.md
       - guides/dump-and-import.md
       - guides/work-in-a-team.md
       - guides/previews.md
       - guides/github-actions.md
+      - guides/other-ci.md
       - guides/upgrade.md
   - Incidents:
       - runbooks.md

@@ -54,10 +54,11 @@ def test_corrente_accepts_the_commands(tmp_path, monkeypatch):
 
 
 def test_only_the_installation_with_ansible_names_its_programs():
-    """pipx puts only `corrente` on the path. The READMEs name the command for a clone, where `make setup` adds them."""
+    """pipx puts only `corrente` on the path. Some pages are for a clone, where `make setup` adds them."""
     pages = [page for page in PAGES if page.parent.name != "playbooks"]
     naming = [page.name for page in pages if re.search(r"ansible-(playbook|galaxy|doc) ", page.read_text())]
-    assert sorted(naming) == ["README.md", "README.pt-BR.md", "install.md"]
+    for_a_clone = ["README.md", "README.pt-BR.md", "whole-system.md", "whole-system.pt-BR.md"]
+    assert sorted(naming) == sorted([*for_a_clone, "install.md"])
 
 
 @pytest.mark.parametrize("name", ["README.md", "README.pt-BR.md"])
