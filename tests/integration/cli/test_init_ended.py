@@ -2,6 +2,8 @@
 """An `init` that is ended at a question leaves nothing, or a complete project."""
 
 import contextlib
+import pathlib
+import time
 
 import pexpect
 import pytest
@@ -45,6 +47,9 @@ def at_question(machine, last):
             if question == last:
                 break
             child.sendline(answer)
+        # Python does not notice a Ctrl-C that comes between its prompt and its read.
+        while "State:\tR" in pathlib.Path(f"/proc/{child.pid}/status").read_text():
+            time.sleep(0.05)
         yield child
 
 

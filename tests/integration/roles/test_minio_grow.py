@@ -28,7 +28,7 @@ MADE = """echo '{"minio": {"kept": 1}}'"""
     ],
 )
 def test_a_problem_ends_the_steps_on_all_hosts(tmp_path, bucket, backup, cause, verbs):
-    hosts = {name: {**HERE, "platform_root": f"{tmp_path}/{name}"} for name in ("old", "new")}
+    hosts = {name: {**HERE, "platform_root": f"{tmp_path}/{name}", "minio_image": "m"} for name in ("old", "new")}
     groups = {"minio": {"hosts": hosts}, "backup": {"hosts": {"old": {}}}}
     manifest = {"buckets": {"gold": {}, "former": {}}, "discovered": {"gold": {}}, "to": time.time() - 60}
     files = {

@@ -59,7 +59,7 @@ def test_nothing_is_replaced_unless_the_applications_have_stopped(tmp_path, play
     programs["bin/mkdir"] = '#!/bin/sh\ncase "$*" in *platform-applications*) ;; *) exec /bin/mkdir "$@" ;; esac\n'
     refusal = "" if stops else '[ "$*" != "stop platform-job-nightly.service" ] || { echo It hangs >&2; exit 1; }'
     programs["bin/systemctl"] = f"#!/bin/sh\n{refusal}\n"
-    programs["bin/platform-backup"] = f"#!/bin/sh\ncat > {tmp_path}/restored\n"
+    programs["bin/platform-backup"] = f"#!/bin/sh\n[ $1 = check ] || cat > {tmp_path}/restored\n"
     write_files(tmp_path, {"hosts.json": {"all": {"vars": variables, "children": groups}}, **programs})
     write_files(tmp_path, {"backup/repositories/backup/config": "", "redis/releases/one": ""})
     asked = "restore_tier=redis restore_to=newest restore_confirm=novacorrente"
