@@ -50,7 +50,7 @@ def test_a_rollback_brings_back_the_data_and_its_printed_command_the_newer_write
     old, other = state(notes), notes.site.container_of("other")
     notes.commit(column="title", more=DESTROYS)
     assert re.search(
-        r"web: recovery point \S+ of postgresql \(web\), redis .*web/files", notes.said("deploy", "web", "worker")
+        r"web: recovery point \S+ of postgresql \(web\), redis .*web/files", notes.said("deploy", "worker")
     )
     add_notes(notes)
     new = state(notes)

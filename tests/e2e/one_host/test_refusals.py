@@ -12,6 +12,7 @@ pytestmark = pytest.mark.long
 RECORD = "/srv/platform/backup/recovery.json"
 TOO_EARLY = "2020-01-01T00:00:00Z"
 BAD_DUMP = b"--\n-- PostgreSQL database dump\n--\nCREATE TABLE notes (name text);\nSELECT 1 / 0;\n"
+BAD_DUMP += b"--\n-- PostgreSQL database dump complete\n--\n"
 ROLLBACK = pages.command("docs/guides/roll-back-with-data.md", "--with-data").replace("shop", "web")
 
 
@@ -50,7 +51,7 @@ def test_a_refused_restore(notes):
 
 def test_a_refused_rollback_with_data(notes):
     notes.commit()
-    notes.corrente("deploy", "web", "worker")
+    notes.corrente("deploy", "worker")
     # Volumes are the last store that it replaces.
     with undisturbed(notes, "a refused rollback"), wrong_secret(notes, "platform-volumes", "password_digest"):
         code, shown = notes.run(f"{ROLLBACK} --yes")
