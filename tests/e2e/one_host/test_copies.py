@@ -59,12 +59,12 @@ def visit(notes, password=LOGIN):
 
 
 def test_a_preview_has_masked_data_behind_a_login_until_it_is_removed(notes):
-    (note,) = notes.acknowledged
     assert f"https://{PREVIEW}/" in notes.type(pages.command(GUIDE, "preview up"))
     assert (visit(notes), visit(notes, "wrong")) == (200, 401)
     inside = "docker exec copy-preview-new-cart-app-new /.platform/busybox sh /.platform/launch.sh python -c"
     rows = notes.site.on_host(f"{inside} {shlex.quote(ROWS)}")
-    assert rows.strip() and note not in rows and notes.lost() == set()
+    assert rows.strip() and notes.acknowledged and not any(note in rows for note in notes.acknowledged)
+    assert notes.lost() == set()
     notes.type(pages.command(GUIDE, "preview down"))
     assert visit(notes) == 404 and notes.site.on_host("docker ps -aqf name=copy-") == ""
 

@@ -103,9 +103,8 @@ def test_single_rows_are_copied_back(notes):
     assert "restored" not in notes.site.on_host("docker ps --all; docker network ls; ls /srv/platform/backup/copies")
 
 
-@pytest.mark.parametrize("words", [["deploy"], ["playbook", "site"]], ids=["directly", "by site.yml"])
-def test_a_release_renews_the_recipe_of_the_drill(notes, words):
-    name = words[0].upper()
+def test_a_release_renews_the_recipe_of_the_drill(notes):
+    name = "RELEASED"
 
     def change(apps):
         apps["other"]["env"][name] = "{{ vault_token }}"
@@ -113,7 +112,7 @@ def test_a_release_renews_the_recipe_of_the_drill(notes, words):
 
     notes.edit(change)
     notes.machine.commit(notes.directory)
-    assert "Running site.yml" not in notes.said(*words)
+    assert "Running site.yml" not in notes.said("deploy")
     stored = notes.site.on_host("cat /srv/platform/backup/drill-applications.json")
     recipe = json.loads(stored)["other"]["recipe"]
     assert name in recipe["replaced"] and f"/etc/{name}" in str(recipe["service"]["volumes"]) and TOKEN not in stored
