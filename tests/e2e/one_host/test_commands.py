@@ -118,22 +118,23 @@ def test_maintenance_closes_one_application_and_restarts_nothing(notes):
 
 
 def test_a_dump_is_imported_and_a_bad_one_changes_nothing(notes):
-    def rows():
-        return notes.corrente("db", "shell", "other", "postgresql", "--", "-Atc", "SELECT count(*) FROM visits").stdout
+    def sql(statement):
+        return notes.corrente("db", "shell", "other", "postgresql", "--", "-Atqc", statement).stdout
 
     def as_in_the_guide(having):
         return pages.command("docs/guides/dump-and-import.md", having).replace(" shop ", " other postgresql ")
 
+    # The platform's own checks add rows to the application's table.
+    sql("CREATE TABLE kept AS SELECT 'dumped' AS word")
     notes.type(as_in_the_guide("db dump shop -o"))
-    dumped, plain = rows(), notes.corrente("db", "dump", "other", "postgresql", "--plain").stdout
-    assert notes.count(0)[0] == 200
-    later = rows()
+    plain = notes.corrente("db", "dump", "other", "postgresql", "--plain").stdout
+    sql("UPDATE kept SET word = 'later'")
     for bad in (plain[: len(plain) // 2], gzip.compress(plain.replace(TRAILER, b"SELECT 1/0;\n" + TRAILER))):
         assert "as it was" in notes.refused("db", "import", "other", "postgresql", "--yes", given=bad)
-    assert rows() == later != dumped
+    assert sql("TABLE kept") == b"later\n"
     notes.type(as_in_the_guide("db import shop -f") + " --yes")
     (notes.directory / "shop.dump").unlink()
-    assert rows() == dumped
+    assert sql("TABLE kept") == b"dumped\n" and notes.count(0)[0] == 200
 
 
 def test_secrets_and_variables_arrive_unchanged_and_are_shown_nowhere(notes):

@@ -50,11 +50,13 @@ def sql(notes, statement, container=SERVER):
 
 
 def backup_state(notes):
-    return json.loads(notes.on_host("platform-backup status postgresql"))["postgresql"]
+    return json.loads(notes.site.on_host("platform-backup status postgresql"))["postgresql"]
 
 
 def job_metric(notes, name):
-    return int(notes.on_host(f"grep ^platform_job_{name} /var/lib/platform-exporter/metrics/report.prom").split()[1])
+    return int(
+        notes.site.on_host(f"grep ^platform_job_{name} /var/lib/platform-exporter/metrics/report.prom").split()[1]
+    )
 
 
 def lose_rows(notes):
