@@ -19,7 +19,9 @@ mkdir /disk; mount -t tmpfs -o size=12g disk /disk
 for path in /srv/platform /var/lib/docker /var/lib/docker-registry /var/lib/prometheus; do
   mkdir -p /disk$path; cp -a $path/. /disk$path; mount --bind /disk$path $path
 done
-systemctl start docker.socket docker.service prometheus; docker start $(cat /run/stopped)
+systemctl start docker.socket docker.service prometheus
+# The client of a scheduled backup is removed when it stops.
+docker start $(docker ps -aq | grep -Fxf /run/stopped)
 """
 SHRINK = "mount -o remount,size=$(($(df --output=used /disk | tail -1) + 50000))k /disk"
 FILL = "cat /dev/zero >>/disk/filler; true"
@@ -39,7 +41,8 @@ def test_the_disk_stays_level_and_a_kept_release_can_be_rolled_back_to(notes):
     entry = {"build": "bin", "hosts": "app", "port": 8080, "routes": [{"path": "/bin/", "strip": True}]}
     notes.edit(lambda apps: apps.update(bin=entry))
     notes.use_image("bin", "go-httpbin:2.18.3")
-    write_files(notes.directory, {"bin/.gitignore": "layer\n", ".dockerignore": "bin\n"})
+    ignored = (notes.directory / ".dockerignore").read_text()
+    write_files(notes.directory, {"bin/.gitignore": "layer\n", ".dockerignore": f"{ignored}bin\n"})
     notes.site.write(quick={"platform_canary_seconds": 1, "rollout_gate_healthy_time": 1})
     notes.corrente("deploy")
     before = used(notes)

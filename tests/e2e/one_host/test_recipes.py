@@ -29,11 +29,11 @@ def use_version(site, version):
 
 @pytest.fixture(scope="module")
 def site(notes):
+    notes.corrente("secrets", "set", "vault_shop_secret_key", given=b"only-for-this-test-and-long-enough-1")
     for folder in RECIPES:
         recipe = yaml.safe_load((support.REPO / "examples" / folder / "apps.yml").read_text())["platform_apps"]
         assert recipe.keys().isdisjoint({"web", "worker", "other"})
         notes.edit(lambda apps, recipe=recipe: apps.update(recipe))
-    notes.corrente("secrets", "set", "vault_shop_secret_key", given=b"only-for-this-test-and-long-enough-1")
     use_version(notes.site, 1)
     notes.corrente("deploy")
     return notes.site
