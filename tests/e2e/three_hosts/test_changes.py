@@ -13,7 +13,7 @@ import yaml
 from plays import write_files
 from playwright.sync_api import sync_playwright
 
-from harness import app_images, demo, leaks, listener, load, observed, prod_copy, rollouts, support
+from harness import app_images, demo, leaks, load, observed, prod_copy, rollouts, support
 
 pytestmark = pytest.mark.long
 
@@ -33,6 +33,11 @@ SETTINGS = {
     "neo4j_tx_log_size": "17m",
     "edge_haproxy_memory_mib": 257,
 }
+# The lab's shorter waits, and its allowance for direct clients that give up after a second on a busy machine.
+LAB = yaml.safe_load((support.LAB_INVENTORY / "group_vars/all/lab.yml").read_text())
+FROM_LAB = ("platform_canary_seconds", "rollout_gate_healthy_time", "rollout_gate_interval", "probe_budget")
+SETTINGS |= {name: LAB[name] for name in FROM_LAB}
+SETTINGS["probe_budget"]["websocket"] = {"gap": 5}
 TIERS = {"minio", "redis", "mongodb", "neo4j", "edge", *rollouts.PRESETS}
 MARK = uuid.uuid4().hex
 # Runs on a member of MongoDB, with a password on standard input.
@@ -77,16 +82,14 @@ def kill_a_run_in_the_second_member_of_mongodb():
 @pytest.fixture(scope="module")
 def rollout(platform, tmp_path_factory):
     """What was seen of it. Its first run is killed."""
-    seen = types.SimpleNamespace(before=rollouts.running(), secrets=support.secrets())
+    seen = types.SimpleNamespace(before=rollouts.running())
     add_user_and_table()
     add_channel()
     use_new_images()
     write_files(INVENTORY, {"group_vars/all/settings.yml": SETTINGS})
-    token = load.token()
-    with listener.Listener(token) as seen.socket, load.Load(token, pause=1.5) as seen.clients:
+    support.secrets.cache_clear()
+    with load.Load(load.token(), pause=1.5) as seen.clients:
         kill_a_run_in_the_second_member_of_mongodb()
-        demo.typed("corrente secrets set mongodb_admin_password", uuid.uuid4().hex)
-        support.secrets.cache_clear()
         with leaks.watching_processes(tmp_path_factory.mktemp("processes")) as seen.processes:
             seen.run = demo.typed(f"{demo.DEPLOY} -vvv --diff")
     yield seen
@@ -94,25 +97,16 @@ def rollout(platform, tmp_path_factory):
 
 
 def test_every_tier_is_rolled_and_no_request_fails(rollout):
-    clients, socket = rollout.clients, rollout.socket
+    """A restart of the edge ends WebSockets. The probe's report says whether they were back in time."""
+    clients = rollout.clients
     print(f"{rollout.run.seconds:.0f} s, {len(clients.failures)} of {clients.requests} requests failed")
-    assert (clients.failures, socket.failures, clients.lost()) == ([], [], [])
+    assert (clients.failures, clients.lost()) == ([], [])
     now = rollouts.releases()
     assert {tier for tier, _host in now} == TIERS
     assert [member for member, old in rollouts.releases(rollout.before).items() if old & now[member]] == []
     assert MARK.encode() in support.fetch("/")[2]
     rollouts.assert_unnoticed()
     rollouts.assert_nothing_left_open()
-
-
-def test_a_changed_password_replaces_the_old_one(rollout):
-    host = support.group("mongodb")[0]
-
-    def is_accepted(secrets):
-        command = shlex.join(["python3", "-c", LOG_IN, support.address(host)])
-        return support.ssh(host, command, given=secrets["mongodb_admin_password"]).strip()
-
-    assert (is_accepted(rollout.secrets), is_accepted(support.secrets())) == ("False", "True")
 
 
 def test_no_secret_is_in_the_verbose_log_or_in_a_process_list(rollout):
@@ -175,3 +169,18 @@ def test_a_rollback_is_refused_if_the_older_release_does_not_fit_the_data(rollou
     finally:
         in_mongodb("delete_one({'_id': 'e2e'})")
     assert "the data has 99" in refused.text and rollouts.restarted_since(before) == []
+
+
+def test_a_changed_password_replaces_the_old_one(rollout):
+    host, name = support.group("mongodb")[0], "mongodb_admin_password"
+
+    def is_accepted(password):
+        command = shlex.join(["python3", "-c", LOG_IN, support.address(host)])
+        return support.ssh(host, command, given=password).strip()
+
+    old = support.secrets()[name]
+    run = demo.typed(f"corrente playbook rotate_secrets -e rotate_secrets={name}")
+    support.secrets.cache_clear()
+    new = support.secrets()[name]
+    assert (is_accepted(old), is_accepted(new)) == ("False", "True")
+    assert old not in run.text and new not in run.text
