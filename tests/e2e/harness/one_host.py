@@ -91,5 +91,5 @@ def rent_server(notes):
     """Starts an empty server with only root's login, and returns its address."""
     ((name, address),) = add_spare_hosts(notes, 1).items()
     keys = "install -D -m 0600 ~operator/.ssh/authorized_keys /root/.ssh/authorized_keys"
-    lab_hosts.docker("exec", f"{support.LAB}-{name}", "sh", "-c", f"{keys}; userdel --remove operator")
+    lab_hosts.docker("exec", f"{support.LAB}-{name}", "sh", "-c", f"{keys}; userdel --force --remove operator")
     return address
