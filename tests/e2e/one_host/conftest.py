@@ -9,4 +9,6 @@ from harness import one_host
 @pytest.fixture(scope="module")
 def notes():
     with one_host.running() as site:
+        # The journey's rates take almost half a core.
+        site.reads, site.writes = 1, 2
         yield site
