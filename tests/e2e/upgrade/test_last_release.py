@@ -8,14 +8,16 @@ from harness import notes_site, user_project
 pytestmark = pytest.mark.long
 
 RELEASE, HOSTS = "c6f5911d", {"released2": 76}
+RESTART_SECONDS = 30
 DATABASES = "docker ps -qf label=novacorrente.tier=postgresql; docker ps -qf label=novacorrente.tier=redis"
 
 
-def test_its_databases_timers_and_backups_are_kept_and_no_request_fails(monkeypatch):
+def test_its_databases_timers_and_backups_are_kept_and_only_the_announced_restart_fails_requests(monkeypatch):
     with user_project.project("last-release", 1, "", HOSTS) as project:
         monkeypatch.setenv("E2E_COMMIT", RELEASE)
         notes = notes_site.Notes(project, HOSTS)
         notes.init()
+        notes.site.write(quick={"platform_canary_seconds": 1, "rollout_gate_healthy_time": 1})
         notes.corrente("deploy")
         with notes.unnoticed("before the upgrade"):
             pass
@@ -26,8 +28,14 @@ def test_its_databases_timers_and_backups_are_kept_and_no_request_fails(monkeypa
         monkeypatch.delenv("E2E_COMMIT")
         project.machine.install_command("wheel")
         notes.reads = notes.writes = 1
-        with notes.unnoticed("the upgrade"):
-            notes.corrente("deploy")
+        with notes.visited() as (reads, writes):
+            shown = notes.said("deploy")
+        # The filter of the WAF's log has changed, which only a restart of the one edge host applies.
+        assert "edge: out of service during each restart" in shown and "Within its budget" in shown, shown
+        failed = [int(line.split()[2].rstrip(":")) for line in reads.failures + writes.failures]
+        print(f"the upgrade: {len(failed)} requests failed, and {len(reads.answers) + len(writes.answers)} did not")
+        assert max(failed, default=0) - min(failed, default=0) <= RESTART_SECONDS, reads.failures + writes.failures
+        notes.assert_none_lost("the upgrade")
         assert notes.site.on_host(DATABASES) == databases
         assert "Nothing to change" in notes.said("plan")
 
