@@ -146,6 +146,7 @@ def test_tiers_on_one_host_reach_each_other_and_nothing_else_opens(host: Host) -
         ("api", OWN, 8080): "closed",
         ("api", CONTAINERS["edge"], 9000): "closed",
         ("neighbour", OWN, 8001): "closed",
+        ("neighbour", OWN, 9000): "closed",
         ("neighbour", VIRTUAL, 9000): "closed",
     }
     translated = {("edge", OWN, 8001), ("api", VIRTUAL, 9000)}

@@ -3,7 +3,7 @@
 
 import pytest
 
-from ansible_collections.novacorrente.platform.programs.ops import logs
+from ansible_collections.novacorrente.platform.programs.ops import logs, one_off
 from corrente import images, log_lines, playbooks, pod_logs, text
 from corrente.commands import init, rollback, status
 from corrente.edits import Template
@@ -74,3 +74,9 @@ def test_init_checks_each_answer_with_the_earlier_ones(key, good, bad):
 
 def test_text_for_a_playbook_is_no_template():
     assert playbooks.literal({"a": ["{{ x }}", "b"]}) == {"a": [{"__ansible_unsafe": "{{ x }}"}, "b"]}
+
+
+def test_a_command_in_a_container_ends_with_its_own_status(monkeypatch):
+    monkeypatch.setattr(one_off.engine, "command", lambda *words: list(words))
+    monkeypatch.setattr(one_off, "ignore_signals", lambda: None)
+    assert one_off.attached(["sh", "-c", "exit 42"], one_off.new_mark()) == 42

@@ -17,6 +17,7 @@ APPS = {
         "routes": [{"path": "/a.b", "strip": True}, "/shop", {"path": "/old", "redirect": "/shop/new"}, {"host": "*.org.test"}],
     },
     "rpc": {"port": 80, "protocol": "grpc", "routes": ["/a.B/"]},
+    "admin": {"port": 80, "routes": [{"path": "/admin", "login": True}], "logins": {"ana": "a-long-password"}},
     "down": {"port": 80, "sticky": "address", "retry": False, "routes": ["/down"]},
 }
 
@@ -34,6 +35,10 @@ def test_a_prefix_is_taken_off_and_a_path_is_redirected(edge):
     assert [edge.ask(path).status for path in ("/aXb", "/a.b/.platform/ready")] == [404, 404]
     moved = edge.ask("/old/x?y=1", "POST")
     assert (moved.status, moved.headers["Location"]) == (308, "/shop/new?y=1")
+
+
+def test_a_route_with_a_login_asks_for_it(edge):
+    assert [edge.ask(path).status for path in ("/admin", "//admin/x", "/shop/../admin")] == [401] * 3
 
 
 def test_a_wildcard_passes_the_name_on(edge):
