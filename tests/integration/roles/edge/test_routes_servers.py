@@ -25,7 +25,8 @@ APPS = {
 @pytest.fixture(scope="module", params=["basic", "standard"])
 def edge(request, make_edge):
     pages = {413: "<p>Too much: %STATUS%, $host é</p>"}
-    with make_edge(apps=APPS, platform_security_profile=request.param, edge_error_pages=pages, edge_serves_files=False) as running:
+    settings = {"edge_error_pages": pages, "edge_serves_files": False, "__edge_login_files": {}}
+    with make_edge(apps=APPS, platform_security_profile=request.param, **settings) as running:
         running.profile = request.param
         yield running
 
