@@ -83,6 +83,9 @@ class Notes(Installed):
         self.corrente("init", *where, f"--services={','.join(SERVICES)}", f"--answers={self.machine.home}/answers.yml")
         apps = self.project.inventory() / "group_vars/all/apps.yml"
         apps.write_text(apps.read_text() + ENTRIES + textwrap.indent(yaml.safe_dump({"other": self.counter()}), "  "))
+        # Without this, each file that a test adds to the project would release the site and its worker.
+        with (self.directory / ".dockerignore").open("a") as ignored:
+            ignored.write("*\n!*.py\n!version.txt\n")
         self.machine.commit(self.directory)
 
     def counter(self):

@@ -41,8 +41,7 @@ def test_the_disk_stays_level_and_a_kept_release_can_be_rolled_back_to(notes):
     entry = {"build": "bin", "hosts": "app", "port": 8080, "routes": [{"path": "/bin/", "strip": True}]}
     notes.edit(lambda apps: apps.update(bin=entry))
     notes.use_image("bin", "go-httpbin:2.18.3")
-    ignored = (notes.directory / ".dockerignore").read_text()
-    write_files(notes.directory, {"bin/.gitignore": "layer\n", ".dockerignore": f"{ignored}bin\n"})
+    write_files(notes.directory, {"bin/.gitignore": "layer\n"})
     notes.site.write(quick={"platform_canary_seconds": 1, "rollout_gate_healthy_time": 1})
     notes.corrente("deploy")
     before = used(notes)
