@@ -180,6 +180,7 @@ bench: programs converge pipeline ## Measure a converge that has nothing to do, 
 	@$(env); $(harness) python tests/benchmarks/bench_release.py
 	@$(env); $(harness) python tests/benchmarks/bench_cli.py
 	@$(env); python tests/benchmarks/bench_validation.py
+	@$(env); python tests/benchmarks/bench_readers.py
 	@$(env); python tests/benchmarks/bench_gates.py
 	@$(env); python tests/benchmarks/bench_roll.py
 	@$(env); python tests/benchmarks/bench_backup.py
