@@ -171,6 +171,7 @@ def test_a_rollback_is_refused_if_the_older_release_does_not_fit_the_data(rollou
     assert "the data has 99" in refused.text and rollouts.restarted_since(before) == []
 
 
+@pytest.mark.rare
 def test_a_changed_password_replaces_the_old_one(rollout):
     host, name = support.group("mongodb")[0], "mongodb_admin_password"
 
