@@ -10,63 +10,63 @@
 journey:
   run: pytest tests/e2e/journey
   lane: one-host
-  minutes: 10
+  minutes: 18
   paths: [cli, playbooks, plugins, programs, roles, images, tests/images, tests/e2e/harness]
 commands:
   run: pytest tests/e2e/one_host/test_commands.py
   lane: one-host
-  minutes: 5
+  minutes: 9  # an estimate
   paths: [cli, programs/ops, programs/ops_base, docs/guides/dump-and-import.md]
 data:
   run: pytest tests/e2e/one_host/test_data.py
   lane: one-host
-  minutes: 8
+  minutes: 14
   paths: ["plugins/*/_rollout", "plugins/*/_backup", roles/rollout, programs/backup, programs/volumes,
           docs/guides/roll-back-with-data.md]
 runbooks:
   run: pytest tests/e2e/one_host/test_runbooks.py
   lane: one-host
-  minutes: 7
+  minutes: 11  # an estimate
   paths: [docs/runbooks, playbooks, roles/backup]
 applications:
   run: pytest tests/e2e/one_host/test_applications.py
   lane: one-host
-  minutes: 4
+  minutes: 7  # an estimate
   paths: [roles/app, roles/edge, "plugins/*/_apps", "plugins/*/_edge", cli/corrente/compose]
 updates:
   run: pytest tests/e2e/one_host/test_updates.py
   lane: one-host
-  minutes: 5
+  minutes: 9
   paths: ["plugins/*/_updates", cli/corrente/commands/update.py, docs/guides/update-images.md]
 copies:
   run: pytest tests/e2e/one_host/test_copies.py
   lane: one-host
-  minutes: 4
+  minutes: 7
   paths: ["plugins/*/_copies", programs/copies, roles/preview_proxy, docs/guides/previews.md]
 team:
   run: pytest tests/e2e/one_host/test_team.py
   lane: one-host
-  minutes: 4
+  minutes: 9  # an estimate
   paths: [roles/awx, "plugins/*/_awx", "plugins/*/_state", roles/init, docs/awx.md]
 unattended:
   run: pytest tests/e2e/one_host/test_unattended.py
   lane: one-host
-  minutes: 5
+  minutes: 7  # an estimate
   paths: [roles/tls, roles/healing, roles/prometheus, "plugins/*/_pki", "plugins/*/_host", programs/watch]
 move:
   run: pytest tests/e2e/one_host/test_move.py -m "not rare"
   lane: one-host
-  minutes: 6
+  minutes: 10  # an estimate
   paths: [roles/move, programs/move, cli/corrente/commands/move.py, docs/guides/move-to-another-server.md]
 refusals:
   run: pytest tests/e2e/one_host/test_refusals.py
   lane: one-host
-  minutes: 5
+  minutes: 9
   paths: [playbooks, roles/backup, "plugins/*/_backup", programs/backup, cli/corrente/commands/recover.py]
 boot:
   run: pytest tests/e2e/one_host/test_boot.py
   lane: one-host
-  minutes: 5
+  minutes: 7
   paths: [roles/app, programs/ops, examples/mariadb]
 people:
   run: pytest tests/e2e/one_host/test_people.py
@@ -76,93 +76,93 @@ people:
 stateful-service:
   run: pytest tests/e2e/one_host/test_stateful_service.py
   lane: one-host
-  minutes: 6
+  minutes: 13
   paths: [programs/copies, programs/ops, "plugins/*/_copies", docs/guides/run-a-database.md,
           docs/runbooks/recover-single-items.md]
 off-site-backups:
   run: pytest tests/e2e/one_host/test_off_site_backups.py
   lane: one-host
-  minutes: 8
+  minutes: 12
   paths: [roles/backup, programs/backup, cli/corrente/commands/secrets.py, cli/corrente/commands/recover.py,
           docs/guides/off-site-backups.md, docs/runbooks/site-lost.md]
 
 lint:
   run: make lint
   lane: beside
-  minutes: 7
+  minutes: 10
   paths: ["*"]
 unit:
   run: make unit
   lane: beside
-  minutes: 4
+  minutes: 6
   paths: ["*"]
 integration:
   run: make integration
   lane: beside
-  minutes: 14
+  minutes: 18
   paths: [cli, playbooks, plugins, programs, roles, inventories, docs/runbooks, tests/integration, tests/standins]
 servers-plugins:
   run: tools/check-servers -n 2 tests/integration/plugins
   lane: beside
-  minutes: 8
+  minutes: 10  # an estimate
   paths: [plugins/modules, plugins/module_utils, tests/standins]
 servers-cli:
   run: tools/check-servers -n 2 tests/integration/cli tests/integration/project
   lane: beside
-  minutes: 10
+  minutes: 12  # an estimate
   paths: [cli, programs/ops, programs/ops_base, roles/init, "plugins/*/_project", "plugins/*/_state",
           "plugins/*/_updates", "plugins/*/_secrets", tests/standins]
 servers-edge:
   run: tools/check-servers -n 2 tests/integration/roles/edge
   lane: beside
-  minutes: 6
+  minutes: 8  # an estimate
   paths: [roles/edge, "plugins/*/_edge", tests/standins]
 servers-monitoring:
   run: tools/check-servers tests/integration/roles/monitoring
   lane: beside
-  minutes: 8
+  minutes: 10  # an estimate
   paths: ["roles/prometheus*", roles/healing, "roles/log*", roles/tracestore, programs/watch, tests/standins]
 servers-backup:
   run: tools/check-servers -n 2 tests/integration/roles/backup
   lane: beside
-  minutes: 10
+  minutes: 17
   paths: [roles/backup, programs/backup, programs/backup_base, programs/volumes, tests/standins]
 servers-postgresql:
   run: tools/check-servers -n 2 tests/integration/roles/postgresql
   lane: beside
-  minutes: 10
+  minutes: 12  # an estimate
   paths: [roles/postgresql, "plugins/*/_postgresql", images/postgresql, tests/standins]
 servers-roles:
   run: tools/check-servers -n 2 --ignore-glob='*/roles/*/*' tests/integration/roles
   lane: beside
-  minutes: 10
+  minutes: 10  # an estimate
   paths: [roles, tests/standins]
 example:
   run: make apps && tools/check-servers apps
   lane: beside
-  minutes: 6
+  minutes: 6  # an estimate
   paths: [examples/pipeline]
 molecule:
   run: make molecule-quick
   lane: beside
-  minutes: 6
+  minutes: 4
   paths: [molecule, roles/mongodb, roles/lab, "plugins/*/_mongodb", "plugins/*/_lab"]
 tutorial:
   run: pytest tests/e2e/manual
   lane: beside
-  minutes: 9
+  minutes: 10
   paths: [docs/tutorial.md, examples/tutorial, cli, roles/init, roles/host, roles/docker, "plugins/*/_project",
           programs/builds]
 upgrade:
   run: pytest tests/e2e/upgrade/test_last_release.py
   lane: beside
-  minutes: 9
+  minutes: 18
   paths: ["roles/*/templates", programs/backup_base, "plugins/*/_release", "plugins/*/_state"]
 
 growth:
   run: pytest tests/e2e/one_host/test_growth.py
   lane: alone
-  minutes: 6
+  minutes: 8  # an estimate
   paths: [roles/postgresql, roles/redis, "plugins/*/_postgresql", "plugins/*/_redis",
           docs/guides/add-or-remove-a-host.md]
 owner:
@@ -175,7 +175,7 @@ owner:
           roles/scheduler, roles/applier, roles/minio, roles/mongodb, roles/neo4j, roles/rollout,
           "plugins/*/_minio", "plugins/*/_neo4j", molecule]
 
-# The rare parts.
+# The rare parts. Their minutes are estimates.
 
 vm:
   run: make test-vm
@@ -239,7 +239,7 @@ owner-rare:
   run: >-
     LAB_STORES=yes pytest -m rare tests/e2e/three_hosts/test_logs_and_traces.py
     tests/e2e/three_hosts/test_training.py tests/e2e/three_hosts/test_losses.py
-    tests/e2e/three_hosts/test_disaster_recovery.py
+    tests/e2e/three_hosts/test_changes.py tests/e2e/three_hosts/test_disaster_recovery.py
   lane: alone
   minutes: 33
   rare: true

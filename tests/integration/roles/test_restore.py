@@ -59,12 +59,12 @@ def test_nothing_is_replaced_unless_the_applications_have_stopped(tmp_path, play
     programs["bin/mkdir"] = '#!/bin/sh\ncase "$*" in *platform-applications*) ;; *) exec /bin/mkdir "$@" ;; esac\n'
     refusal = "" if stops else '[ "$*" != "stop platform-job-nightly.service" ] || { echo It hangs >&2; exit 1; }'
     programs["bin/systemctl"] = f"#!/bin/sh\n{refusal}\n"
-    programs["bin/platform-backup"] = f"#!/bin/sh\n[ $1 = check ] || cat > {tmp_path}/restored\n"
+    programs["bin/platform-backup"] = f"#!/bin/sh\ncat > {tmp_path}/input-of-$1\n"
     write_files(tmp_path, {"hosts.json": {"all": {"vars": variables, "children": groups}}, **programs})
     write_files(tmp_path, {"backup/repositories/backup/config": "", "redis/releases/one": ""})
     asked = "restore_tier=redis restore_to=newest restore_confirm=novacorrente"
     code, shown = run_playbook(tmp_path, f"playbooks/{playbook}.yml", "-e", asked)
-    assert (code == 0, (tmp_path / "restored").exists()) == (stops, stops), shown
+    assert (code == 0, (tmp_path / "input-of-restore").exists()) == (stops, stops), shown
     assert ("ops1 could not be stopped: It hangs" in shown) == (not stops), shown
     assert "Stop each member" not in shown and not (tmp_path / "journal/lock.json").exists(), shown
 

@@ -69,7 +69,7 @@ def test_after_a_killed_restore_a_backup_a_drill_a_restore_and_a_recovery_pass(t
         host.succeed("run")
 
 
-@pytest.mark.parametrize("kind", [MongoDB, Redis, MinIO, Neo4j])
+@pytest.mark.parametrize("kind", [MongoDB, Redis, MinIO, pytest.param(Neo4j, marks=pytest.mark.rare)])
 def test_a_backup_of_the_last_release_is_restored_and_continued(tmp_path, kind):
     server = kind(tmp_path)
     with backed_up(server) as host:
