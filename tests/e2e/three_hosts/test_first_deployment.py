@@ -107,7 +107,8 @@ def test_status_has_every_member_and_each_cluster_can_spare_one(tmp_path):
 def test_the_servers_are_measured_and_the_entry_page_shows_requests():
     def shows_a_rate():
         support.fetch("/health")
-        return any(map(float, re.findall(r'data-name="Requests">\s*([0-9.]+)/s', observed.read("/", port=9096))))
+        page = observed.read("/consoles/index.html", port=9096)
+        return any(map(float, re.findall(r'data-name="Requests">\s*([0-9.]+)/s', page)))
 
     for metric in ("mongodb_primary_known", "redis_master", "nginx_connections_active"):
         support.wait_for(metric, lambda metric=metric: any(observed.query(metric)), 90, 3)
