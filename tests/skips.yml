@@ -3,3 +3,4 @@
 # The tests that may be skipped, as patterns of pytest's ids, each with its reason. Any other skip fails its part.
 "molecule/host/tests/test_host.py::*clock*": The lab's hosts are containers, which have their machine's clock.
 "tests/unit/test_test_all.py::test_the_stated_minutes_fit*": The parts take longer than their budgets.
+"molecule/default/tests/test_postgresql.py::*NOTSET*": inventories/prod has no PostgreSQL.

@@ -91,6 +91,12 @@ def test_clock_is_kept_in_step(host: Host, is_container: bool) -> None:
     assert host.service("chrony").is_enabled
 
 
+def ports_in(words):
+    """The kernel sorts a list of ports, and joins neighbours to ranges."""
+    ranges = [part.split("-") for word in words for part in word.split(",")]
+    return {port for ends in ranges for port in range(int(ends[0]), int(ends[-1]) + 1)}
+
+
 def test_kernel_settings_are_in_force(host: Host) -> None:
     """What the role wrote is what the kernel says; in a container the optional ones that it can't set are left out."""
     lines = [line.partition(" = ") for line in host.file("/etc/sysctl.d/60-platform.conf").content_string.splitlines() if " = " in line]
@@ -101,7 +107,10 @@ def test_kernel_settings_are_in_force(host: Host) -> None:
     for key, setting in wanted.items():
         if key.startswith("-") and key.lstrip("-") not in real:
             continue
-        assert real.get(key.lstrip("-")) == setting, key
+        if key.endswith("reserved_ports"):
+            assert ports_in(real[key.lstrip("-")]) == ports_in(setting)
+        else:
+            assert real.get(key.lstrip("-")) == setting, key
 
 
 def test_journal_is_limited(host: Host, value: Value) -> None:

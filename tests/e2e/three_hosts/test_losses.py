@@ -49,8 +49,7 @@ def test_a_deleted_insight_is_restored_by_the_runbook():
     assert load.ask(token, "PUT", path, {"title": "kept"})[0] in (200, 201)
     moment = stores.back_up()
     assert load.ask(token, "DELETE", path)[0] == 204 and load.ask(token, "GET", path)[0] == 404
-    values = {"database": "platform", "collection": "insights", "time": moment}
-    demo.typed(pages.command("docs/runbooks/data-lost.md", "restore mongodb", **values) + " --yes")
+    demo.typed(pages.command("docs/runbooks/data-lost.md", "platform.outbox", time=moment) + " --yes")
     assert load.ask(token, "GET", path)[1]["title"] == "kept"
 
 
