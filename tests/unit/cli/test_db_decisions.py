@@ -173,12 +173,15 @@ def test_recovery_points_show_gaps_and_a_repository_that_is_silent(monkeypatch, 
     monkeypatch.setattr(settings.Settings, "load", lambda _file: platform)
     monkeypatch.setattr(repository.Repository, "__init__", lambda self, *more: vars(self).update(is_away=more[-1]))
     monkeypatch.setattr(repository.Repository, "snapshots", snapshots)
+    monkeypatch.setattr(repository.Repository, "where", "own", raising=False)
     assert backup.main(["points"]) == 0
     lines = recovery.lines_of(recovery.summary_of(json.loads(capsys.readouterr().out)), everything=False)
     assert [line.replace("1970-01-01T00:00:", "").strip() for line in lines] == [
-        *("redis (last verified by a drill: never)", "50Z", "21Z", "10Z", "Problem: GONE: No answer."),
+        *("redis (last verified by a drill: never)", "50Z", "21Z", "10Z", "No copy was found in away"),
+        "Problem: GONE: No answer.",
         "postgresql (last verified by a drill: never)",
-        *("any second from 40Z to 50Z", "any second from 01Z to 20Z", "Problem: GONE: No answer."),
+        *("any second from 40Z to 50Z", "any second from 01Z to 20Z", "No copy was found in away"),
+        "Problem: GONE: No answer.",
     ]
 
 
