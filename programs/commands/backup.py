@@ -35,7 +35,7 @@ from ...plugins.module_utils._base.times import iso
 from ..backup import checks, escrow, outcome, point_making, point_return, postgresql_upgrade
 from ..backup.beside import beside, end, tidy
 from ..backup.drill import drill
-from ..backup.further_copies import further_copies
+from ..backup.further_copies import further_copies, spans_of
 from ..backup.jobs import SYSTEMS, back_up, backed_up, enter, renew, state_of, system_of
 from ..backup.points import check, load
 from ..backup.replacement import into_place
@@ -71,14 +71,13 @@ def status(settings: Settings, tiers: t.Sequence[str]) -> Json:
 
 
 def points(settings: Settings, tier: str) -> Json:
-    """A span is the first and the last second that a snapshot can restore."""
     try:
         copies, silent = everywhere(settings, tier)
     except Failure as error:
         copies, silent = [], [error]
     replays, state = system_of(settings, tier).REPLAYS, state_of(settings, tier)
     return {
-        "spans": [(each.begin if replays else each.end, each.end) for _repository, each in copies],
+        "spans": spans_of(copies, replays),
         "replays": replays,
         "copies": further_copies(settings, tier, copies, replays),
         "verified": state.get("drill_success"),

@@ -53,8 +53,10 @@ def backups_command(project: Project, tiers: tuple[str, ...], now: bool, everyth
         playbooks.play(project, "backup", quiet=as_json, backup_tier=",".join(names))
         answer = remote.ask(RUN, "recovery_points")
     summary = recovery.summary_of({name: answer[name] for name in names or answer})
-    shown = text.as_json(summary, indent=2) if as_json else "\n".join(recovery.lines_of(summary, everything))
-    click.echo(text.inert(shown))
+    if as_json:
+        click.echo(text.as_json(summary, indent=2))
+    else:
+        click.echo(text.inert("\n".join(recovery.lines_of(summary, everything))))
 
 
 @click.command()
