@@ -30,7 +30,8 @@ SCORING = range(910000, 949000)
 APPLICATION = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")
 # A number, a UUID or a hash: the next request has another one.
 IDENTIFIER = re.compile(rb"[0-9]+|[0-9a-fA-F-]{16,}")
-HEADER = "# Proposals. An attack that an application accepted is among them: copy only those into the inventory that you recognise.\n"
+ADVICE = "copy only those into the inventory that you recognise"
+HEADER = f"# Proposals. An attack that an application accepted is among them: {ADVICE}.\n"
 TOO_LONG = f"is longer than the {spelling.PATH_BYTES} bytes that an exclusion can name"
 
 

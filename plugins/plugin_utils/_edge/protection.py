@@ -19,7 +19,8 @@ Values = t.Mapping[str, t.Any]
 
 # ModSecurity's word for each mode.
 ENGINES = {"off": "Off", "detect": "DetectionOnly", "standard": "On", "block": "On"}
-PATHS = f"a path of up to {spelling.PATH_BYTES} bytes that begins with /, with control characters and {' '.join(spelling.RESERVED_IN_PATH)} percent-encoded"
+ENCODED = f"control characters and {' '.join(spelling.RESERVED_IN_PATH)}"
+PATHS = f"a path of up to {spelling.PATH_BYTES} bytes that begins with /, with {ENCODED} percent-encoded"
 TARGETS = (
     f"a list of ARGS:name, REQUEST_COOKIES:name or REQUEST_HEADERS:name, with names of up to {spelling.NAME_BYTES} "
     f"bytes that have control characters and {' '.join(spelling.RESERVED_IN_NAME)} in the form \\x7b"
