@@ -59,6 +59,7 @@
 
 - name: Provide certificates, the operating system, Docker, the registry and monitoring
   import_playbook: internal/hosts.yml
+  vars: {__finishes: true}
 
 - name: Announce the applications that will be removed
   import_playbook: internal/leftovers.yml

@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # What the tiers need. With rollout_renews the operating system and Docker stay as they are.
+# In: __finishes, from a playbook that goes on to finish.yml.
 - name: Prepare the hosts
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
@@ -16,6 +17,10 @@
     - name: Go on if no host and no service has changed
       ansible.builtin.meta: end_play
       when: fast_path.services
+
+    - name: Begin to install the packages of a new host
+      ansible.builtin.include_tasks: tasks/packages.yml
+      when: lookup('novacorrente.platform.rollout', 'is_new_host')
 
     - name: Issue certificates on the controller
       ansible.builtin.include_role: {name: novacorrente.platform.tls, rolespec_validate: false}
@@ -68,16 +73,10 @@
       vars: {service: registry}
       when: "'registry' in group_names"
 
-    # Before Prometheus: a host without one would raise an alert.
-    - name: Provide an exporter on each host
-      ansible.builtin.import_tasks: tasks/service.yml
-      vars: {service: prometheus, service_tasks: exporter, tier: exporter}
-      when: inventory_hostname not in fast_path.systems and groups['prometheus'] | default([]) | length > 0
-
-    - name: Provide Prometheus and Alertmanager
-      ansible.builtin.import_tasks: tasks/service.yml
-      vars: {service: prometheus}
-      when: "'prometheus' in group_names"
+    # Rollouts use it, so only the first deployment provides it after the members (finish.yml).
+    - name: Provide monitoring
+      ansible.builtin.include_tasks: tasks/monitoring.yml
+      when: not (__finishes | default(false) and lookup('novacorrente.platform.rollout', 'is_first'))
 
 - name: Check what no fingerprint covers
   hosts: "{{ lookup('novacorrente.platform.rollout', 'with_standby', hosts=query('ansible.builtin.inventory_hostnames', 'registry,backup'))

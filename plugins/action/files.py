@@ -19,6 +19,21 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render
 
 # Part of each request, so that the module runs once for trees that it wrote before it registered certificates.
 FORMAT = 3
+TREE = {
+    "tree": {"type": "str", "default": "files"},
+    "name": {"type": "str"},
+    "owner": {"type": "str", "default": "root"},
+    "group": {"type": "str", "default": "root"},
+    "mode": {"type": "str", "default": "0644"},
+    "modes": {"type": "dict", "default": {}},
+    "extra_files": {"type": "list", "elements": "dict", "default": []},
+    "files_from": {"type": "str"},
+    "program": {"type": "str", "choices": list(programs.PROGRAMS)},
+    "absent": {"type": "list", "elements": "str", "default": []},
+    "directories": {"type": "list", "elements": "dict", "default": []},
+    "validate": {"type": "dict", "default": {}},
+    "reactions": {"type": "list", "elements": "dict", "default": []},
+}
 
 
 class ActionModule(CachedModuleAction):
@@ -30,24 +45,20 @@ class ActionModule(CachedModuleAction):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         task_vars = task_vars or {}
         result = super().run(tmp, task_vars)
-        args = dict(self._task.args)
-        _unused, valid = self.validate_argument_spec(
-            argument_spec={
-                "tree": {"type": "str", "default": "files"},
-                "name": {"type": "str"},
-                "owner": {"type": "str", "default": "root"},
-                "group": {"type": "str", "default": "root"},
-                "mode": {"type": "str", "default": "0644"},
-                "modes": {"type": "dict", "default": {}},
-                "extra_files": {"type": "list", "elements": "dict", "default": []},
-                "files_from": {"type": "str"},
-                "program": {"type": "str", "choices": list(programs.PROGRAMS)},
-                "absent": {"type": "list", "elements": "str", "default": []},
-                "directories": {"type": "list", "elements": "dict", "default": []},
-                "validate": {"type": "dict", "default": {}},
-                "reactions": {"type": "list", "elements": "dict", "default": []},
-            },
-        )
+        before = {"type": "list", "elements": "dict", "default": [], "options": TREE}
+        _unused, valid = self.validate_argument_spec(argument_spec={**TREE, "before": before})
+        own = dict(self._task.args)
+        given = [*zip(own.pop("before", ()), valid["before"], strict=True), (own, valid)]
+        trees = [self._render(dict(args), checked, task_vars) for args, checked in given]
+        due = [tree for tree in trees if not self._is_intact(tree["name"], tree["request"], task_vars)]
+        if not due:
+            return {**result, "changed": False, "changed_paths": [], "reactions": [], "diff": []}
+        args = {**due[-1], "before": due[:-1]}
+        result.update(self._execute_module(module_name="novacorrente.platform.files", module_args=args, task_vars=task_vars))
+        return result
+
+    def _render(self, args: dict[str, t.Any], valid: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+        """The module's options for one tree."""
         default_mode, modes = valid["mode"], valid["modes"]
 
         def mode_of(path: str) -> str:
@@ -63,10 +74,7 @@ class ActionModule(CachedModuleAction):
         key = str(self._templar.template(task_vars.get("platform_ca_passphrase", ""))).encode()
         given = json.dumps([FORMAT, args, [(item.path, item.mode, item.digest) for item in files]], sort_keys=True)
         args.update(payload=pack(files), request=hmac.new(key, given.encode(), "sha256").hexdigest())
-        if self._is_intact(args["name"], args["request"], task_vars):
-            return {**result, "changed": False, "changed_paths": [], "reactions": [], "diff": []}
-        result.update(self._execute_module(module_name="novacorrente.platform.files", module_args=args, task_vars=task_vars))
-        return result
+        return args
 
     def _is_intact(self, name: str, request: str, task_vars: dict[str, t.Any]) -> bool:
         """Whether the inspection has found this very tree on the host. That holds for the first task of a run that writes the tree."""

@@ -15,6 +15,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addres
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import one_go, playbook, records
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.packages import batches
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
     aftermath,
     outcome,
@@ -139,6 +140,17 @@ class ActionModule(RolloutAction):
         unchanged = self.inputs.unchanged()
         record.add(self.host, unchanged=vars(unchanged))
         return {"systems": unchanged.systems, "tiers": unchanged.tiers, "services": unchanged.services}
+
+    def do_install_ahead(self, roles: t.Sequence[str]) -> Result:
+        """Begins to install the packages of these roles."""
+        declared = [self.inputs.role(role).value(f"__{role}_installs") for role in roles]
+        return self.action("packages", ahead=batches(declared))
+
+    def do_live(self) -> Result:
+        """In the first deployment, which has more to do."""
+        with playbook.driver_in(self, record.read()) as driver:
+            playbook.display_of(driver.site).live(self.variables.get("platform_domain", ""))
+        return {}
 
     def do_watched(self) -> Result:
         """The probe has started before the set-up of the hosts, which is therefore the run's first change."""

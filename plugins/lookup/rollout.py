@@ -135,6 +135,18 @@ class Questions(Inputs):
         """The rounds of turns that the engine has handed to Ansible."""
         return [tasks.round_of(together) for together in self.run.record.place.handed]
 
+    def has_no_members(self, host: str) -> bool:
+        return bool(self.inspected(host).get("applications", {}).get("tiers") == [])
+
+    def ask_is_new_host(self) -> bool:
+        """Whether this host is about to be set up, and nothing of the platform runs there."""
+        is_set_up = self.host in self.run.record.unchanged.systems
+        return not (self.run.dry or self.run.apart or is_set_up) and self.has_no_members(self.host)
+
+    def ask_is_first(self) -> bool:
+        """Whether no host has a member, so that there is nothing to monitor yet."""
+        return not (self.run.dry or self.run.apart) and all(map(self.has_no_members, self.managed))
+
     def ask_probes_early(self) -> bool:
         """Whether hosts are about to be set up while an edge serves visitors."""
         if self.run.dry or self.run.apart or not self.flag("rollout_probe", True):

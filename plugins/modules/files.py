@@ -127,6 +127,12 @@ options:
           - Where it fails, the reaction runs though no path changed. It must change nothing itself, as check mode runs it too.
         type: list
         elements: str
+  before:
+    description: Trees that are written first, in the same execution. Each has the other options of this module.
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.5.0
   request:
     description: Set by the action plugin. A digest of all arguments, by which a later run knows that it asks for the same.
     type: str
@@ -171,56 +177,55 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
     TreeError,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.files import Files
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.files import write_trees
 
 
 def main() -> t.NoReturn:
-    module = AnsibleModule(
-        argument_spec={
-            "name": {"type": "str"},
-            "owner": {"type": "str", "default": "root"},
-            "group": {"type": "str", "default": "root"},
-            "absent": {"type": "list", "elements": "str", "default": []},
-            "directories": {
-                "type": "list",
-                "elements": "dict",
-                "default": [],
-                "options": {
-                    "path": {"type": "str", "required": True},
-                    "mode": {"type": "str", "default": "0755"},
-                    "owner": {"type": "str", "default": "root"},
-                },
-            },
-            "validate": {"type": "dict", "default": {}},
-            "reactions": {
-                "type": "list",
-                "elements": "dict",
-                "default": [],
-                "options": {
-                    "paths": {"type": "list", "elements": "str", "required": True},
-                    "command": {"type": "list", "elements": "str", "required": True},
-                    "holds": {"type": "list", "elements": "str"},
-                },
-            },
-            "payload": {"type": "str", "no_log": True},
-            "request": {"type": "str", "no_log": True},
-            # The action plugin's own, resolved on the controller.
-            "tree": {"type": "str", "default": "files"},
-            "mode": {"type": "str", "default": "0644"},
-            "modes": {"type": "dict", "default": {}},
-            "files_from": {"type": "str"},
-            "program": {"type": "str"},
-            "extra_files": {
-                "type": "list",
-                "elements": "dict",
-                "default": [],
-                "options": {"path": {"type": "str", "required": True}, "src": {"type": "str", "required": True}},
+    tree: dict[str, t.Any] = {
+        "name": {"type": "str"},
+        "owner": {"type": "str", "default": "root"},
+        "group": {"type": "str", "default": "root"},
+        "absent": {"type": "list", "elements": "str", "default": []},
+        "directories": {
+            "type": "list",
+            "elements": "dict",
+            "default": [],
+            "options": {
+                "path": {"type": "str", "required": True},
+                "mode": {"type": "str", "default": "0755"},
+                "owner": {"type": "str", "default": "root"},
             },
         },
-        supports_check_mode=True,
-    )
+        "validate": {"type": "dict", "default": {}},
+        "reactions": {
+            "type": "list",
+            "elements": "dict",
+            "default": [],
+            "options": {
+                "paths": {"type": "list", "elements": "str", "required": True},
+                "command": {"type": "list", "elements": "str", "required": True},
+                "holds": {"type": "list", "elements": "str"},
+            },
+        },
+        "payload": {"type": "str", "no_log": True},
+        "request": {"type": "str", "no_log": True},
+        # The action plugin's own, resolved on the controller.
+        "tree": {"type": "str", "default": "files"},
+        "mode": {"type": "str", "default": "0644"},
+        "modes": {"type": "dict", "default": {}},
+        "files_from": {"type": "str"},
+        "program": {"type": "str"},
+        "extra_files": {
+            "type": "list",
+            "elements": "dict",
+            "default": [],
+            "options": {"path": {"type": "str", "required": True}, "src": {"type": "str", "required": True}},
+        },
+    }
+    before = {"type": "list", "elements": "dict", "default": []}
+    module = AnsibleModule(argument_spec={**tree, "before": {**before, "options": tree}}, supports_check_mode=True)
     try:
-        result = Files(module).run()
+        result = write_trees(module)
     except (TreeError, OSError) as exc:
         module.fail_json(msg=str(exc))
     module.exit_json(**result)

@@ -33,9 +33,11 @@ PENDING = "/var/lib/novacorrente/pending"
 
 
 class Files:
-    def __init__(self, module: AnsibleModule) -> None:
+    """One tree. ``params`` are its options, by default those of the module."""
+
+    def __init__(self, module: AnsibleModule, params: t.Mapping[str, t.Any] | None = None) -> None:
         self.module = module
-        self.params = module.params
+        self.params = params or module.params
         self.files = decode_payload(self.params["payload"])
         self.owner = resolve_owner(self.params["owner"], self.params["group"])
         self.reactions: list[dict[str, t.Any]] = self.params["reactions"]
@@ -139,3 +141,12 @@ class Files:
                 self.remember(left)
         if commands:
             os.unlink(self.marker)
+
+
+def write_trees(module: AnsibleModule) -> dict[str, t.Any]:
+    """Those of the option `before`, and then the module's own."""
+    results = [Files(module, params).run() for params in [*module.params["before"], module.params]]
+    found: dict[str, t.Any] = {"changed": any(result["changed"] for result in results)}
+    for key in ("changed_paths", "reactions", "diff"):
+        found[key] = [item for result in results for item in result[key]]
+    return found

@@ -9,6 +9,7 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
+import functools
 import glob
 import json
 import os
@@ -18,6 +19,7 @@ import typing as t
 
 from .._base import docker
 from .._base.docker import Answer
+from .._base.parallel import together
 from .._base.redaction import advice, excerpt, shown
 from .._base.tree import TreeError, devices_of
 from . import starts
@@ -199,14 +201,17 @@ class Engine:
         return {image: environment or [] for references, environment in found for image in images if repo_digest(image) in (references or ())}
 
     def pull(self, images: list[str]) -> None:
-        for image in images:
-            for attempt in range(1, PULL_TRIES + 1):
-                code, _out, err = docker.run("pull", "--quiet", image)
-                if code == 0:
-                    break
-                if attempt == PULL_TRIES:
-                    raise TreeError(f"images: cannot pull {image}: {err.strip()}")
-                time.sleep(attempt)
+        """At the same time, since the engine unpacks each image on one processor."""
+        together({image: functools.partial(self.pull_one, image) for image in images})
+
+    def pull_one(self, image: str) -> None:
+        for attempt in range(1, PULL_TRIES + 1):
+            code, _out, err = docker.run("pull", "--quiet", image)
+            if code == 0:
+                return
+            if attempt == PULL_TRIES:
+                raise TreeError(f"images: cannot pull {image}: {err.strip()}")
+            time.sleep(attempt)
 
     def remove_images(self, images: list[str]) -> None:
         """Remove images. One that a container uses stays, as the engine refuses."""

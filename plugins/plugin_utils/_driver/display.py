@@ -96,6 +96,10 @@ def text_of(warning: t.Any) -> str:
     return str(warning.event.msg if hasattr(warning, "event") else warning)
 
 
+def member_of(task: Task) -> tuple[str, str]:
+    return task.turn.tier, task.host
+
+
 class Display:
     """The short output: a line for each result, and on a terminal the steps that are under way.
 
@@ -106,11 +110,11 @@ class Display:
         self.controller, self.run, self.began, self.again = controller, run, began, again
         # The timeline for the report, as the callback `progress` writes it.
         self.events: list[dict[str, t.Any]] = []
-        # By host, the first event of the step that it is in.
-        self.open: dict[str, dict[str, t.Any]] = {}
+        # By tier and host, the first event of the step that the member is in.
+        self.open: dict[tuple[str, str], dict[str, t.Any]] = {}
         self.warned: set[str] = set()
-        # By host, what the status line says of it.
-        self.working: dict[str, str] = {}
+        # By tier and host, what the status line says of the member.
+        self.working: dict[tuple[str, str], str] = {}
 
     def show_status(self, work: str) -> None:
         STATUS.show(work)
@@ -175,8 +179,8 @@ class Display:
         for line in [*result.get("said", ()), *self.notes_of(task.step, result)]:
             self.say(line)
         if isinstance(task.step, steps.End):
-            self.end(task.host)
-            self.working.pop(task.host, None)
+            self.end(member_of(task))
+            self.working.pop(member_of(task), None)
         if isinstance(task.step, (steps.Configure, steps.ConfigureNew)) and result.get("changed"):
             self.say(f"{task.step.tier}: its users or settings {'would change' if self.run.dry else 'have changed'}")
         if not result.get("failed") and self.is_live(task):
@@ -191,7 +195,7 @@ class Display:
         if is_new and task.turn.goes_back:
             self.say(f"{task.step.tier} {task.host}: rolling back")
         if work := task.step.format(task.host):
-            self.working[task.host] = work
+            self.working[member_of(task)] = work
             self.refresh()
 
     def is_live(self, task: Task) -> bool:
@@ -203,17 +207,17 @@ class Display:
     def begin(self, task: Task) -> bool:
         """Returns whether the step begins an entry of the timeline."""
         name = BACK if task.turn.goes_back else task.step.step
-        if not task.step.step or self.open.get(task.host, {}).get("step") == name:
+        if not task.step.step or self.open.get(member_of(task), {}).get("step") == name:
             return False
-        self.end(task.host)
+        self.end(member_of(task))
         run = self.run.record.rollout.get("run", "")
         place = {"run": run, "tier": task.step.tier, "member": task.host, "step": name}
-        self.open[task.host] = {"time": round(time.time(), 3), "event": "begin", **place, "seconds": None}
-        self.note(self.open[task.host])
+        self.open[member_of(task)] = {"time": round(time.time(), 3), "event": "begin", **place, "seconds": None}
+        self.note(self.open[member_of(task)])
         return True
 
-    def end(self, host: str) -> None:
-        if begun := self.open.pop(host, None):
+    def end(self, member: tuple[str, str]) -> None:
+        if begun := self.open.pop(member, None):
             now = round(time.time(), 3)
             self.note({**begun, "time": now, "event": "end", "seconds": round(now - begun["time"], 3)})
 

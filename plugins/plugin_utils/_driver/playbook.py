@@ -52,6 +52,12 @@ class PlaybookDisplay(Display):
         else:
             super().show_plan(plan)
 
+    def live(self, domain: str) -> None:
+        has_routes = any(entry["routes"] for entry in self.run.catalog.values())
+        what = f"{domain} is live" if has_routes and domain else "All members are running"
+        if self.run.outcomes:
+            self.say(f"{what}. Monitoring and backups are set up next.")
+
     def show_status(self, work: str) -> None:
         short_output.show_status(work)
 

@@ -70,7 +70,7 @@ def next_files(certificates: bytes, keys: bytes, passphrase: str, name: str, day
     lost = -1 in _order(certificates, keys, passphrase)
     if phase == "none":
         if len(secret) == (0 if lost else 1):
-            secret.append(encrypted(ec.generate_private_key(ec.SECP384R1()), passphrase))
+            secret.append(new_key(passphrase))
         return Files(found[0] + authority(load_key(secret[-1], passphrase), name, days, now), (LOST if lost else b"") + b"".join(secret))
     if phase == "trust":
         return Files(found[1] + found[0], keys)
@@ -80,10 +80,17 @@ def next_files(certificates: bytes, keys: bytes, passphrase: str, name: str, day
     return Files(certificates, secret[1])
 
 
+def new_key(passphrase: str) -> bytes:
+    return encrypted(ec.generate_private_key(ec.SECP384R1()), passphrase)
+
+
 def authority(key: CaKey, name: str, days: int, now: datetime.datetime) -> bytes:
     """A CA's certificate, signed by itself. Its name ends with the beginning of its key's identifier: two CAs of one name are hard to tell apart."""
     identifier = x509.SubjectKeyIdentifier.from_public_key(key.public_key()).digest.hex()
-    subject = f"{name[:55]} {identifier[:8]}"
+    return self_signed(key, f"{name[:55]} {identifier[:8]}", days, now)
+
+
+def self_signed(key: CaKey, subject: str, days: int, now: datetime.datetime) -> bytes:
     certificate = (
         unsigned(subject, key, {"key_cert_sign", "crl_sign"}, now)
         .issuer_name(x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, subject)]))

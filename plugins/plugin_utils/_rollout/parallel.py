@@ -4,7 +4,7 @@
 """Which members of different tiers are updated at the same time. Pure.
 
 Ansible runs a task on all hosts of a play before it begins the next. So turns can share their time only if they have
-the same steps, on different hosts.
+the same steps, on different hosts. New tiers need no task files and serve nobody yet, so they may share a host.
 
 Private to this collection.
 """
@@ -15,15 +15,26 @@ import dataclasses
 import itertools
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Entry, Turn
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import COLLECTION
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import CLUSTER, START, Entry, Turn
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import Step
 
 # Turns that are taken at the same time.
 Round = list[Turn]
 
 
-def independent(entries: t.Iterable[Entry]) -> list[list[str]]:
-    """The tiers in their order, in groups that need no order among them."""
+def independent(entries: t.Iterable[Entry], new: t.Container[str] = ()) -> list[list[str]]:
+    """The tiers in their order, in groups that need no order among them. No member of a ``new`` tier runs yet."""
+
+    def is_new_store(entry: Entry) -> bool:
+        """The order of the collection's own stores is that of their updates. A user's tier may need its place."""
+        return entry["name"] in new and entry["kind"] == "data" and entry["role"].startswith(f"{COLLECTION}.")
+
+    def is_ordered(entry: Entry, other: Entry) -> bool:
+        if other["name"] in entry["uses"] or entry["name"] in other["uses"]:
+            return True
+        return entry["order"] != other["order"] and not (is_new_store(entry) and is_new_store(other))
+
     groups: list[list[Entry]] = []
     for entry in entries:
         if groups and not any(is_ordered(entry, other) for other in groups[-1]):
@@ -33,8 +44,20 @@ def independent(entries: t.Iterable[Entry]) -> list[list[str]]:
     return [[entry["name"] for entry in group] for group in groups]
 
 
-def is_ordered(entry: Entry, other: Entry) -> bool:
-    return entry["order"] != other["order"] or other["name"] in entry["uses"] or entry["name"] in other["uses"]
+def started_together(tiers: t.Iterable[t.Sequence[Turn]]) -> list[Round]:
+    """The turns of independent new tiers. They share their start and their final gate, and migrate one at a time."""
+    before: list[Round] = []
+    after: list[Round] = []
+    shared: dict[str, Round] = {START: [], CLUSTER: []}
+    for turns in tiers:
+        alone = before
+        for turn in turns:
+            if turn.kind in shared:
+                shared[turn.kind].append(turn)
+                alone = after
+            else:
+                alone.append([turn])
+    return [*before, *filter(None, shared.values()), *after]
 
 
 def may_share(turn: Turn) -> bool:

@@ -24,15 +24,15 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.pla
 # The fields that an event replaces.
 REPLACED = ("rollout", "prober", "probes_early", "locked", "relatives", "orders", "former", "to_resume", "narrowed")
 # The fields whose keys are pairs.
-PAIRED = ("outcomes", "gates", "logs", "kept")
+PAIRED = ("begun", "outcomes", "gates", "logs", "kept")
 
 
 @dataclasses.dataclass
 class Record:
     # The variable `rollout`, with the plan once there is one.
     rollout: dict[str, t.Any] = dataclasses.field(default_factory=dict)
-    # By host: the subject of the turn that it has begun and not ended, and when it began.
-    begun: dict[str, tuple[str, float]] = dataclasses.field(default_factory=dict)
+    # By subject and host: when a turn began that has not ended.
+    begun: dict[tuple[str, str], float] = dataclasses.field(default_factory=dict)
     # By subject and host.
     outcomes: dict[tuple[str, str], str] = dataclasses.field(default_factory=dict)
     # The last answer of each gate that was called without a task file, by tier and host.
@@ -87,9 +87,10 @@ class Record:
         for tier, lines in event.get("logs", {}).items():
             self.logs.setdefault((tier, host), lines)
         if "begins" in event:
-            self.begun[host] = tuple(event["begins"])
-        if event.get("ends"):
-            self.begun.pop(host, None)
+            subject, began = event["begins"]
+            self.begun[subject, host] = began
+        if "ends" in event:
+            self.begun.pop((event["ends"], host), None)
         for subject, outcome in event.get("outcomes", {}).items():
             self.outcomes[subject, host] = outcome
         for tier, answer in event.get("gates", {}).items():

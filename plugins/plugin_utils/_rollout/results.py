@@ -103,8 +103,8 @@ def events(task: Task, result: Values, record: Record, now: float) -> dict[str, 
         case steps.Begin() if steps.RecoveryPoint.name not in task.earlier:
             found["begins"] = [turn.subject, now]
         case steps.End():
-            _subject, begun = record.begun.get(task.host, ("", now))
-            found.update(ends=True, problems=step.problems, times=outcome.timed(turn, begun, now))
+            begun = record.begun.get((turn.subject, task.host), now)
+            found.update(ends=turn.subject, problems=step.problems, times=outcome.timed(turn, begun, now))
             found["outcomes"] = {turn.subject: step.outcome} if step.outcome else {}
         case steps.Report():
             found["problems"] = step.problems

@@ -76,7 +76,7 @@ class Run:
 
     @property
     def abandoned(self) -> list[tuple[str, str]]:
-        return [(subject, host) for host, (subject, _time) in self.record.begun.items()]
+        return list(self.record.begun)
 
     def silent(self) -> set[str]:
         """The hosts that are off, and those of members that did not answer while they were staged."""

@@ -14,6 +14,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import BEFORE, FINAL, PREFLIGHT
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.probes import is_new
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
     migrations,
     parallel,
@@ -39,6 +40,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.mod
     Target,
     Turn,
 )
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.place import needs_tasks
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.release import hook
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import DONE, EXPANSION, FAILED, UNCLEAR, WHOLE, Run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import Step
@@ -253,6 +255,11 @@ def take_late(run: Run, own: dict[str, list[Turn]]) -> dict[str, list[Turn]]:
     return found
 
 
+def starts_anew(run: Run, tier: str, own: t.Sequence[Turn]) -> bool:
+    """Whether no member of a tier runs, and the engine can take all its turns by itself."""
+    return is_new(run.plan["tiers"][tier]) and not any(map(needs_tasks, own))
+
+
 def forward(
     run: Run,
     configures: bool = True,
@@ -275,13 +282,15 @@ def forward(
         is_whole = run.present(tier) == list(run.catalog[tier]["hosts"])
         waits = tier in unchanged.tiers and not (is_whole and compares_all)
         own[tier] += cluster_turns(run, tier, configures and not inspected and not waits)
-    groups = [[tier] for tier in own]
+    groups, new = [[tier] for tier in own], set()
     if in_parallel and not run.apart:
-        groups = parallel.independent(run.catalog[tier] for tier in own)
+        new = {tier for tier in own if starts_anew(run, tier, own[tier])}
+        groups = parallel.independent((run.catalog[tier] for tier in own), new)
     early, late, found = migrations.take_early(run, own), take_late(run, own), []
     for group in groups:
         found += [[each] for tier in group for each in early.get(tier, ())]
-        found += parallel.interleaved(own[tier] for tier in group)
+        arrange = parallel.started_together if new.issuperset(group) else parallel.interleaved
+        found += arrange(own[tier] for tier in group)
         found += [[each] for tier in group for each in late.get(tier, ())]
     return points.with_points(run, found)
 

@@ -5,12 +5,8 @@
   when: __backup_required_facts | difference(ansible_facts.keys() | list) | length > 0
 
 - name: Install restic, its server and the clients
-  ansible.builtin.apt:
-    name: "{{ __backup_packages }}"
-    state: present
-    install_recommends: false
-    cache_valid_time: 86400
-    lock_timeout: 120
+  novacorrente.platform.packages:
+    names: "{{ __backup_packages }}"
   register: __backup_installed
   when: __backup_lacks_packages and not __backup_lacks_source
 
@@ -24,19 +20,17 @@
 
 # Secrets belong to the server's user, all else to root: a service must not be able to change its own settings. A certificate lies with its key, so that both
 # are changed before the server looks.
-- name: Write what the server of the repository reads
+- name: Write the server's secrets, the program, its settings and its timers
   novacorrente.platform.files:
-    name: backup-private
-    tree: private
-    owner: "{{ __backup_user }}"
-    group: "{{ __backup_user }}"
-    mode: "0400"
-    reactions:
-      - paths: [.]
-        command: [systemctl, try-restart, restic-rest-server.service]
-
-- name: Write the program, its settings and its timers
-  novacorrente.platform.files:
+    before:
+      - name: backup-private
+        tree: private
+        owner: "{{ __backup_user }}"
+        group: "{{ __backup_user }}"
+        mode: "0400"
+        reactions:
+          - paths: [.]
+            command: [systemctl, try-restart, restic-rest-server.service]
     program: backup
     files_from: __backup_schedule_files
     modes:
@@ -77,11 +71,13 @@
   when: not ansible_check_mode
 
 - name: Keep the services and the timers running
-  ansible.builtin.systemd_service:
-    name: "{{ item }}"
-    enabled: true
-    state: started
-  loop: "{{ __backup_services | difference(__backup_local.services | default([])) }}"
+  novacorrente.platform.files:
+    name: backup-running
+    tree: none
+    reactions:
+      - paths: []
+        command: "{{ __platform_start + __backup_services }}"
+        holds: "{{ __platform_are_running + __backup_services }}"
   when: not __backup_bare
 
 # Of a system that the platform no longer has.

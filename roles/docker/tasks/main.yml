@@ -1,26 +1,7 @@
 ---
-- name: Learn what the host is
-  ansible.builtin.setup:
-    gather_subset: ["!all", "!min", distribution, virtual, local]
-  when: __docker_required_facts | difference(ansible_facts.keys() | list) | length > 0
-
-- name: Load what differs between distributions
-  ansible.builtin.include_vars: "{{ lookup('ansible.builtin.first_found', __docker_vars_files) }}"
-  vars:
-    __docker_vars_files:
-      files:
-        - "{{ ansible_facts.distribution }}_{{ ansible_facts.distribution_major_version }}.yml"
-        - "{{ ansible_facts.distribution }}.yml"
-      paths: ["{{ role_path }}/vars"]
-
-- name: Look for docker-ce
-  ansible.builtin.command:
-    argv: [/bin/sh, -c, "{{ lookup('ansible.builtin.file', 'find_ce.sh') }}"]
-    expand_argument_vars: false
-  register: __docker_found
-  changed_when: false
-  check_mode: false
-  when: "'docker.io' not in __docker_local.packages | default([])"
+- name: Find out which engine the host has
+  ansible.builtin.include_tasks: find.yml
+  when: __host_ahead is not defined
 
 # A host with docker-ce keeps its own entry. apt refuses a second one that names another key file.
 - name: Add Docker's own package repository
@@ -65,26 +46,20 @@
   when: __platform_registries | length > 0
 
 - name: Install the engine
-  ansible.builtin.apt:
-    name: "{{ __docker_missing }}"
-    state: present
-    install_recommends: false
-    cache_valid_time: 86400
-    lock_timeout: 120
-  register: __docker_installed
+  novacorrente.platform.packages:
+    names: "{{ __docker_missing }}"
   when:
     - __docker_missing | length > 0
     - not __docker_without_repository
 
 - name: Keep the engine running
-  ansible.builtin.systemd_service:
-    name: docker.service
-    enabled: true
-    state: started
-  when:
-    - "'docker.service' not in __docker_local.services | default([])"
-    # A dry run on a bare host has not installed it.
-    - not (ansible_check_mode and __docker_installed is changed or __docker_without_repository)
+  novacorrente.platform.files:
+    name: docker-running
+    tree: none
+    reactions:
+      - paths: []
+        command: "{{ __platform_start + ['docker.service'] }}"
+        holds: "{{ __platform_are_running + ['docker.service'] }}"
 
 - name: Look whether the engine must be restarted
   ansible.builtin.stat:

@@ -36,3 +36,8 @@ __docker_daemon:
 __docker_logins: >-
   {{ ({platform_registry: {'username': platform_registry_username, 'password': platform_registry_password}} if platform_registry else {})
      | combine(docker_registry_logins) }}
+# The repository of docker-ce is added later.
+__docker_installs:
+  names: "{{ [] if __docker_is_ce else __docker_missing }}"
+  idle: {docker.io: [docker.service, docker.socket]}
+  first: true

@@ -18,7 +18,7 @@
       - paths: [^/etc/audit/]
         command: [augenrules, --load]
       - paths: [^/etc/systemd/system/]
-        command: [/bin/sh, -c, systemctl daemon-reload && systemctl enable --now platform-integrity.timer]
+        command: [/bin/sh, -c, systemctl enable --now platform-integrity.timer]
       # Last, so that the files above are no changes.
       - paths: ['/aide\.conf$']
         command: [/usr/local/lib/platform/integrity]

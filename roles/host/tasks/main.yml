@@ -1,74 +1,12 @@
 ---
-- name: Learn what the host is
-  ansible.builtin.setup:
-    gather_subset: ["!all", "!min", distribution, virtual, env, local]
-  # As the user who connects: only his environment tells where the connection comes from.
-  become: false
-  vars:
-    ansible_become: false
-  when: __host_required_facts | difference(ansible_facts.keys() | list) | length > 0
-
-- name: Load what differs between distributions
-  ansible.builtin.include_vars: "{{ lookup('ansible.builtin.first_found', __host_vars_files) }}"
-  vars:
-    __host_vars_files:
-      files:
-        - "{{ ansible_facts.distribution }}_{{ ansible_facts.distribution_major_version }}.yml"
-        - "{{ ansible_facts.os_family }}.yml"
-      paths: ["{{ role_path }}/vars"]
-
-- name: Make sure that nobody locks himself out
-  ansible.builtin.assert:
-    that:
-      - __host_login != 'root'
-      - __host_login not in host_operators | selectattr('state', 'defined') | map(attribute='name')
-      - not (ansible_password | default(ansible_ssh_pass | default(false)))
-      - __host_client == '' or __host_client | novacorrente.platform.in_networks(__host_ssh_networks)
-      - __host_port == '' or __host_port | int == host_ssh_port | int
-    fail_msg: >-
-      After this run nobody may log in as root, as somebody whom host_operators removes, with a password, from outside host_ssh_networks and
-      platform_operations_networks ({{ __host_ssh_networks | join(', ') }}), or on another port than host_ssh_port ({{ host_ssh_port }}). This connection is
-      by {{ __host_login }} from {{ __host_client or 'an unknown address' }} to port {{ __host_port or 'unknown' }}:
-      make a user with a key and sudo, set ansible_user to it, have its address among the networks, and set host_ssh_port to the port that sshd listens on.
-    quiet: true
-
-# A fresh image may come without package lists, and the module fetches none in a dry run, nor within a day after their empty directory was made: no package
-# would be found, neither here nor by the roles that follow. They are a cache, so a dry run leaves the host as it was.
-- name: Fetch the package lists where there are none  # noqa command-instead-of-module -- the module can't look whether there are any
-  ansible.builtin.command:
-    cmd: apt-get update
-    creates: /var/lib/apt/lists/*_Packages*
-  check_mode: false
-  changed_when: false
-  # A host that has just started may be fetching them itself.
-  retries: 5
-  delay: 10
-
-# After a power cut, for instance. apt refuses to install anything until then, here and in the roles that follow.
-- name: Finish what dpkg was interrupted in
-  novacorrente.platform.host_work:
-    state: done
-    packages: unfinished
-    reboot: "false"
-    root: "{{ platform_root }}"
-  # A host that does not tell yet may have lost power in its first run.
-  when: __host_local.dpkg_interrupted | default(__host_packages is not subset(__host_local.packages | default([])))
-  register: __host_finished
-  # A foreign package whose script always fails is no reason to leave the host out. Where something has to be installed, apt says the same below.
-  ignore_errors: true
-
-- name: Provide the packages that Debian 12 lacks
-  ansible.builtin.include_tasks: borrow.yml
-  when: __host_borrows
+- name: Prepare the installation of packages
+  ansible.builtin.include_tasks: sources.yml
+  when: __host_ahead is not defined
 
 - name: Install the packages
-  ansible.builtin.apt:
-    name: "{{ __host_packages }}"
-    state: present
-    install_recommends: false
+  novacorrente.platform.packages:
+    names: "{{ __host_packages }}"
     cache_valid_time: "{{ host_apt_cache_hours | int * 3600 }}"
-    lock_timeout: 120
-  register: __host_installed
   when: __host_packages | difference(__host_local.packages | default([])) | length > 0
 
 # Also where the last person has been removed. It comes first, so that a name that is refused never gets into AllowUsers.
@@ -125,28 +63,9 @@
         command: [ln, -sfn, "/usr/share/zoneinfo/{{ platform_time_zone }}", /etc/localtime]
       - paths: [^/etc/chrony/]
         command: [chronyc, reload, sources]
-  register: __host_files
-
-- name: Keep the firewall on
-  ansible.builtin.systemd_service:
-    name: platform-firewall.service
-    enabled: true
-    state: started
-  when:
-    - "'platform-firewall.service' not in __host_local.services | default([])"
-    # A dry run on a bare host has not written the unit.
-    - not (ansible_check_mode and '/etc/systemd/system/platform-firewall.service' in __host_files.changed_paths)
-
-- name: Keep the clock synchronised
-  ansible.builtin.systemd_service:
-    name: chrony.service
-    enabled: true
-    state: started
-  when:
-    - not __host_is_container
-    - "'chrony.service' not in __host_local.services | default([])"
-    # A dry run on a bare host has not installed it.
-    - not (ansible_check_mode and __host_installed is changed)
+      - paths: []
+        command: "{{ __platform_start + __host_units }}"
+        holds: "{{ __platform_are_running + __host_units }}"
 
 - name: Manage the operators' accounts
   ansible.builtin.user:

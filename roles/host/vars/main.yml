@@ -136,3 +136,6 @@ __host_audit_exceptions:
   - {check: "lynis AUTH-9286*", reason: "Nobody logs in with a password, and one that has expired would also stop logins with a key."}
   - {check: "lynis AUTH-9328*", reason: "The umask of sudo would keep containers from reading their files. Login shells have 027."}
   - {check: "ssh-audit ecdsa-sha2-nistp256", reason: Clients that know only this key of the host would be locked out.}
+
+__host_units: "{{ ['platform-firewall.service'] + ([] if __host_is_container else ['chrony.service']) }}"
+__host_installs: {names: "{{ __host_packages }}", first: true}

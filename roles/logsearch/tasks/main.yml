@@ -13,6 +13,6 @@
                   platform-logsearch, "{{ platform_images.logsearch }}", /victoria-logs-prod]
         holds: [/bin/sh, -c, "{{ __logsearch_runs }}", platform-logsearch.service]
       - paths: [log-index]
-        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl enable $0 && systemctl restart $0",
+        command: [/bin/sh, -c, "systemctl enable $0 && systemctl restart $0",
                   platform-watch-log-index.service]
         holds: [/bin/sh, -c, "{{ __logsearch_runs }}", platform-watch-log-index.service]

@@ -2,12 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # On each host, after the role prometheus has gathered the facts and written platform-watch.
 - name: Install rsyslog
-  ansible.builtin.apt:
-    name: "{{ __logstore_packages }}"
-    state: present
-    install_recommends: false
-    cache_valid_time: 86400
-    lock_timeout: 120
+  novacorrente.platform.packages:
+    names: "{{ __logstore_packages }}"
   register: __logstore_installed
   when: __logstore_packages is not subset(ansible_facts.ansible_local.platform.packages | default([]))
 
@@ -37,10 +33,10 @@
     modes: {etc/platform-shipper/tls.key: "0640"}
     reactions:
       - paths: [platform-shipper]
-        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl enable $0 && systemctl restart $0", platform-shipper.service]
+        command: [/bin/sh, -c, "systemctl enable $0 && systemctl restart $0", platform-shipper.service]
         holds: [/bin/sh, -c, "systemctl is-enabled --quiet $0 && systemctl is-active --quiet $0", platform-shipper.service]
       - paths: [container-logs]
-        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl enable $0 && systemctl restart $0", platform-watch-container-logs.service]
+        command: [/bin/sh, -c, "systemctl enable $0 && systemctl restart $0", platform-watch-container-logs.service]
         holds: [/bin/sh, -c, "systemctl is-enabled --quiet $0 && systemctl is-active --quiet $0", platform-watch-container-logs.service]
   # Where the CA's key is lost, there is no certificate before the CA has been replaced.
   when: platform_leaf_certificate | length > 0 or ansible_check_mode

@@ -13,10 +13,10 @@
       - {path: /var/log/platform/audit, owner: "{{ __logstore_user }}", mode: "0700"}
     reactions:
       - paths: [platform-logstore]
-        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl enable $0 && systemctl restart $0", platform-logstore.service]
+        command: [/bin/sh, -c, "systemctl enable $0 && systemctl restart $0", platform-logstore.service]
         holds: [/bin/sh, -c, "systemctl is-enabled --quiet $0 && systemctl is-active --quiet $0", platform-logstore.service]
       - paths: [log-retention]
-        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl enable $0 && systemctl restart $0", platform-watch-log-retention.timer]
+        command: [/bin/sh, -c, "systemctl enable $0 && systemctl restart $0", platform-watch-log-retention.timer]
         holds: [/bin/sh, -c, "systemctl is-enabled --quiet $0 && systemctl is-active --quiet $0", platform-watch-log-retention.timer]
   # Where the CA's key is lost, there is no certificate before the CA has been replaced.
   when: platform_leaf_certificate | length > 0 or ansible_check_mode

@@ -214,3 +214,12 @@ platform_canary_requests: "{{ 0 if __platform_sets_waits else 100 }}"
 __platform_sets_waits: "{{ 'platform_canary_seconds' in hostvars[inventory_hostname] or 'rollout_gate_healthy_time' in hostvars[inventory_hostname] }}"
 platform_canary_patience: 300
 platform_canary_metrics: {}
+# For reactions of the module files, followed by units: a command that enables and starts them, and its check.
+__platform_start: [systemctl, enable, --now]
+__platform_are_running:
+  - /bin/sh
+  - -c
+  - >-
+    states=$(systemctl show --value --property=ActiveState,UnitFileState "$@") &&
+    ! echo "$states" | grep -qvx -e active -e enabled -e static -e ''
+  - running

@@ -19,7 +19,7 @@
     tree: collector
     reactions:
       - paths: [^/etc/]
-        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl enable $0 && systemctl restart $0", platform-watch-collector.service]
+        command: [/bin/sh, -c, "systemctl enable $0 && systemctl restart $0", platform-watch-collector.service]
         holds: [/bin/sh, -c, "systemctl is-enabled --quiet $0 && systemctl is-active --quiet $0", platform-watch-collector.service]
   when: platform_service_metrics | bool
 

@@ -6,12 +6,8 @@
   when: __prometheus_required_facts | difference(ansible_facts.keys() | list) | length > 0
 
 - name: Install the exporter
-  ansible.builtin.apt:
-    name: "{{ __prometheus_missing_exporters }}"
-    state: present
-    install_recommends: false
-    cache_valid_time: 86400
-    lock_timeout: 120
+  novacorrente.platform.packages:
+    names: "{{ __prometheus_missing_exporters }}"
   register: __prometheus_installed
   when: __prometheus_missing_exporters | length > 0
 
@@ -27,17 +23,14 @@
     - ('Setting up ' ~ item) in __prometheus_installed.stdout
 
 # Certificates and passwords are read anew for each connection. Where the CA's key is lost there is no certificate before the CA has been replaced.
-- name: Write the exporter's secrets
+- name: Write the exporter's secrets and service, and keep it running
   novacorrente.platform.files:
-    name: exporter-private
-    tree: exporter-private
-    owner: "{{ __prometheus_user }}"
-    group: "{{ __prometheus_user }}"
-    mode: "0400"
-  when: &certified platform_leaf_certificate | length > 0 or ansible_check_mode
-
-- name: Write the exporter's service and keep it running
-  novacorrente.platform.files:
+    before:
+      - name: exporter-private
+        tree: exporter-private
+        owner: "{{ __prometheus_user }}"
+        group: "{{ __prometheus_user }}"
+        mode: "0400"
     name: exporter
     tree: exporter
     # By this the package's own service once showed how the backups are.
@@ -53,7 +46,7 @@
       - paths: [/platform-exporter\.service$]
         command: [/bin/sh, -c, "systemctl enable platform-exporter.service && systemctl restart platform-exporter.service"]
         holds: [/bin/sh, -c, "systemctl is-enabled --quiet platform-exporter.service && systemctl is-active --quiet platform-exporter.service"]
-  when: *certified
+  when: platform_leaf_certificate | length > 0 or ansible_check_mode
 
 - name: Provide the parts of monitoring that are on
   ansible.builtin.include_tasks: agents.yml

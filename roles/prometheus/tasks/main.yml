@@ -5,33 +5,27 @@
   when: __prometheus_required_facts | difference(ansible_facts.keys() | list) | length > 0
 
 - name: Install Prometheus and what belongs to it
-  ansible.builtin.apt:
-    name: "{{ __prometheus_packages }}"
-    state: present
-    install_recommends: false
-    cache_valid_time: 86400
-    lock_timeout: 120
+  novacorrente.platform.packages:
+    names: "{{ __prometheus_packages }}"
   register: __prometheus_installed
   when: __prometheus_packages is not subset(__prometheus_local.packages | default([]))
 
 # Secrets belong to the services' user, all else to root: a service must not be able to change its own settings. A certificate lies with its key, so that no
 # run can end between the two.
-- name: Write the secrets
+- name: Write the secrets and the configuration, and keep the services running
   novacorrente.platform.files:
-    name: prometheus-private
-    tree: private
-    owner: "{{ __prometheus_user }}"
-    group: "{{ __prometheus_user }}"
-    mode: "0400"
-    absent: "{{ [] if platform_alert_routing | bool else [__prometheus_settings ~ '/routing.yml'] }}"
-    validate:
-      etc/prometheus/platform/routing.yml: [amtool, check-config, "%s"]
-    reactions:
-      - paths: [/platform/routing\.yml$]
-        command: [systemctl, reload-or-restart, prometheus-alertmanager.service]
-
-- name: Write the configuration
-  novacorrente.platform.files:
+    before:
+      - name: prometheus-private
+        tree: private
+        owner: "{{ __prometheus_user }}"
+        group: "{{ __prometheus_user }}"
+        mode: "0400"
+        absent: "{{ [] if platform_alert_routing | bool else [__prometheus_settings ~ '/routing.yml'] }}"
+        validate:
+          etc/prometheus/platform/routing.yml: [amtool, check-config, "%s"]
+        reactions:
+          - paths: [/platform/routing\.yml$]
+            command: [systemctl, reload-or-restart, prometheus-alertmanager.service]
     absent: "{{ [] if __prometheus_has_more_rules else [__prometheus_settings ~ '/rules/observability.yml'] }}"
     # It has the alerts of applications, and Prometheus does not start with a rule that it cannot read.
     validate:
@@ -50,15 +44,9 @@
       # Certificates and passwords are read anew for each connection.
       - paths: [^/etc/systemd/system/]
         command: [/bin/sh, -c, "systemctl daemon-reload && systemctl restart {{ __prometheus_packages | join(' ') }}"]
-
-- name: Keep the monitoring services running
-  ansible.builtin.systemd_service:
-    name: "{{ item }}"
-    enabled: true
-    state: started
-  loop: "{{ __prometheus_packages | map('regex_replace', '$', '.service') | difference(__prometheus_local.services | default([])) }}"
-  # A dry run on a bare host has not installed them.
-  when: not (ansible_check_mode and __prometheus_installed is changed)
+      - paths: []
+        command: "{{ __platform_start + __prometheus_packages }}"
+        holds: "{{ __platform_are_running + __prometheus_packages }}"
 
 - name: Provide the reports, the dashboards and the log store
   ansible.builtin.include_tasks: servers.yml

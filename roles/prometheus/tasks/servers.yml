@@ -10,7 +10,7 @@
       - {path: "{{ __prometheus_reports }}/uptime", owner: "{{ __prometheus_user }}"}
     reactions:
       - paths: [^/etc/]
-        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl enable $0 && systemctl restart $0", platform-watch-uptime.timer]
+        command: [/bin/sh, -c, "systemctl enable $0 && systemctl restart $0", platform-watch-uptime.timer]
         holds: [/bin/sh, -c, "systemctl is-enabled --quiet $0 && systemctl is-active --quiet $0", platform-watch-uptime.timer]
   when: platform_uptime | bool
 

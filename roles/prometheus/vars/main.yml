@@ -157,3 +157,14 @@ __prometheus_confined: |-
   SystemCallFilter=@system-service
   UMask=0027
   TasksMax=512
+
+__prometheus_own_packages: >-
+  {{ (__prometheus_missing_exporters if groups['prometheus'] | default([]) else [])
+     + (__prometheus_packages + (['haproxy'] if platform_dashboards | bool else [])
+        if 'prometheus' in group_names else []) }}
+# Each has a service of its own name.
+__prometheus_installs:
+  names: "{{ __prometheus_own_packages }}"
+  idle: >-
+    {{ dict(__prometheus_own_packages
+            | zip(__prometheus_own_packages | map('regex_replace', '$', '.service') | batch(1))) }}

@@ -1,12 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Install HAProxy
-  ansible.builtin.apt:
-    name: haproxy
-    state: present
-    install_recommends: false
-    cache_valid_time: 86400
-    lock_timeout: 120
+  novacorrente.platform.packages:
+    names: [haproxy]
   register: __prometheus_portal_installed
   when: "'haproxy' not in __prometheus_local.packages | default([])"
 

@@ -5,31 +5,25 @@
   when: __registry_required_facts | difference(ansible_facts.keys() | list) | length > 0
 
 - name: Install the registry
-  ansible.builtin.apt:
-    name: [docker-registry]
-    state: present
-    install_recommends: false
-    cache_valid_time: 86400
-    lock_timeout: 120
+  novacorrente.platform.packages:
+    names: [docker-registry]
   register: __registry_installed
   when: "'docker-registry' not in __registry_local.packages | default([])"
 
 # The key and the password file belong to the registry's user, all else to root: a service must not be able to change its own settings. A certificate lies
 # with its key, so that no run can end between the two.
-- name: Write the registry's secrets
+- name: Write the registry's secrets and configuration, and keep it running
   novacorrente.platform.files:
-    name: registry-private
-    tree: private
-    owner: "{{ __registry_user }}"
-    group: "{{ __registry_user }}"
-    mode: "0400"
-    absent: "{{ [] if __platform_registries else ['/etc/platform-registry-copy.json'] }}"
-    reactions:
-      - paths: [^/etc/docker/registry/]
-        command: "{{ __registry_reload }}"
-
-- name: Write the registry's configuration
-  novacorrente.platform.files:
+    before:
+      - name: registry-private
+        tree: private
+        owner: "{{ __registry_user }}"
+        group: "{{ __registry_user }}"
+        mode: "0400"
+        absent: "{{ [] if __platform_registries else ['/etc/platform-registry-copy.json'] }}"
+        reactions:
+          - paths: [^/etc/docker/registry/]
+            command: "{{ __registry_reload }}"
     directories:
       - path: "{{ registry_directory }}"
         owner: "{{ __registry_user }}"
@@ -37,16 +31,9 @@
     reactions:
       - paths: [^/etc/docker/registry/, ^/etc/systemd/system/]
         command: "{{ __registry_reload }}"
-
-- name: Keep the registry running
-  ansible.builtin.systemd_service:
-    name: docker-registry.service
-    enabled: true
-    state: started
-  when:
-    - "'docker-registry.service' not in __registry_local.services | default([])"
-    # A dry run on a bare host has not installed it.
-    - not (ansible_check_mode and __registry_installed is changed)
+      - paths: []
+        command: "{{ __platform_start + ['docker-registry.service'] }}"
+        holds: "{{ __platform_are_running + ['docker-registry.service'] }}"
 
 - name: Push the images that the registry lacks
   ansible.builtin.import_tasks: push.yml
@@ -59,7 +46,7 @@
     program: registry_copy
     reactions:
       - paths: [^/etc/systemd/]
-        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl enable $0 && systemctl restart $0",
+        command: [/bin/sh, -c, "systemctl enable $0 && systemctl restart $0",
                   platform-registry-copy.timer]
         holds: [systemctl, is-enabled, --quiet, platform-registry-copy.timer]
   when: __platform_registries | length > 0

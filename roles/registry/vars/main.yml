@@ -7,3 +7,7 @@ __registry_port: "{{ platform_registry | split(':') | last }}"
 __registry_reload: [/bin/sh, -c, systemctl daemon-reload && systemctl restart docker-registry.service]
 # The package's user. A dry run on a bare host does not have it.
 __registry_user: "{{ 'root' if ansible_check_mode and __registry_installed is changed else 'docker-registry' }}"
+__registry_installs:
+  names: "{{ ['docker-registry'] if 'registry' in group_names else [] }}"
+  idle: {docker-registry: [docker-registry.service]}
+  first: true

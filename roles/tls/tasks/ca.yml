@@ -37,66 +37,11 @@
   when: ansible_check_mode
 
 - name: Make the CA on the controller
+  novacorrente.platform.private_ca:
+    ca_certificate: "{{ __tls_ca_certificate_file }}"
+    ca_key: "{{ __tls_ca_key_file }}"
+    passphrase: "{{ platform_ca_passphrase }}"
+    common_name: "{{ tls_ca_name }}"
+    days: "{{ tls_ca_days }}"
+  no_log: "{{ platform_secure_logging }}"
   when: not ansible_check_mode
-  delegate_to: localhost
-  become: false
-  vars:
-    ansible_become: false
-    ansible_python_interpreter: "{{ ansible_playbook_python }}"
-  block:
-    - name: Make the directory of the CA
-      ansible.builtin.file:
-        path: "{{ platform_pki_dir }}"
-        state: directory
-        mode: "0700"
-
-    # A key without a certificate is what a killed run leaves: it is taken up again.
-    - name: Make the CA's key
-      community.crypto.openssl_privatekey_pipe:
-        type: ECC
-        curve: secp384r1
-        format: pkcs8
-        passphrase: "{{ platform_ca_passphrase }}"
-        cipher: auto
-        content: "{{ lookup('ansible.builtin.file', __tls_ca_key_file) if __tls_ca_key_file is file else omit }}"
-        return_current_key: true
-      register: __tls_ca_key
-      no_log: "{{ platform_secure_logging }}"
-
-    - name: Keep the CA's key, encrypted
-      ansible.builtin.copy:
-        content: "{{ __tls_ca_key.privatekey }}"
-        dest: "{{ __tls_ca_key_file }}"
-        mode: "0600"
-      diff: false
-      no_log: "{{ platform_secure_logging }}"
-
-    - name: Ask for the CA's certificate
-      community.crypto.openssl_csr_pipe:
-        privatekey_content: "{{ __tls_ca_key.privatekey }}"
-        privatekey_passphrase: "{{ platform_ca_passphrase }}"
-        common_name: "{{ tls_ca_name }}"
-        use_common_name_for_san: false
-        basic_constraints: ["CA:TRUE", "pathlen:0"]
-        basic_constraints_critical: true
-        key_usage: [keyCertSign, cRLSign]
-        key_usage_critical: true
-      register: __tls_ca_request
-      no_log: "{{ platform_secure_logging }}"
-
-    - name: Sign the CA's certificate
-      community.crypto.x509_certificate_pipe:
-        provider: selfsigned
-        csr_content: "{{ __tls_ca_request.csr }}"
-        privatekey_content: "{{ __tls_ca_key.privatekey }}"
-        privatekey_passphrase: "{{ platform_ca_passphrase }}"
-        selfsigned_not_before: "-1h"
-        selfsigned_not_after: "+{{ tls_ca_days }}d"
-      register: __tls_ca_certificate
-      no_log: "{{ platform_secure_logging }}"
-
-    - name: Keep the CA's certificate
-      ansible.builtin.copy:
-        content: "{{ __tls_ca_certificate.certificate }}"
-        dest: "{{ __tls_ca_certificate_file }}"
-        mode: "0644"

@@ -24,7 +24,7 @@
     program: certificates
     reactions:
       - paths: [^/etc/systemd/]
-        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl enable $0 && systemctl restart $0", platform-certificates.timer]
+        command: [/bin/sh, -c, "systemctl enable $0 && systemctl restart $0", platform-certificates.timer]
         holds: [/bin/sh, -c, "systemctl is-enabled --quiet $0 && systemctl is-active --quiet $0", platform-certificates.timer]
 
 # The edge then gets its certificate of the private CA back, for all names that have no public one.

@@ -9,12 +9,8 @@
       ansible.builtin.file: {path: /usr/share/man/man1, state: directory, mode: "0755"}
 
     - name: Install Java
-      ansible.builtin.apt:
-        name: default-jre-headless
-        state: present
-        install_recommends: false
-        cache_valid_time: 86400
-        lock_timeout: 120
+      novacorrente.platform.packages:
+        names: [default-jre-headless]
 
 - name: Make the user of the receiver
   ansible.builtin.user:

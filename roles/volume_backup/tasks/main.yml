@@ -10,7 +10,7 @@
       - {path: "{{ __volume_backup_state }}", mode: "0700"}
     reactions:
       - paths: [^/etc/systemd/]
-        command: "{{ ['/bin/sh', '-c', 'systemctl daemon-reload && systemctl enable $0 $1 && systemctl restart $0 $1'] + __volume_backup_units }}"
+        command: "{{ ['/bin/sh', '-c', 'systemctl enable $0 $1 && systemctl restart $0 $1'] + __volume_backup_units }}"
         holds: "{{ ['/bin/sh', '-c', 'systemctl is-active --quiet $0 && systemctl is-active --quiet $1'] + __volume_backup_units }}"
   # A lost host must not keep the others from their backups. Each backup reports it.
   ignore_unreachable: true

@@ -1,0 +1,27 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
+
+
+class ActionModule(CachedModuleAction):
+    """Ansible's module apt takes a second even if it has nothing to do, so it runs only for missing packages."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        result = super().run(tmp, task_vars)
+        result.update(self._execute_module("novacorrente.platform.packages", task_vars=task_vars))
+        if result.get("failed") or not result["missing"]:
+            return result
+        arguments = {
+            "name": result["missing"],
+            "state": "present",
+            "install_recommends": False,
+            "cache_valid_time": self._task.args.get("cache_valid_time", 86400),
+            "lock_timeout": 120,
+        }
+        return {**result, **ActionBase._execute_module(self, "ansible.builtin.apt", arguments, task_vars=task_vars)}
