@@ -6,12 +6,13 @@ from __future__ import annotations
 import hashlib
 import os
 import pathlib
+import typing as t
 import urllib.parse
 
 import pytest
 import yaml
 from edge_servers import Edge, docker, wait_for
-from waf_samples import CLEAR_ATTACKS, HTML, ORDINARY, SAMPLES, form, post
+from waf_samples import CLEAR_ATTACKS, HTML, ORDINARY, SAMPLES, form, post, query
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.exclusions import as_yaml, proposals
 
@@ -122,6 +123,43 @@ def test_an_attack_in_a_body_is_logged_and_blocked_only_on_request(edge):
     answer = send(edge, "/shop", attack)
     assert (answer.status, rules(edge, answer, 949110)[942100]) == (200, "ARGS:text")
     assert send(edge, "/blog", attack).status == 403
+
+
+@pytest.mark.parametrize(
+    ("content_type", "body"),
+    [("application/json", '{"text": "%s"}'), ("application/xml", "<text>%s</text>")],
+)
+def test_json_and_xml_are_parsed(edge: Edge, content_type: str, body: str) -> None:
+    assert send(edge, "/blog", post(content_type, body % "rain")).status == 200
+    assert 942100 in rules(edge, send(edge, "/blog", post(content_type, body % SAMPLES["sql"].value)), 949110)
+    assert 11 in rules(edge, send(edge, "/blog", post(content_type, body[:-1])), 11)
+
+
+@pytest.mark.parametrize("names", [["Cookie"], ["cookie"], ["Referer"], ["Cookie", "Referer"]], ids=" ".join)
+def test_the_rule_set_skips_cookies_and_the_referer_but_not_the_body(edge: Edge, names: list[str]) -> None:
+    value = "<img src=a><style>a</style>"
+    headers = {**dict.fromkeys(names, f"a={value}"), **form("").headers}
+    assert edge.ask("/blog", "POST", form("rain").body, headers).status == 200
+    assert edge.ask("/blog", "POST", form(value).body, headers).status == 403
+
+
+@pytest.mark.parametrize(
+    "modes",
+    [
+        {"edge_waf_mode": "block", "edge_waf_applications": {"shop": "standard"}},
+        {"edge_waf_mode": "standard", "edge_waf_applications": {"blog": "block"}},
+    ],
+    ids=["block by default", "standard by default"],
+)
+def test_the_whole_rule_set_and_standard_work_side_by_side(
+    make_edge: t.Callable[..., Edge],
+    settings: dict[str, t.Any],
+    modes: dict[str, t.Any],
+) -> None:
+    requests = [query(SAMPLES["java"].value), form(SAMPLES["sql"].value), query(SAMPLES["sql"].value)]
+    with make_edge(**settings, **modes, edge_waf_lenient=False) as running:
+        assert [send(running, "/blog", request).status for request in requests] == [403, 403, 403]
+        assert [send(running, "/shop", request).status for request in requests] == [200, 200, 403]
 
 
 def test_blocking_refuses_no_method_type_name_or_search(edge):
