@@ -18,7 +18,8 @@ import typing as t
 
 from .._base import docker
 from .._base.tree import ROOT, Owner, TreeError, TreeFile, read_file, write_file
-from .assets import Store
+from . import overlay
+from .assets import Store, assets_in, assets_of, candidates_in
 from .engine import Engine
 from .on_disk import FROM_IMAGE, Releases
 from .volumes import NewVolume
@@ -68,14 +69,15 @@ class FromImage:
         volumes = {directory: path for directory, path in self.directories().items() if not os.path.exists(directory)}
         needs_user = bool(self.wanted["user"]) and not os.path.exists(os.path.join(users, "passwd"))
         needs_assets = self.wanted["assets"] and not self.assets.has(image)
-        reads_user = needs_user and not self.copy_user(users)
-        if volumes or reads_user or needs_assets:
+        reads_user = needs_user and not self.copy_user(users) and not self.user_from_layers(users)
+        reads_assets = needs_assets and not self.assets_from_layers(image)
+        if volumes or reads_user or reads_assets:
             with self.container_of(image) as container:
                 for directory, path in volumes.items():
                     self.make_volume(directory, path, self.holder_of(path) or container)
                 if reads_user:
-                    self.name_user(container, users)
-                if needs_assets:
+                    self.name_user(users, self.text_of(container, "/etc/passwd"), self.text_of(container, "/etc/group"))
+                if reads_assets:
                     self.take_assets(image, container)
         self.prune_assets()
         return bool(volumes or needs_user or needs_assets)
@@ -110,10 +112,20 @@ class FromImage:
             write_file(os.path.join(folder, name), TreeFile(name, content, "0444"), ROOT)
         return True
 
-    def name_user(self, container: str, folder: str) -> None:
+    def user_from_layers(self, folder: str) -> bool:
+        """False if that needs a container."""
+        try:
+            layers = overlay.layers_of(self.wanted["image"])
+            passwd, group = overlay.text_in_etc(layers, "passwd"), overlay.text_in_etc(layers, "group")
+        except (overlay.NeedsContainer, OSError):
+            return False
+        self.name_user(folder, passwd, group)
+        return True
+
+    def name_user(self, folder: str, passwd: str, group: str) -> None:
         uid, _colon, gid = self.wanted["user"].partition(":")
-        group = with_entry(self.text_of(container, "/etc/group") or "root:x:0:\n", gid, "")
-        passwd = with_entry(self.text_of(container, "/etc/passwd") or "root:x:0:0::/root:/bin/sh\n", uid, f"{gid}::/tmp:/bin/sh")
+        group = with_entry(group or "root:x:0:\n", gid, "")
+        passwd = with_entry(passwd or "root:x:0:0::/root:/bin/sh\n", uid, f"{gid}::/tmp:/bin/sh")
         group = with_entry(group, str(self.owner.gid), "")
         for name, text in (("source", self.user_source), ("group", group), ("passwd", passwd)):
             write_file(os.path.join(folder, name), TreeFile(name, text.encode("utf-8", "surrogateescape"), "0444"), ROOT)
@@ -124,11 +136,20 @@ class FromImage:
             stream = archive.extractfile(item) if archive and item and item.isreg() else None
             return stream.read().decode("utf-8", "surrogateescape") if stream else ""
 
+    def assets_from_layers(self, image: str) -> bool:
+        """False if that needs a container."""
+        try:
+            candidates = candidates_in(overlay.layers_of(image))
+        except (overlay.NeedsContainer, OSError):
+            return False
+        self.assets.add(image, assets_of(candidates))
+        return True
+
     def take_assets(self, image: str, container: str) -> None:
         # After `docker export`, Docker 26 never frees the layers of the container's image.
         with self.archive(["cp", f"{container}:/", "-"]) as archive:
             if archive:
-                self.assets.add(image, archive)
+                self.assets.add(image, assets_in(archive, self.assets.folder))
 
     def prune_assets(self) -> None:
         """Those of the releases on this host are kept. The one that runs may be from before there was a store."""
@@ -136,7 +157,7 @@ class FromImage:
             self.assets.keep_only([])
             return
         for image in self.releases.recorded(self.releases.here().release).get("images", [])[:1]:
-            if not self.assets.has(image) and self.engine.images_there([image]):
+            if not self.assets.has(image) and self.engine.images_there([image]) and not self.assets_from_layers(image):
                 with self.container_of(image) as container:
                     self.take_assets(image, container)
         self.assets.keep_only(image for name in os.listdir(self.releases.folder) for image in self.releases.recorded(name).get("images", []))

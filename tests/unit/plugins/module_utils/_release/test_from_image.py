@@ -10,8 +10,8 @@ import zipfile
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import tree
-from ansible_collections.novacorrente.platform.plugins.module_utils._release import assets, volumes
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker, tree
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import assets, overlay, volumes
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.from_image import with_entry
 
 ME = tree.Owner(os.getuid(), os.getgid())
@@ -75,6 +75,41 @@ def test_other_files_are_not(path):
     assert assets.key_of(path) == ""
 
 
+@pytest.mark.parametrize(
+    ("directory", "entered"),
+    [
+        ("/usr/lib", False),
+        ("/usr/share/doc", False),
+        ("/app/node_modules/a/lib", False),
+        ("/usr/share", True),
+        ("/app/public/lib", True),
+        ("/app/node_modules", True),
+    ],
+)
+def test_a_directory_is_skipped_if_it_can_have_neither_assets_nor_a_java_application(directory, entered):
+    assert assets.may_have_assets(directory) == entered
+
+
+@pytest.mark.parametrize(
+    "printed",
+    ["", "null", '{"Name": "overlayfs", "Data": null}', '{"Name": "overlay2", "Data": null}', '{"Name": "btrfs"}'],
+)
+def test_other_image_stores_need_a_container(monkeypatch, printed):
+    monkeypatch.setattr(docker, "run", lambda *_words: docker.Answer(0, printed, ""))
+    with pytest.raises(overlay.NeedsContainer):
+        overlay.layers_of("image")
+
+
+@pytest.mark.parametrize(
+    ("capabilities", "users", "sees"),
+    [("1ffffffffff", "0 0 4294967295", True), ("a80425fb", "0 0 4294967295", False), ("1ffffffffff", "0 1 9", False)],
+)
+def test_only_the_root_of_the_machine_sees_opaque_directories(monkeypatch, capabilities, users, sees):
+    files = {"/proc/self/status": f"CapEff:\t{capabilities}\n", "/proc/self/uid_map": users}
+    monkeypatch.setattr(overlay, "text_of", files.get)
+    assert overlay.sees_trusted_attributes() == sees
+
+
 def test_the_store_has_the_files_of_the_images_that_are_left(tmp_path, monkeypatch):
     monkeypatch.setattr(assets, "ROOT", ME)
     jar = io.BytesIO()
@@ -82,8 +117,10 @@ def test_the_store_has_the_files_of_the_images_that_are_left(tmp_path, monkeypat
         made.writestr("BOOT-INF/classes/static/main.22222222.js", "two")
     both, build = ("html/both.33333333.js", b"both"), ("app/.next/static/AbCdEfGhIjKlMnOpQrStU/_buildManifest.js", b"next")
     store = assets.Store(str(tmp_path))
-    store.add("a@sha256:1", archive(("html/main.11111111.js", b"one"), both, ("html/link.44444444.js", "/etc/shadow")))
-    store.add("a@sha256:2", archive(("app/app.jar", jar.getvalue()), both, build, ("app/broken.jar", b"no")))
+    first = archive(("html/main.11111111.js", b"one"), both, ("html/link.44444444.js", "/etc/shadow"))
+    second = archive(("app/app.jar", jar.getvalue()), both, build, ("app/broken.jar", b"no"))
+    store.add("a@sha256:1", assets.assets_in(first, store.folder))
+    store.add("a@sha256:2", assets.assets_in(second, store.folder))
     assert len(os.listdir(store.files)) == 4
     store.keep_only(["a@sha256:2"])
     kept = {path.name: path.read_text() for path in (tmp_path / "assets/files").iterdir()}

@@ -25,6 +25,7 @@ def test_the_image_is_read_again_for_another_image_or_user(tmp_path, monkeypatch
     def provided(release, image, uid):
         wanted = {"image": image, "volumes": [], "user": f"{uid}:0", "assets": False}
         made = from_image.FromImage(wanted, releases, None, Owner(1, 1))
+        made.user_from_layers = lambda _folder: False
         made.container_of = lambda image: contextlib.nullcontext(opened.append(image))
         made.text_of = lambda _container, _path: f"{image}:x:0:\n"
         assert made.provide(release)
