@@ -18,7 +18,7 @@ import typing as t
 
 from .._base import docker
 from .._base.files import Json, text_of
-from . import build_secrets, layers
+from . import build_secrets, kept, layers
 from .errors import ImageError
 
 TIMEOUT = 3600
@@ -33,7 +33,10 @@ Show = t.Callable[[str], None]
 
 @dataclasses.dataclass(frozen=True)
 class Job:
-    """A ``fresh`` build pulls its base images and uses no cache. ``known`` has the layers of earlier builds."""
+    """A ``fresh`` build pulls its base images and uses no cache. ``known`` has the layers of earlier builds.
+
+    With ``records``, a directory for the module `kept`, the image stays in the engine.
+    """
 
     name: str
     context: str
@@ -44,6 +47,7 @@ class Job:
     secrets: t.Mapping[str, str] = dataclasses.field(default_factory=dict, repr=False)
     fresh: bool = False
     known: t.Mapping[str, Json] = dataclasses.field(default_factory=dict)
+    records: str = ""
 
 
 def hide(_line: str) -> None:
@@ -120,12 +124,18 @@ def run_build(job: Job, show: Show, *more: str) -> None:
 
 
 def save(job: Job, archive: str, show: Show) -> None:
-    """Builds the image, and leaves it only in the ``archive``."""
+    """Builds the image, and writes it to the ``archive``."""
     docker.route_pulls([*re.split(r"""[\s="']+""", text_of(job.dockerfile)), *job.args.values()], not job.fresh)
     if job.fresh:
         pull_bases(job, show)
+    options = ["--no-cache"] if job.fresh else []
+    if job.records and kept.is_useful():
+        record = kept.new_record(job.records, job.name)
+        run_build(job, show, f"--iidfile={record}", *options)
+        run(docker.command("save", f"--output={archive}", text_of(str(record)).strip()))
+        return
     tag = new_tag(job.name)
-    run_build(job, show, f"--tag={tag}", *(["--no-cache"] if job.fresh else []))
+    run_build(job, show, f"--tag={tag}", *options)
     try:
         run(docker.command("save", f"--output={archive}", tag))
     finally:
@@ -150,6 +160,16 @@ def export(job: Job, archive: str, show: Show) -> None:
 
 def build(job: Job, layout: pathlib.Path, show: Show) -> Json:
     """Does what `layers.pack` does, for a new build. The ``layout`` is in a temporary directory."""
+    try:
+        return build_and_pack(job, layout, show)
+    except BaseException:
+        # The image may have a secret, or the disk may be full.
+        if job.records:
+            kept.remove(pathlib.Path(job.records, job.name))
+        raise
+
+
+def build_and_pack(job: Job, layout: pathlib.Path, show: Show) -> Json:
     archive = f"{layout}.tar"
     save(job, archive, show)
     if layers.omitted(archive, job.known):

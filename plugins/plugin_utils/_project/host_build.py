@@ -24,6 +24,8 @@ from . import build_context
 from .images import BuildHost
 
 PROGRAM = "builds/main.py"
+# In the directory that the program locks.
+RECORDS = "/var/cache/platform-build/images"
 # The program comes with each build, so that a host needs no deployment before.
 STARTER = """import json, pathlib, runpy, sys, tempfile
 with tempfile.TemporaryDirectory() as folder:
@@ -47,7 +49,7 @@ def converse(wire: Wire, host: BuildHost, job: Job, layout: pathlib.Path, show: 
     entries, files = build_context.listed(job.context, job.dockerfile)
     sources = {str(path): (programs.COLLECTION / path).read_text("utf-8") for path in programs.sources_of([PROGRAM])}
     wire.outgoing.write(json.dumps(sources).encode() + b"\n")
-    wire.send(job=dataclasses.asdict(job), entries=entries, memory=host.memory)
+    wire.send(job=dataclasses.asdict(dataclasses.replace(job, records=RECORDS)), entries=entries, memory=host.memory)
     place = f"This build ran on {host.name}"
     while "manifest" not in (message := wire.receive()):
         if "error" in message:
