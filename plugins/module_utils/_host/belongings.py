@@ -24,8 +24,10 @@ NAMES = (
 )  # fmt: skip
 OWN_NAME = re.compile(rf"platform-({'|'.join(NAMES)})($|[-.@])")
 DROP_INS = ("*.d/6[0-9]-platform*.conf", "apt-daily-upgrade.timer.d/platform.conf")
-# Instances of templates, and units without a file.
-TRANSIENT = (*(f"platform-{name}[-@]*" for name in NAMES), "restored-beside.*")
+# Every release has begun its units and drop-ins with this line.
+HEADER = re.compile(rb"# Managed by (Ansible, collection )?novacorrente\.platform\b")
+# systemd-run starts these, so they have no file.
+TRANSIENT = ("platform-backup-drill-*", "restored-beside.*")
 # These have drop-ins of ours, and also serve other people.
 SHARED_UNITS = ("docker.service", "containerd.service", "apt-daily-upgrade.timer")
 LABELS = ("novacorrente.tier", "novacorrente.backup", "novacorrente.db-client", "novacorrente.check")
@@ -61,9 +63,13 @@ OF_THE_ROOT = ("journal", ".state", ".reserve")
 
 @dataclasses.dataclass(frozen=True)
 class Units:
-    """``stopped`` has names for systemctl, and those that start other units come first."""
+    """``stopped`` has names for systemctl, and those that start other units come first.
+
+    ``patterns`` match the units without a file of their own: instances of our templates, and transient ones.
+    """
 
     stopped: list[str]
+    patterns: list[str]
     files: list[pathlib.Path]
 
 
@@ -73,16 +79,31 @@ def found_in(folder: pathlib.Path, *patterns: str) -> list[pathlib.Path]:
     return [path for path in paths if not path.name.startswith("platform-") or OWN_NAME.match(path.name)]
 
 
+def has_header(path: pathlib.Path) -> bool:
+    return path.is_file() and HEADER.match(path.read_bytes()) is not None
+
+
+def is_our_unit(path: pathlib.Path) -> bool:
+    """For a unit's file, a link that enables it, or its directory of drop-ins. A name alone may be anybody's."""
+    if path.is_dir():
+        unit, template = path.stem, re.sub(r"@.*\.", "@.", path.stem)
+        return any(map(has_header, [path.with_name(unit), path.with_name(template), *path.iterdir()]))
+    # A part that was turned off may have left a link to its deleted file.
+    return has_header(path) or not path.exists()
+
+
 def units_of(system: pathlib.Path) -> Units:
     """``system`` is the root of the host's file system."""
     folder = system / UNITS
-    own, drop_ins = found_in(folder, "platform-*"), found_in(folder, *DROP_INS)
-    links = found_in(folder, "*.wants/platform-*")
+    own = list(filter(is_our_unit, found_in(folder, "platform-*")))
+    links = list(filter(is_our_unit, found_in(folder, "*.wants/platform-*")))
+    drop_ins = list(filter(has_header, found_in(folder, *DROP_INS)))
     configured = [path.parent.stem for path in drop_ins if not path.parent.name.startswith("platform-")]
     names = [path.name for path in [*own, *links] if not path.is_dir() and "@." not in path.name]
     names += [name for name in configured if name not in SHARED_UNITS]
     stopped = sorted(set(names), key=lambda name: (name.endswith(".service"), name))
-    return Units(stopped, [*links, *drop_ins, *own])
+    instances = [path.name.replace("@.", "@*.") for path in own if "@." in path.name and not path.is_dir()]
+    return Units(stopped, [*instances, *TRANSIENT], [*links, *drop_ins, *own])
 
 
 def is_ours(labels: t.Mapping[str, str], root: str) -> bool:

@@ -78,12 +78,12 @@ def remove_services(root: str) -> bool:
     for name in units.stopped:
         if not succeeds("systemctl", "disable", "--now", name) and succeeds("systemctl", "is-active", name):
             demand("systemctl", "stop", name)
-    demand("systemctl", "stop", *belongings.TRANSIENT)
+    demand("systemctl", "stop", *units.patterns)
     had_containers = remove_containers(root)
     for path in [*(SYSTEM / name for name in belongings.RUNNING), *units.files]:
         delete(path)
     demand("systemctl", "daemon-reload")
-    succeeds("systemctl", "reset-failed", *units.stopped, *belongings.TRANSIENT)
+    succeeds("systemctl", "reset-failed", *units.stopped, *units.patterns)
     while succeeds("iptables", "--wait", "--check", *BRIDGES.split()):
         demand("iptables", "--wait", "--delete", *BRIDGES.split())
     if has_table := succeeds("nft", "list", *TABLE):
