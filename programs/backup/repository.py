@@ -67,7 +67,8 @@ def name_of(code: int, said: str, where: str) -> Failure:
             keys = KEYS.get(where.partition(":")[0]) if name == "REFUSED" else ""
             return Failure(name, f"{where} does not accept {keys}: {last}" if keys else f"{where}: {last}")
     name, meaning = CODES.get(code, ("FAILED", f"restic ended with {code}."))
-    return Failure(name, f"{where}: {meaning} {last}")
+    # Of a missing repository, restic only says the same in three lines.
+    return Failure(name, f"{where}: {meaning}" if name == "NO_REPOSITORY" else f"{where}: {meaning} {last}")
 
 
 class Repository:

@@ -61,20 +61,28 @@ class Found(t.NamedTuple):
     unread: t.Sequence[str] = ()
 
 
+def is_new_repository(settings: Settings, path: str, problem: Failure) -> bool:
+    """A backup host that a recovery has built has no repository until its first backup."""
+    is_on_backup_host = path in (settings.repositories[0], *settings.backup_hosts)
+    return problem.code == "NO_REPOSITORY" and is_on_backup_host and bool(recovery(settings))
+
+
 def everywhere(settings: Settings, tier: str) -> tuple[Copies, list[Failure]]:
     """All snapshots of the system, and what is wrong with repositories that do not tell theirs. Raises Failure where none tells any."""
     copies: Copies = []
-    problems = []
+    problems, expected = [], []
     for path in settings.repositories:
         repository = Repository(settings, tier, path)
         try:
             copies += [(repository, snapshot) for snapshot in repository.snapshots()]
         except Failure as exc:
             problems.append(exc)
+            if is_new_repository(settings, path, exc):
+                expected.append(exc)
     if problems and not copies:
         code = next((problem.code for problem in problems if problem.code != "NO_REPOSITORY"), "NO_REPOSITORY")
         raise Failure(code, " ".join([f"No repository has shown a backup of {tier}.", *map(str, problems)]))
-    return copies, problems
+    return copies, [problem for problem in problems if problem not in expected]
 
 
 def may_miss_newest(settings: Settings, tier: str, copies: Copies) -> bool:

@@ -52,6 +52,12 @@ def test_name_of_a_failure(exit_code: int, said: str, expected: str) -> None:
     assert part("backup.repository").name_of(exit_code, said, "the repository").code == expected
 
 
+def test_a_missing_repository_is_reported_without_restics_output() -> None:
+    said = '{"message_type":"exit_error","code":10,"message":"Fatal: repository does not exist: unable to open config"}'
+    failure = part("backup.repository").name_of(10, said, "rest:https://192.0.2.7/redis")
+    assert str(failure) == "NO_REPOSITORY: rest:https://192.0.2.7/redis: There is no repository at the server."
+
+
 @pytest.mark.parametrize(("own", "lives"), [(False, False), (False, True), (True, False)])
 def test_the_lock_of_a_killed_process_keeps_nobody_out(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, own: bool, lives: bool) -> None:
     """restic would wait for it as for any other. The server's user, as whom old snapshots are removed, takes those of root for dead."""

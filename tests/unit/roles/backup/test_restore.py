@@ -96,6 +96,31 @@ def test_each_repository_that_cannot_be_listed_is_named(tmp_path, monkeypatch):
     assert len(found.copies) == 1 and "Not REFUSED" in found.unread[0]
 
 
+@pytest.mark.parametrize(
+    ("recovers", "own", "noted"),
+    [
+        (True, "NO_REPOSITORY", ["second-bucket"]),
+        (True, "REFUSED", ["own", "second-bucket"]),
+        (False, "NO_REPOSITORY", ["own", "standby", "second-bucket"]),
+    ],
+)
+def test_only_a_recovery_expects_backup_hosts_without_a_repository(tmp_path, monkeypatch, recovers, own, noted):
+    restore = part("backup.restore")
+
+    def listed(repository):
+        place = repository.where.partition("/")[0]
+        if place != "bucket":
+            raise Failure(own if place == "own" else "NO_REPOSITORY", place)
+        return snapshots((10, 20))
+
+    monkeypatch.setattr(restore.Repository, "snapshots", listed)
+    if recovers:
+        (tmp_path / "recovery.json").write_text('{"redis": null}')
+    places = ("own", "standby", "bucket", "second-bucket")
+    found = restore.find(settings_in(tmp_path, repositories=places, backup_hosts=places[:2]), "redis", 30)
+    assert [note.split()[-1].rstrip(".") for note in found.unread] == noted
+
+
 @pytest.mark.parametrize(("other", "expected"), [((2, 4), ["own3", "other4"]), ((2, 4, 6), ["other6"])])
 def test_of_backups_that_end_at_the_same_second_the_last_is_taken(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, other: tuple[int, ...], expected: list[str]
