@@ -9,6 +9,17 @@
 - name: Find out whether a host is off
   import_playbook: internal/roll_call.yml
 
+# Other errors of the inventory do not stop a plan, but no later play could find its hosts.
+- name: Report a wrong entry of an application or a tier
+  hosts: "{{ lookup('novacorrente.platform.hosts', 'faulty') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tags: [always]
+  tasks:
+    - name: Check the inventory
+      novacorrente.platform.validate: {online: false}
+      run_once: true
+
 - name: Check the options
   import_playbook: internal/options.yml
 

@@ -28,6 +28,14 @@ def is_asked_for() -> bool:
     return "novacorrente.platform.validate" in context.CLIARGS.get("args", ())
 
 
+def not_yet_shown(lines: list[str]) -> list[str]:
+    """Notes them as shown. A run may validate several times, as a recovery does."""
+    shown = run.recall("warnings") or []
+    new = [line for line in lines if line not in shown]
+    run.note("warnings", [*shown, *new])
+    return new
+
+
 class ActionModule(ActionBase):
     """Checks the inventory on the controller, and gathers what the hosts said about themselves."""
 
@@ -63,7 +71,7 @@ class ActionModule(ActionBase):
             if errors or is_asked_for() or not short_output.is_on():
                 colour = "COLOR_ERROR" if errors else "COLOR_WARN" if warnings else "COLOR_OK"
                 self._display.display(f"\n{text}\n", color=C.config.get_config_value(colour))
-            elif lines := [warning_line(finding) for finding in final if not finding.accepted_risk]:
+            elif lines := not_yet_shown([warning_line(finding) for finding in final if not finding.accepted_risk]):
                 self._display.display(inert("\n".join(lines)), color=C.config.get_config_value("COLOR_WARN"))
             if errors:
                 codes = ", ".join(dict.fromkeys(finding.code for finding in final if finding.level == ERROR))

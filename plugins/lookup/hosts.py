@@ -28,6 +28,7 @@ options:
       - V(acting) is the host that does the work of O(group). That is its first one, unless the run goes on without it.
       - V(off) lists the hosts that the run goes on without, and V(lock hosts) those that keep the platform's lock.
       - V(roll call) matches the managed hosts if the run has yet to find out whether one is off.
+      - V(faulty) matches every host if an entry of an application or a tier cannot be read, and otherwise none.
       - V(state hosts) is C(platform_state_hosts), also outside a role. V(single tiers) lists tiers with one member.
       - V(site address) is the address of the edge that visitors use, and the default of C(probe_address).
       - V(own address) is the address of the first edge host that is open to visitors itself. It may be empty.
@@ -108,6 +109,7 @@ TERMS = (
     "off",
     "lock hosts",
     "roll call",
+    "faulty",
     "state hosts",
     "single tiers",
     "site address",
@@ -193,7 +195,11 @@ class LookupModule(LookupBase):
             # These plays come before validation, which reports the error with its file and line.
             if terms[0] in ("roll call", "at once"):
                 return ["nobody"]
+            if terms[0] == "faulty":
+                return ["all"]
             raise
+        if terms[0] == "faulty":
+            return ["nobody"]
         if any(entry["remote"] for entry in catalog.values()):
             preload_cluster_client()
         if terms[0] == "names" and (role := kwargs.get("role")):

@@ -10,6 +10,8 @@ import pytest
 from plays import REPOSITORY, write_files
 from projects import Machine
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.processes import COMMAND
+
 # Runs a verb as if the hosts were set up, and prints what the engine was given.
 SET_UP = """
 import json, pathlib, sys
@@ -66,6 +68,28 @@ def test_a_plan_by_the_playbook_has_its_document_and_no_recap(machine):
     found = json.loads(done.stdout)
     assert "Running plan.yml, because" in done.stderr and "PLAY RECAP" not in done.stderr
     assert (found["ok"], found["status"]) == (False, done.returncode) and "unreachable: node1" in found["error"]
+
+
+def test_a_plan_reports_a_wrong_entry_as_validation_does(machine):
+    apps = "platform_apps:\n  shop: {image: localhost/shop, hosts: app, replicaz: 2}\n"
+    write_files(machine.project, {"inventories/prod/group_vars/all/a.yml": apps})
+    done = run(machine, "plan")
+    shown = done.stdout + done.stderr
+    assert done.returncode == 2 and "ERROR APP_KEY_UNKNOWN" in shown and "group_vars/all/a.yml:2" in shown, shown
+    assert "The lookup plugin" not in shown and "unreachable" not in shown, shown
+
+
+def test_a_command_that_validates_twice_warns_once(machine):
+    """A recovery runs site.yml twice."""
+    task = {"novacorrente.platform.validate": {"checked": "{{ checked }}", "preflight": {}}}
+    plays = []
+    for codes in (["BACKUP_NO_ESCROW"], ["BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"]):
+        checked = {"findings": [{"code": code, "level": "warning", "message": "Look."} for code in codes], "hosts": {}}
+        plays.append({"hosts": "all", "gather_facts": False, "vars": {"checked": checked}, "tasks": [task]})
+    write_files(machine.project, {"twice.yml": plays})
+    done = run(machine, "twice.yml", "-i", "inventories/prod", program=["ansible-playbook"], **{COMMAND: "1"})
+    warned = [line.split()[1] for line in done.stdout.splitlines() if line.startswith("Warning")]
+    assert (done.returncode, warned) == (0, ["BACKUP_NO_ESCROW:", "ALERTS_NO_CHANNEL:"]), done.stdout + done.stderr
 
 
 def test_doctor_lists_its_checks(machine, tmp_path):
