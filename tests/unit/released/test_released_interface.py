@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import ast
 import pathlib
+import re
 import subprocess
 import sys
 
@@ -20,7 +21,12 @@ from ansible.plugins.loader import filter_loader
 HERE = pathlib.Path(__file__).resolve().parent
 # Other playbooks import these. They were never offered to users.
 INTERNAL = {"open", "options", "prepare", "decide", "roll", "roll_tiers", "take_back", "close", "service", "ca_phase"}
-CODES = "from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import CODES; print(*CODES)"
+# How the comment at the top of a playbook names an option: in an example, in its list, or as an alias.
+OPTION = re.compile(r"-e '?(\w+)=|^# - `(\w+)`|`(\w+)` is an alias", re.MULTILINE)
+KINDS = {"playbook", "option", "role", "variable", "module", "filter", "lookup", "callback", "finding"}
+KINDS |= {"key", "verb", "flag"}
+# The first releases had no applications, or no command.
+NOT_YET = {"b96ef1f": {"key", "verb", "flag"}, "4380a3c6": {"verb", "flag"}}
 
 
 def load(text):
@@ -60,6 +66,11 @@ def plugin_names(root, kind, path):
     yield from (f"{kind} {path.stem} returns {name}" for name in keys(found.get("RETURN")))
 
 
+def options(playbook):
+    comment = playbook.read_text().partition("\n- ")[0]
+    return {f"option {playbook.stem} {''.join(found)}" for found in OPTION.findall(comment)}
+
+
 def interface(root):
     names = {f"playbook {path.stem}" for path in root.glob("playbooks/*.yml") if path.stem not in INTERNAL}
     for path in root.glob("roles/*/meta/argument_specs.yml"):
@@ -68,15 +79,20 @@ def interface(root):
         names.update(f"variable {name}" for entry in load(path.read_text())["argument_specs"].values() for name in keys(entry.get("options")))
     for kind, folder in {"module": "modules", "filter": "filter", "lookup": "lookup", "callback": "callback"}.items():
         names.update(name for path in root.glob(f"plugins/{folder}/[a-z]*.*") for name in plugin_names(root, kind, path))
-    codes = subprocess.check_output([sys.executable, "-c", CODES], cwd=root / ".ansible" / "collections", text=True)
-    return names | {f"finding {code}" for code in codes.split()}
+    names.update(name for path in root.glob("playbooks/*.yml") if path.stem not in INTERNAL for name in options(path))
+    loaded = subprocess.check_output([sys.executable, HERE / "loaded_names.py", root], text=True)
+    return names | set(loaded.splitlines())
+
+
+@pytest.fixture(scope="module")
+def present():
+    return interface(HERE.parents[2])
 
 
 @pytest.mark.parametrize("release", sorted(HERE.glob("*.txt")), ids=lambda path: path.stem)
-def test_every_released_name_still_exists(release):
+def test_every_released_name_still_exists(release, present):
     released = set(release.read_text().splitlines())
-    assert {line.split()[0] for line in released} == {"playbook", "role", "variable", "module", "filter", "lookup", "callback", "finding"}
-    present = interface(HERE.parents[2])
+    assert {line.split()[0] for line in released} == KINDS - NOT_YET.get(release.stem, set())
     # A variable that lists no choices any more takes each of the old ones.
     unlimited = present - {name.partition("=")[0] for name in present if "=" in name}
     assert sorted(name for name in released - present if name.partition("=")[0] not in unlimited) == []
