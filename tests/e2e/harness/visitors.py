@@ -53,6 +53,13 @@ class Traffic:
         assert self.failures == [], self.failures[:10]
         assert self.answers
 
+    def assert_one_outage(self, what: str, rate: float, seconds: float) -> None:
+        """All failures are within ``seconds`` of each other, and requests succeed afterwards."""
+        numbers = [int(line.split()[2].rstrip(":")) for line in self.failures]
+        lasted = (max(numbers) - min(numbers)) / rate if numbers else 0
+        print(f"{what}: {len(numbers)} of {len(self.answers) + len(numbers)} requests failed, within {lasted:.0f} s")
+        assert lasted <= seconds and max(self.answers) > max(numbers, default=-1), self.failures
+
 
 @contextlib.contextmanager
 def traffic(request: t.Callable[[int], tuple[int, str]], rate: float = 20) -> t.Iterator[Traffic]:

@@ -9,9 +9,10 @@ from harness import notes_site, user_project
 
 pytestmark = pytest.mark.long
 
-RELEASE, HOSTS = "c6f5911d", {"released2": 76}
+RELEASE, VERSION, HOSTS = "c6f5911d", "0.4.0", {"released2": 76}
 RESTART_SECONDS, FREE_ADDRESS = 30, 77
 DATABASES = "docker ps -qf label=novacorrente.tier=postgresql; docker ps -qf label=novacorrente.tier=redis"
+SNAPSHOTS = "find /srv/platform/backup/repositories -path '*/snapshots/*' -type f -printf '%f\\n'"
 
 
 def deploy_with_another_address(notes):
@@ -29,6 +30,7 @@ def test_its_databases_timers_and_backups_are_kept_and_only_the_announced_restar
     with user_project.project("last-release", 1, "", HOSTS) as project:
         monkeypatch.setenv("E2E_COMMIT", RELEASE)
         notes = notes_site.Notes(project, HOSTS)
+        assert f"version {VERSION}" in notes.said("--version")
         notes.init()
         notes.site.write(quick={"platform_canary_seconds": 1, "rollout_gate_healthy_time": 1})
         notes.corrente("deploy")
@@ -37,9 +39,11 @@ def test_its_databases_timers_and_backups_are_kept_and_only_the_announced_restar
         notes.corrente("backups", "--now")
         moment, backed_up, databases = notes.moment(), set(notes.acknowledged), notes.site.on_host(DATABASES)
         notes.corrente("backups", "postgresql", "--now")
+        old_snapshots = {name[:8] for name in notes.site.on_host(SNAPSHOTS).split()}
 
         monkeypatch.delenv("E2E_COMMIT")
         project.machine.install_command("wheel")
+        assert f"version {VERSION}" not in notes.said("--version")
         notes.reads = notes.writes = 1
         with notes.visited() as (reads, writes):
             shown = notes.said("deploy")
@@ -63,5 +67,7 @@ def test_its_databases_timers_and_backups_are_kept_and_only_the_announced_restar
             notes.site.on_host(f"systemctl restart {service} || ! journalctl --lines=20 --unit={service}")
         assert notes.site.on_host("systemctl list-units --no-legend --state=failed,auto-restart 'platform-*'") == ""
 
-        notes.corrente("restore", "postgresql", "redis", "volumes", "--to", moment, "--yes")
+        shown = notes.said("restore", "postgresql", "redis", "volumes", "--to", moment, "--yes")
+        used = set(re.findall(r"from snapshot ([0-9a-f]{8})", shown))
+        assert len(used) == 3 and used <= old_snapshots, shown
         assert [set(names) for names in notes.stored().values()] == [backed_up] * 3

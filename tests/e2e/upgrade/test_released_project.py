@@ -11,6 +11,7 @@ from harness.app_site import Site
 pytestmark = pytest.mark.long
 
 HOSTS = {"released1": 75}
+RATE, RESTART_SECONDS = 3, 30
 MIRROR = {"image": "{{ platform_images.mirror }}", "hosts": "app", "uses": ["redis"], "env": {"REDIS_URL": "${redis.url}"}, "memory_mib": 128}
 # Its image also declares a volume, which that release did not keep.
 APPS = {"shop": {**MIRROR, "port": 8000, "routes": ["/shop"], "volumes": {"themes": "/app/themes"}, "user": "root"}, "tasks": MIRROR}
@@ -59,6 +60,9 @@ def test_a_project_of_eeddf71b_keeps_its_databases_timers_and_backups_and_can_re
         def release():
             return site.on_host("readlink /srv/platform/web/current")
 
+        def post(_number):
+            return site.visit("/post", method="POST")
+
         def corrente(*words, status=0):
             code, shown = machine.run(support.REPO / "tools/corrente", *words, timeout=user_project.SECONDS)
             assert code == status, shown
@@ -75,12 +79,17 @@ def test_a_project_of_eeddf71b_keeps_its_databases_timers_and_backups_and_can_re
         site.on_host("sleep 2 && platform-backup ledger && platform-backup run")
 
         databases, old, machine.collections = started(), release(), current
-        with visitors.traffic(lambda _number: site.visit("/post", method="POST"), 3) as traffic:
-            assert "Running site.yml" in corrente("deploy") and release() != old
+        with visitors.traffic(post, RATE) as traffic:
+            shown = corrente("deploy")
+        assert "Running site.yml" in shown and release() != old
+        # docs/guides/upgrade.md announces the restart of the one edge host.
+        assert "edge: out of service during each restart" in shown, shown
+        traffic.assert_one_outage("an upgrade", RATE, RESTART_SECONDS)
+        with visitors.traffic(post, RATE) as traffic:
             # The inventory cannot describe the files that the older version has rendered.
             assert "the old release is live" in corrente("rollback", "web", status=3) and release() == old
             assert "the new release is live" in corrente("deploy")
-        traffic.assert_none_failed("an upgrade")
+        traffic.assert_none_failed("a rollback to the old release, and a deployment")
         assert started() == databases and "mongodb" in databases and "postgresql" in databases
 
         site.on_host(f"rm -r {OLD_PROGRAMS}")

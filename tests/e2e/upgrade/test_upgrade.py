@@ -37,6 +37,8 @@ class Release:
         self.checkout = released.check_out(commit)
         self.inventory = self.checkout / "inventories" / "lab"
         (self.checkout / ".lab").symlink_to(support.REPO / ".lab")
+        # The release's inventory reads the sample tables from there.
+        shutil.copytree(support.REPO / "examples/pipeline/tables", support.REPO / ".lab/sources", dirs_exist_ok=True)
         for folder in ("pki", "reports"):
             (support.INVENTORY / folder).mkdir(exist_ok=True)
         for name in ("generated.yml", "pki", "reports"):
