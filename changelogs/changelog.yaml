@@ -913,3 +913,339 @@ releases:
           name: move
           namespace: null
     release_date: '2027-01-03'
+  0.5.0:
+    changes:
+      bugfixes:
+        - A file of the inventory in UTF-16 or Windows-1252 is refused with its name,
+          the cause and the fix.
+        - A stray file in the inventory's directory no longer becomes a host. The
+          run stops, or warns if it cannot tell.
+        - app - after a boot, an application or a job starts when its proxy and the
+          services in its ``uses`` answer, or after 5 minutes. One that connects only
+          once stayed broken.
+        - applications - spreading a running application with a volume is refused,
+          unless the volume has ``per_host``.
+        - backup - on a host whose time zone is not UTC, each backup of MongoDB reported
+          a wrong clock, and raised an alert.
+        - corrente - ``blocked`` and ``waf_exclusions`` propose a narrow exclusion
+          for any path and field, or warn.
+        - corrente - ``blocked`` and ``waf_exclusions`` tell apart requests with one
+          ID, and stay quick on long logs.
+        - corrente - ``logs`` no longer takes errors and visitors' requests for the
+          platform's own checks.
+        - corrente - a deployment that has lost the lock says so, instead of "no reason
+          is known".
+        - corrente deploy - an unexpected error is reported. It was hidden by a second
+          try with ``site.yml``.
+        - corrente deploy - the first release after a reboot no longer sets up the
+          whole host again.
+        - corrente import compose - a limit of 0 means no limit. Refusals name the
+          line and the cause.
+        - corrente import compose - a writable directory below ``/etc`` becomes a
+          volume, so that what is written there outlives a release. A service that
+          reads another's directory shares its volume.
+        - corrente import compose - addresses of the developer's machine in variables
+          and routes are rewritten or noted. So are proxies with their own TLS, and
+          services that only an image's defaults name. Redis stays a service of its
+          own if a client may select a database by its number.
+        - corrente import compose, corrente env import - a comment after an empty
+          value is no longer taken for the value. ``RABBITMQ_ERLANG_COOKIE`` and the
+          like are encrypted, and settings such as ``NEXTAUTH_URL`` are not.
+        - corrente init - it imports the Compose file before it asks for the vault's
+          password, and also if the images cannot be locked. When it is ended, it
+          says what it has written.
+        - corrente move, recover and grow - they add the image of restic that Ubuntu
+          24.04 needs, before hosts.yml changes.
+        - corrente plan, plan.yml - a wrong entry of ``platform_apps`` is reported
+          by validation, with its file and line.
+        - corrente recover - it prints each warning once, and no error of restic for
+          the new server's empty repository.
+        - corrente recover - only an interrupted recovery of the whole site lets it
+          run on servers that have a platform. After an interrupted ``minio_grow``
+          it replaced the live data of the other stores.
+        - corrente releases - a run that was killed is listed with its applications,
+          images and commit.
+        - corrente secrets set - it stores a missing password of the platform, as
+          validation advises.
+        - corrente status and status.yml - an application whose routes answer with
+          a server error, or that fails its ``health`` check, is no longer shown as
+          healthy.
+        - host - with systemd 259 and newer, the first client of an idle service is
+          no longer reset.
+        - images - a build no longer fails with a KeyError if ``docker save`` omits
+          a layer, as it can with containerd's image store. A build on a host also
+          stops before that store's disk is full.
+        - init - it refuses a virtual address that another answer names, or that a
+          host knows as its own, its gateway's or the operator's.
+        - maintenance - packages are downloaded before the first host is taken out
+          of service.
+        - minio_grow - the space and the image of the new nodes are checked before
+          anything stops.
+        - move, rebuild - the copies that ``corrente db import`` has saved were left
+          behind by a move, and deleted by a rebuild.
+        - move.yml - the new server no longer repeats a scheduled run that the old
+          one has made during the copy.
+        - plan.yml - a member that could not be prepared is no longer reported as
+          a host that did not answer. After the name of an application has been changed
+          by hand, the refusal names ``corrente rename``.
+        - prometheus - the entry page shows a rollout's summary line by line, and
+          no longer cuts it within a word or a hash.
+        - rebuild - data that were set aside were deleted if their directory's name
+          did not begin with ``data``.
+        - rebuild, disaster_recovery - the hosts, the inventory, the lock and the
+          backups are checked before anything stops.
+        - restore - after a failure, the applications stay held if the record of half-replaced
+          stores cannot be read.
+        - restore, rollback_with_data - the time, the repositories, the backup's content,
+          the logins, the space and the safety copy are checked while the applications
+          serve. A refusal no longer shows visitors the maintenance page.
+        - restore, rollback_with_data, rebuild, disaster_recovery, stop, remove_host
+          - applications stop before those that they use, and start after them.
+        - rollback_with_data - keys of Redis are no longer deleted before it is known
+          that the restored ones fit.
+        - rollback_with_data - the images of the old releases are pulled before anything
+          stops.
+        - rollout - a recovery point, ``before_deploy`` and ``after_deploy`` start
+          only after the lock host has confirmed the lock. A recovery point whose
+          connection drops is asked for again.
+        - rollout - a release with ``after_deploy`` gets a recovery point even if
+          its image is the same.
+        - rollouts - a database that grows from one member restarts that one after
+          its clients know the new ones.
+        - rollouts - if a member has started without a gate after it, the cluster
+          must stay healthy for ``rollout_gate_healthy_time`` before another member
+          stops. A release that crashed late could take two members down.
+        - secrets.yml - a restored secret that contains ``{{`` is no longer read as
+          a template.
+        - update.yml - applications that share a tag and run different digests each
+          keep their own during the update of another image. An update is refused
+          if it would restart or change anything that it does not name.
+        - update.yml - no longer says "up to date" of a tag that it cannot compare,
+          and never takes an image that was built before the one that runs.
+        - update.yml - once the rollout of a version has begun, no older version is
+          tried, since the data may be migrated. An image that an earlier rollout
+          had, and that no longer runs, is skipped.
+        - update.yml - only the updated entry's reference is rewritten. An application
+          or an image of the platform with an equal reference stays as it is.
+        - validate - a change that would close the address that visitors use is refused
+          (``SITE_ADDRESS_CLOSED``, ``VIP_CHANGED``).
+      major_changes:
+        - api, worker, scheduler, applier - the roles are presets of ``platform_apps``,
+          and are no longer deprecated.
+        - corrente - ``grow`` takes a one-host platform to three hosts while it serves.
+        - inventories - ``prod`` and ``staging`` have three hosts. The thirteen hosts
+          are in ``thirteen-hosts.yml``.
+        - rollouts - with three or more hosts, any one may be off. Deployments and
+          rollbacks of applications, backups, restores and alerts go on. An application
+          that has missed a rollout stays stopped until the next deployment.
+      minor_changes:
+        - A new guide shows a playbook that rolls your own service with the gates
+          and the rollout filters.
+        - Compose files, .env files and the inventory's YAML files have limits of
+          size, nesting and aliases, which ``docs/reference/files.md`` lists. The
+          imports of large files are much faster.
+        - Molecule - ``molecule test -s ROLE`` creates its own hosts and removes them,
+          for host, docker, minio, mongodb, neo4j, api, frontend, tls and backup.
+          Their checks include those of the other scenarios, which are gone.
+        - The reference of the playbooks is one page, ``docs/reference/playbooks/README.md``.
+        - '``platform_derive_settings``, which ``init`` now sets, derives the virtual
+          address, the hosts that keep the CA, the idle mode, and the risks and outages
+          of single members from the hosts. Validation names the written settings
+          that are in the way on three or more hosts (``SETTING_SUPERSEDED``).'
+        - app - ``copies.keep`` also takes ``command``, ``entrypoint``, ``before_deploy``
+          and ``mask``.
+        - app - ``files`` takes a file of the controller by ``src``, and ``scratch_mib``
+          sizes the scratch directories.
+        - app - ``uses.redis.instance`` takes ``both``, with the values ``cache_url``
+          and ``cache_port``.
+        - app - a route's ``allow`` lists the IPv4 and IPv6 networks that may use
+          it. Other clients get 403.
+        - app - routes take ``exact``, ``hidden`` and ``passwords``, and the key ``security_headers``
+          selects strict headers.
+        - app - the key ``metrics_port`` collects the metrics of a worker.
+        - app - the key ``probe_session`` lets the probe log in, read, write and keep
+          a WebSocket open during a rollout.
+        - app - the keys ``alerts`` and ``dashboard`` give an application its own
+          alerting rules and charts.
+        - app - the keys ``smoke_test``, ``after_deploy``, ``before_rollback`` and
+          ``after_restore`` run a command.
+        - app - with ``drain_first`` a worker finishes its job before a host's maintenance.
+        - applications - ``before_deploy`` does not run again for members that only
+          catch up with the others.
+        - backup - further hosts of the group are standbys, which take over while
+          the first host is off.
+        - corrente - ``deploy``, ``plan`` and ``doctor`` have the option ``--json``.
+        - corrente - ``logs`` hides credentials in a CI job.
+        - corrente - ``move`` and ``recover`` accept any login with sudo, such as
+          ``ubuntu@host``.
+        - corrente - ``plan``, ``restart`` and ``scale`` start no playbook if the
+          hosts are set up.
+        - corrente - no verb shows Ansible's recap or a line for each changed task.
+          A terminal gets one line of progress. ``corrente playbook`` keeps the details
+          with ``-v``, ``--diff`` or ``--check``.
+        - corrente add - ``workflows`` and ``awx`` add those files later.
+        - corrente add - it adds PostgreSQL, MongoDB, Redis, Neo4j or MinIO to an
+          inventory and an application, with the settings, secrets and images.
+        - corrente backups - it shows whether each further repository, such as a bucket,
+          has the newest backup.
+        - corrente db - ``--restored`` opens the PostgreSQL or the stateful service
+          that ``restore_beside`` has started.
+        - corrente db - ``shell`` opens MariaDB, RabbitMQ and other stateful services,
+          and ``dump`` dumps MariaDB.
+        - corrente db - ``skip-member`` lets a restore of PostgreSQL go on without
+          a member that is lost for good.
+        - corrente db tunnel - opens a tunnel for a desktop client. With ``--read-only``,
+          PostgreSQL gets a temporary login that can only read.
+        - corrente deploy - it asks each new route as a visitor would, and warns of
+          a status 400, a redirect loop or a redirect to localhost.
+        - corrente doctor - it says what the loss of each host would stop.
+        - corrente import compose - a Caddy that only forwards is replaced by routes.
+          Variables such as ``NEXT_PUBLIC_*`` become build arguments, and lists such
+          as ``ALLOWED_HOSTS`` get the site's name.
+        - corrente init - in a terminal it writes eleven files and a short ``main.yml``,
+          and asks before it adds workflows or playbooks for AWX. ``--minimal`` and
+          ``init_minimal`` do that without a question. Scripts get all files as before.
+        - corrente move - ``--via`` (``move_via``) names the address at which the
+          old server reaches the new one. Without it, the old server also tries the
+          new one's own address, so an SSH alias or a jump host works.
+        - corrente move, recover and grow - they check all new servers before they
+          change one, refuse a kernel on which MongoDB does not start, and close root's
+          login as ``init`` does.
+        - corrente remove, remove.yml - take the platform off its hosts. Data and
+          backups stay, unless ``--delete-data`` is given.
+        - corrente secrets set - without ``--app`` it refuses an unknown name in small
+          letters, and a secret of the platform in capitals. With ``--app`` it refuses
+          the name of a secret of the platform, which ``env import`` skips.
+        - edge - ``edge_waf_exclusions`` and ``edge_limits`` accept paths and fields
+          in any script.
+        - edge - one host gets a ``platform_vip`` and further hosts by a reload. The
+          edge restarts once at the upgrade.
+        - edge - with ``platform_derive_settings``, several hosts can serve on their
+          own addresses, without a shared one.
+        - frontend - a new preset serves the example's dashboard, so that its release
+          does not restart the edge.
+        - healing - the alert ``MemberBehind`` names an application that has missed
+          a rollout.
+        - images.yml - it says which image it is building.
+        - init - it chooses MongoDB 7.0 if 8.0 would not start on a host's kernel.
+        - init - with three or more hosts, the registry, Prometheus and the backups
+          each have two.
+        - lab - ``make demo`` deploys a copy of ``inventories/prod`` by ``site.yml``,
+          and compiles no Go.
+        - lab - the new module ``lab_hosts`` creates, starts and removes the hosts
+          with the Python package ``docker``.
+        - maintenance.yml - it refuses to install or boot a kernel on which the host's
+          MongoDB does not start. ``KERNEL_BREAKS_MONGODB`` also warns of an installed
+          one, and no longer appears with ``mongodb_version`` 7.0.
+        - platform-backup - ``password TIER`` prints the password of that repository,
+          for restic's own commands.
+        - probe - it asks the address that ``platform_domain`` resolves to, if that
+          is one of the edge.
+        - probe - it starts before the set-up of the hosts changes, so it sees what
+          a firewall closes.
+        - registry - an entry of ``registry_sources`` may be a dictionary with the
+          keys of an application's ``build``. Its image is built again when a file
+          changes that its ``.dockerignore`` does not exclude.
+        - registry - further hosts of the group run standbys that copy each other's
+          images. Image names do not change.
+        - restore, rollback_with_data, rebuild, disaster_recovery - the option ``restore_check=false``
+          skips the check of the backup that now comes before the applications stop.
+        - restore_beside - starts stateful services on their restored volumes, and
+          says in sentences how to connect.
+        - rollout_lock - three hosts keep the lock, of which two must answer. ``rollout_keeper``
+          still names a single one.
+        - rollouts - one engine conducts the rollouts of databases and the edge too,
+          for the playbooks and for ``corrente``. Their steps are lines of one task,
+          and no longer tasks of their own. The roles of these tiers no longer have
+          the task files ``drain``, ``undrain``, ``leader``, ``migrate``, ``settle_new``
+          and ``without_routes``. Your own tiers keep theirs.
+        - site.yml - after it has set up a host, it tries a signal and a connection
+          to the host in a container. A failure stops the run with ``CONTAINER_SIGNAL_DENIED``
+          or ``CONTAINER_CANNOT_REACH_HOST``, which ``platform_accept_risks`` can
+          accept.
+        - site.yml - deploys in a single task if the hosts are set up and only releases
+          of applications differ.
+        - 'site.yml - with ``platform_make_missing: true`` it creates the secrets
+          that the inventory lacks, builds and locks the images, and deploys them
+          in the same run. It never replaces a secret. It stops before it writes anything
+          if there is no vault password, if deployed hosts may depend on a missing
+          secret, or in a job of CI or AWX.'
+        - tests - ``make test-all`` runs on two shared platforms, in two lanes. ``make
+          test-rare`` has the long and seldom needed parts, and ``make test-changed``
+          those that a change touches. A skipped test fails its part unless it is
+          listed in ``tests/skips.yml``.
+        - tools/ci - it runs the collection's playbook if the project has no file
+          for it.
+        - update.yml - ``platform_update_wait_days`` holds back an image until it
+          is that many days old.
+        - update.yml - follows build numbers and base versions in a tag's suffix,
+          and dated releases. It names each newer line of versions outside the policy,
+          also with the policy ``digest``.
+        - validate - the error ``VARIABLE_PLACEHOLDER`` names each variable whose
+          value is still ``change-me``, before any host is contacted. If you mean
+          that value, add the code to ``platform_accept_risks``.
+      release_summary: With three hosts, any one may be off, and ``corrente grow``
+        takes one host to three. One engine rolls out all tiers, and the example's
+        roles are presets of ``platform_apps``. The edge restarts once. Read ``docs/guides/upgrade.md``
+        before you upgrade.
+      security_fixes:
+        - Release tests, previews, drills and ``container_gate`` hide credentials
+          in logs as a rollout does.
+        - Terminal escapes, bidirectional controls and workflow commands in logs,
+          commits and requests are printed as text.
+        - copies - a short secret of a stateful service, such as ``1``, made a copy
+          keep every secret that contained it.
+        - copies - values of the vault are also replaced in commands, in the paths
+          of checks, and where a filter has encoded them.
+        - corrente secrets set - it stores each variable of the platform for the platform.
+          ``backup_s3_access_key`` went to the only application before. The warning
+          ``SECRET_MISPLACED`` names an application that has such a secret.
+        - drill - a deployment that changed only releases left the drill's recipes
+          as they were. The drill then lacked new files, and gave a new variable its
+          secret of production.
+        - host - viewers and deployers reach no container, no application's proxy
+          and no loopback port from their shells or by ``ssh -L``. A proxy logs in
+          for any client, so they could write to Redis and call private applications
+          without a password. A tier of your own admits them with ``people`` on a
+          port of its descriptor.
+    fragments:
+      - 0.5.0.yml
+      - add-a-service.yml
+      - application-keys.yml
+      - boot-and-people.yml
+      - check-before-stopping.yml
+      - copies-and-saved-data.yml
+      - derived-settings.yml
+      - imports-and-tags.yml
+      - make-missing.yml
+      - molecule-and-lab.yml
+      - one-conductor.yml
+      - plan-and-recover-output.yml
+      - presets.yml
+      - remove-and-tunnel.yml
+      - rented-servers.yml
+      - rollout-summaries.yml
+      - route-allow.yml
+      - runbook-commands.yml
+      - safe-updates.yml
+      - secret-names-and-file-limits.yml
+      - small-project.yml
+      - test-suite.yml
+      - text-stays-text.yml
+      - three-hosts.yml
+    modules:
+      - description: Try signals and connections to the host in a container.
+        name: container_test
+        namespace: ''
+      - description: Create, start or remove the hosts of a lab.
+        name: lab_hosts
+        namespace: ''
+      - description: Take the platform off a host.
+        name: removal
+        namespace: ''
+    objects:
+      role:
+        - description: Run the dashboard of the example application.
+          name: frontend
+          namespace: null
+    release_date: '2027-01-04'
