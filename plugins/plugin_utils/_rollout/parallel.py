@@ -33,6 +33,9 @@ def independent(entries: t.Iterable[Entry], new: t.Container[str] = ()) -> list[
     def is_ordered(entry: Entry, other: Entry) -> bool:
         if other["name"] in entry["uses"] or entry["name"] in other["uses"]:
             return True
+        # Nobody reaches a new edge, so it can wait for its applications.
+        if entry["kind"] == "edge" and other["kind"] == "application" and entry["name"] in new and other["name"] in new:
+            return False
         return entry["order"] != other["order"] and not (is_new_store(entry) and is_new_store(other))
 
     groups: list[list[Entry]] = []
