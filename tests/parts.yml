@@ -120,7 +120,7 @@ molecule:
   minutes: 4
   paths: [molecule, roles/mongodb, roles/lab, "plugins/*/_mongodb", "plugins/*/_lab"]
 tutorial:
-  run: pytest tests/e2e/manual
+  run: pytest tests/e2e/manual/test_tutorial.py
   lane: beside
   minutes: 6
   paths: [docs/tutorial.md, examples/tutorial, cli, roles/init, roles/host, roles/docker, "plugins/*/_project",
@@ -176,6 +176,12 @@ scenarios:
   minutes: 22
   rare: true
   paths: [molecule]
+killed:
+  run: pytest tests/e2e/manual/test_killed_first_deployment.py
+  lane: beside
+  minutes: 6
+  rare: true
+  paths: ["plugins/*/_host/packages.py", playbooks/internal/tasks/packages.yml]
 disk:
   run: pytest tests/e2e/one_host/test_disk.py
   lane: one-host

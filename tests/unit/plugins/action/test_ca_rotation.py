@@ -17,6 +17,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from ansible_collections.novacorrente.platform.plugins.action.ca_rotation import ActionModule
 from ansible_collections.novacorrente.platform.plugins.action.leaf_certificates import ActionModule as LeafModule
+from ansible_collections.novacorrente.platform.plugins.action.private_ca import ActionModule as PrivateCa
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki import rotation as core
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.certificates import issued_by, load_first, private_keys
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca
@@ -167,3 +168,18 @@ def test_a_ca_whose_key_is_lost_is_replaced_all_the_same(pki: pathlib.Path, kill
     assert new != old and issued_by(load_first(leaf.read_bytes(), "leaf"), new)
     assert complete(pki, "forget") == ("none", False) and load_first(next((pki / "retired").iterdir()).read_bytes(), "old") == old
     assert complete(pki, "none") == ("trust", True) and trusted(pki)[0] == new, "another rotation can follow"
+
+
+def test_the_first_ca_is_made_once_and_takes_up_the_key_of_a_killed_run(tmp_path):
+    pki = tmp_path / "pki"
+    assert act(PrivateCa, pki, check_mode=True, common_name="Shop CA")["changed"] and not pki.exists()
+    assert act(PrivateCa, pki, common_name="Shop CA")["changed"]
+    key = (pki / "ca.key").read_bytes()
+    assert [path.stat().st_mode & 0o777 for path in (pki, pki / "ca.key", pki / "ca.crt")] == [0o700, 0o600, 0o644]
+    assert b"ENCRYPTED" in key and not act(PrivateCa, pki, common_name="Another")["changed"]
+    (pki / "ca.crt").unlink()
+    with pytest.raises(AnsibleActionFail, match="Accepted are 1 to 64"):
+        act(PrivateCa, pki, common_name="x" * 65)
+    assert act(PrivateCa, pki, common_name="Shop CA")["changed"] and (pki / "ca.key").read_bytes() == key
+    assert load_first((pki / "ca.crt").read_bytes(), "ca").subject.rfc4514_string() == "CN=Shop CA"
+    assert len(issue(pki)) == 1 and complete(pki, "none") == ("trust", True)

@@ -46,6 +46,38 @@ def test_independent_members_that_start_first_share_their_time(apps, expected):
     assert rounds(apps) == expected
 
 
+def starts(tiers, in_parallel=True):
+    """The rounds in which new tiers start on one host. `tiers` has each one's role and descriptor."""
+    sources = []
+    for name, (role, keys) in tiers.items():
+        sources.append(Source(name, role, "", {"calls": ["gate"], **keys}, ("gate",), name))
+    catalog = build(sources, {name: ["1"] for name in tiers})
+    facts = {"1": {f"{name}_release": {"state": "new", "release": "new"} for name in tiers}}
+    planned = plan(catalog, members.collected(catalog, facts), {}, {}, {})
+    groups = turns.forward(Run(catalog, facts, Record({"plan": planned})), in_parallel=in_parallel)
+    return " ".join("+".join(each.tier for each in group) for group in groups if group[0].kind == "start")
+
+
+OWN, FOREIGN = "novacorrente.platform.any", "any.role"
+APP, EDGE = {"kind": "application", "order": 50}, {"kind": "edge", "order": 60}
+
+
+@pytest.mark.parametrize(
+    ("tiers", "expected"),
+    [
+        ({"a": (OWN, {"order": 10}), "b": (OWN, {"order": 20}), "c": (OWN, APP)}, "a+b c"),
+        ({"a": (OWN, {"order": 10}), "b": (OWN, {"order": 20, "uses": ["a"]})}, "a b"),
+        ({"a": (OWN, {"order": 10}), "b": (FOREIGN, {"order": 20})}, "a b"),
+        ({"a": (OWN, {"order": 10}), "b": (OWN, {"order": 20, "calls": []})}, "a b"),
+        ({"a": (OWN, APP), "b": (OWN, {**APP, "order": 51}), "e": (OWN, EDGE)}, "a b+e"),
+        ({"a": (OWN, {"order": 10}), "e": (OWN, EDGE)}, "a e"),
+    ],
+)
+def test_new_tiers_that_do_not_depend_on_each_other_start_together(tiers, expected):
+    assert starts(tiers) == expected
+    assert starts(tiers, in_parallel=False) == expected.replace("+", " ")
+
+
 def test_it_can_be_turned_off():
     assert rounds({"a": ("1", {}, True), "b": ("2", {}, True)}, in_parallel=False) == "a@1 b@2"
 
