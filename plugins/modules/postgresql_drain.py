@@ -46,15 +46,25 @@ options:
     type: float
     default: 15
   force:
-    description: Whether the member may stop with transactions that do not end, and without a replica that could replace it.
+    description:
+      - Whether the member may stop with transactions that do not end, and without a replica that could replace it.
+      - The drain then also goes on if the member's router or the primary's server does not answer in time.
     type: bool
     default: false
+  root:
+    description:
+      - Directory under which the tiers are stored. Set it only if the task runs on the member's own host.
+      - With it, the drain kills the member's etcd and starts it again, so that the primary's Patroni uses another one.
+        Without it, a stop of the member can interrupt the primary for some seconds.
+      - If the module is killed while etcd is stopped, the next deployment starts it.
+    type: path
 """
 
 EXAMPLES = r"""
 - name: Move everything off this member
   novacorrente.platform.postgresql_drain:
     member: "{{ inventory_hostname }}"
+    root: /srv/platform
     cluster:
       members: "{{ groups['postgresql'] | novacorrente.platform.members(hostvars, 5432) }}"
       login: "{{ lookup('ansible.builtin.file', '/srv/platform/postgresql/current/secrets/login.json') | from_json }}"
@@ -92,6 +102,7 @@ def main() -> None:
             "pause_timeout": {"type": "float", "default": 5},
             "drain_timeout": {"type": "float", "default": 15},
             "force": {"type": "bool", "default": False},
+            "root": {"type": "path"},
         },
         supports_check_mode=True,
     )

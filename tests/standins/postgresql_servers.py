@@ -85,6 +85,7 @@ def wait_for(what: str, question: t.Callable[[], t.Any], timeout: float = 300) -
 # With this member, a hook of the engine returns its call as a task.
 MEMBER_OF_A_PLAY: t.Any = types.SimpleNamespace(
     host="{{ inventory_hostname }}",
+    root="{{ platform_root }}",
     context=types.SimpleNamespace(variables={"rollout_policy": "strict"}),
     value=lambda name: {"shared": f"{{{{ {name}.shared }}}}"} if name.endswith("_config") else f"{{{{ {name} }}}}",
     call=lambda module, arguments: {f"novacorrente.platform.{module}": arguments},

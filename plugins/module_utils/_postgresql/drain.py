@@ -8,16 +8,18 @@ from __future__ import annotations
 import concurrent.futures
 import contextlib
 import functools
+import socket
 import time
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
-from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import fetch, gate, poolers
+from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import etcd, fetch, gate, poolers
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import Cluster, ClusterError, Session, wait_until
 
 # The applications' proxies check a member every two seconds.
 NOTICE = 2.5
 ATTEMPTS = 3
+ROUTER_TIMEOUT = 15.0
 # Less than the minute after which a pooler resumes by itself.
 PROMOTION_TIMEOUT = 35.0
 CHECKPOINT_TIMEOUT = 900.0
@@ -28,6 +30,32 @@ def tell_router(cluster: Cluster, name: str, path: str) -> bool:
     with contextlib.suppress(ClusterError):
         return bool(cluster.call(name, "router", "POST", path, timeout=2)["changed"])
     return False
+
+
+def divert_clients(cluster: Cluster, name: str, force: bool) -> None:
+    """Sends new connections to other members. A router that only stalls keeps its clients, so it has to answer."""
+    try:
+        cluster.call(name, "router", "POST", "/drain", timeout=ROUTER_TIMEOUT)
+    except ClusterError as exc:
+        if isinstance(exc.__cause__, socket.timeout) and not force:
+            raise ClusterError(f"its router did not answer within {ROUTER_TIMEOUT:g} s. Check the host's load") from exc
+    else:
+        time.sleep(NOTICE)
+
+
+def is_silent_primary(snapshot: gate.Snapshot, name: str) -> bool:
+    """Whether the member holds the leader lock, and its server listens but has not answered."""
+    server = next(member.server for member in snapshot if member.name == name)
+    return bool(server.error) and not server.refused and any(member.patroni.leader == name for member in snapshot)
+
+
+def fetch_for(cluster: Cluster, name: str) -> gate.Snapshot:
+    """A primary that stalls during one check must not be taken for a replica, which stops without a switchover."""
+    for _attempt in range(ATTEMPTS):
+        snapshot = fetch.fetch(cluster)
+        if not is_silent_primary(snapshot, name):
+            break
+    return snapshot
 
 
 def promoted(replicas: t.Mapping[str, Session]) -> str:
@@ -68,7 +96,7 @@ def switch_over(cluster: Cluster, snapshot: gate.Snapshot, old: str, pause_timeo
 
 
 def drain(cluster: Cluster, params: t.Mapping[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
-    name, snapshot = params["member"], fetch.fetch(cluster)
+    name, snapshot = params["member"], fetch_for(cluster, params["member"])
     leads = name in [member.name for member in gate.primaries(snapshot)]
     successor = next((member.name for member in gate.candidates(snapshot)), "") if leads else ""
     result: dict[str, t.Any] = {"changed": True, "successor": successor}
@@ -77,8 +105,9 @@ def drain(cluster: Cluster, params: t.Mapping[str, t.Any], check_mode: bool) -> 
         return result
     if leads and not successor and not params["force"]:
         raise ClusterError("no replica is in sync, so none can replace the primary")
-    if tell_router(cluster, name, "/drain"):
-        time.sleep(NOTICE)
+    if is_silent_primary(snapshot, name) and not params["force"]:
+        raise ClusterError("it holds the leader lock, but its server does not answer. Check its log and its load")
+    divert_clients(cluster, name, params["force"])
     for attempt in range(1, ATTEMPTS + 1) if successor else ():
         force = params["force"] and attempt == ATTEMPTS
         try:
@@ -90,4 +119,8 @@ def drain(cluster: Cluster, params: t.Mapping[str, t.Any], check_mode: bool) -> 
         else:
             result.update(successor=elected, paused_seconds=round(held, 2))
             break
-    return {**result, "connections_left": poolers.close_clients(cluster, name, params["drain_timeout"])}
+    result["connections_left"] = poolers.close_clients(cluster, name, params["drain_timeout"])
+    if params["root"]:
+        primary = result["successor"] or next((member.name for member in gate.primaries(snapshot)), "")
+        etcd.move_patroni(cluster, snapshot, name, primary, params["root"])
+    return result

@@ -11,6 +11,7 @@ def drain(member: Member) -> Calls:
     arguments = {
         "cluster": member.value("__postgresql_cluster"),
         "member": member.host,
+        "root": member.root,
         "pause_timeout": member.value("postgresql_pause_timeout"),
         "drain_timeout": member.value("postgresql_drain_timeout"),
         "force": member.context.variables["rollout_policy"] == FORCED,
