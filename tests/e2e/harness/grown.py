@@ -4,6 +4,8 @@
 import contextlib
 import json
 import shlex
+import shutil
+import subprocess
 import time
 
 from harness import lab_hosts, observed, one_host, pages, support
@@ -17,6 +19,24 @@ for id in $(docker ps -qf label=com.docker.compose.service=app -f label=novacorr
   docker exec $id cat version.txt && echo
 done; true
 """
+# A container's log is removed with it.
+FOLLOW_LOGS = """
+rm -rf /var/tmp/e2e-replaced; mkdir /var/tmp/e2e-replaced
+for name in $(docker ps -f label=novacorrente.tier=postgresql --format '{{.Names}}'); do
+  systemd-run --collect sh -c "docker logs --follow --timestamps --since=1m $name >/var/tmp/e2e-replaced/$name 2>&1"
+done
+"""
+# By the name of their file. Each line of a container's log begins with its time.
+EVIDENCE = {
+    "journal.jsonl": "cat /srv/platform/journal/journal.jsonl",
+    "system.log": "journalctl --no-pager --output=short-iso-precise --since=-30min",
+    "replaced.log": "tail -n +1 /var/tmp/e2e-replaced/*",
+    "containers.log": """
+        for name in $(docker ps --all --format '{{.Names}}'); do
+          echo "==> $name <=="; docker logs --timestamps --since=30m $name
+        done
+    """,
+}
 
 
 def on(host, command):
@@ -79,12 +99,31 @@ def timed(notes):
         notes.write = write
 
 
+@contextlib.contextmanager
+def keeping_evidence(notes):
+    """After a failure, tests/output/growth-TIME has the hosts' logs and journals, and the reports of the runs."""
+    on("node1", FOLLOW_LOGS)
+    try:
+        yield
+    except Exception:
+        folder = support.OUTPUT / time.strftime("growth-%Y%m%dT%H%M%S")
+        folder.mkdir(parents=True)
+        print(f"The logs and reports are in {folder}")
+        with contextlib.suppress(OSError):
+            shutil.copytree(notes.project.inventory() / ".platform/reports", folder / "reports")
+        for host in HOSTS:
+            for name, command in EVIDENCE.items():
+                with contextlib.suppress(subprocess.SubprocessError, UnicodeError):
+                    (folder / f"{host}-{name}").write_text(on(host, f"exec 2>&1\n{command}\ntrue"))
+        raise
+
+
 def grow(notes, section, **values):
     """Under writes to the old address. Returns what the command has printed."""
     first, second = one_host.add_spare_hosts(notes, 2).values()
     hosts = {"first": f"operator@{first}", "second": f"operator@{second}"}
     (line,) = pages.commands(pages.section(GUIDE, section), "corrente grow", **hosts, **values)
-    with timed(notes) as waits, notes.unnoticed("the growth"):
+    with keeping_evidence(notes), timed(notes) as waits, notes.unnoticed("the growth"):
         shown = notes.type(f"{line} --yes")
     print(f"The slowest of {len(waits)} writes took {max(waits):.1f} s")
     assert max(waits) <= LONGEST_WAIT
