@@ -59,13 +59,14 @@
 
 - name: Provide certificates, the operating system, Docker, the registry and monitoring
   import_playbook: internal/hosts.yml
-  vars: {__finishes: true}
+  vars: {__is_site: true}
 
 - name: Announce the applications that will be removed
   import_playbook: internal/leftovers.yml
 
 - name: Prepare all members and plan the rollout
   import_playbook: internal/prepare.yml
+  vars: {__is_site: true}
 
 - name: Roll the tiers
   import_playbook: internal/roll.yml

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # What the tiers need. With rollout_renews the operating system and Docker stay as they are.
-# In: __finishes, from a playbook that goes on to finish.yml.
+# In: __is_site, from site.yml, which goes on to finish.yml.
 - name: Prepare the hosts
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
@@ -76,7 +76,7 @@
     # Rollouts use it, so only the first deployment provides it after the members (finish.yml).
     - name: Provide monitoring
       ansible.builtin.include_tasks: tasks/monitoring.yml
-      when: not (__finishes | default(false) and lookup('novacorrente.platform.rollout', 'is_first'))
+      when: not (__is_site | default(false) and lookup('novacorrente.platform.rollout', 'is_first'))
 
 - name: Check what no fingerprint covers
   hosts: "{{ lookup('novacorrente.platform.rollout', 'with_standby', hosts=query('ansible.builtin.inventory_hostnames', 'registry,backup'))

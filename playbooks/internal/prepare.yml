@@ -11,6 +11,15 @@
       become: true
       run_once: true
 
+- name: Prepare the members of the first deployment
+  hosts: "{{ lookup('novacorrente.platform.rollout', 'first_hosts') if __is_site | default(false) else 'nobody' }}"
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Stage the first releases
+      novacorrente.platform.rollout_run: {do: stage_first}
+      run_once: true
+
 - name: Prepare the members
   hosts: "{{ lookup('novacorrente.platform.rollout', 'staging') }}"
   gather_facts: false

@@ -10,6 +10,7 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import delegates, hosts_off, playbook_options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
@@ -108,6 +109,13 @@ class ActionModule(RolloutAction):
         with self.phase(kept) as driver:
             driver.run(phase(driver.engine))
         return {**kept.rollout, "changed": driver.has_changed, **({"diff": driver.diffs} if driver.diffs else {})}
+
+    def do_stage_first(self) -> Result:
+        """Stages the tiers that need no task files, unless an option of ansible-playbook is about tasks."""
+        if not one_go.is_possible() or self.variables.get("platform_extra_tiers"):
+            return {}
+        tiers = [tier for tier, entry in self.inputs.tiers.items() if entry["role"] == ROLE or entry["calls"]]
+        return {**self.conduct(record.read(), lambda engine: engine.stage_first(tiers)), "changed": bool(tiers)}
 
     def do_plan(self) -> Result:
         """A playbook may have added to `rollout`, such as the release set of a rollback."""

@@ -100,14 +100,17 @@ class Questions(Inputs):
         is_old = time.time() - self.run.record.locked > FRESH_SECONDS
         return is_old and not self.run.dry and self.ask_staging() != "nobody"
 
+    def is_to_stage(self, tier: str) -> bool:
+        return tier not in self.run.record.unchanged.tiers and tier not in self.run.record.staged
+
     def ask_staging(self) -> str:
         hosts: list[str] = []
         for tier, entry in self.tiers.items():
-            hosts += [] if tier in self.run.record.unchanged.tiers else entry["hosts"]
+            hosts += entry["hosts"] if self.is_to_stage(tier) else []
         return self.ask_with_standby(hosts)
 
     def ask_to_stage(self) -> list[Values]:
-        return [step for step in self.ask_mine() if step["tier"] not in self.run.record.unchanged.tiers]
+        return [step for step in self.ask_mine() if self.is_to_stage(step["tier"])]
 
     def ask_has_passed(self) -> bool:
         """Whether there are releases to record as last known good."""
@@ -146,6 +149,9 @@ class Questions(Inputs):
     def ask_is_first(self) -> bool:
         """Whether no host has a member, so that there is nothing to monitor yet."""
         return not (self.run.dry or self.run.apart) and all(map(self.has_no_members, self.managed))
+
+    def ask_first_hosts(self) -> str:
+        return ",".join(self.managed) if self.run.facts and self.managed and self.ask_is_first() else "nobody"
 
     def ask_probes_early(self) -> bool:
         """Whether hosts are about to be set up while an edge serves visitors."""

@@ -201,13 +201,22 @@ class Engine:
     # Planning
 
     def stage(self) -> Flow[None]:
-        def staging(tier: str, host: str) -> t.Sequence[Call]:
-            made = self.platform.staging(tier, host)
-            # A dry run has not pulled the image that the further calls check.
-            return [dataclasses.replace(made[0], dry=True)] if self.run.dry else made
-
         tiers = [tier for tier in self.tiers if tier not in self.run.record.unchanged.tiers]
-        yield Together([self.read_members(host, tiers, staging) for host in self.hosts])
+        yield Together([self.read_members(host, tiers, self.staging) for host in self.hosts])
+
+    def stage_first(self, tiers: t.Sequence[str]) -> Flow[None]:
+        """In the first deployment. Nothing is served yet, so a host pulls the images of two tiers at a time."""
+        flows = []
+        for host in self.hosts:
+            waiting = iter(tiers)
+            flows += [self.read_members(host, waiting, self.staging) for _lane in range(2)]
+        yield Together(flows)
+        self.run.record.staged = list(tiers)
+
+    def staging(self, tier: str, host: str) -> t.Sequence[Call]:
+        made = self.platform.staging(tier, host)
+        # A dry run has not pulled the image that the further calls check.
+        return [dataclasses.replace(made[0], dry=True)] if self.run.dry else made
 
     def recall(self, to: str) -> Flow[None]:
         def reading(tier: str, host: str) -> t.Sequence[Call]:

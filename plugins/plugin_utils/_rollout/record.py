@@ -54,6 +54,8 @@ class Record:
     # When the lock was taken.
     locked: float = 0.0
     unchanged: Unchanged = dataclasses.field(default_factory=Unchanged)
+    # The tiers that the engine has staged in a playbook, so that their roles need not run.
+    staged: list[str] = dataclasses.field(default_factory=list)
     # The groups of applications that are one release, and the `order` that each application states.
     relatives: list[list[str]] = dataclasses.field(default_factory=list)
     orders: dict[str, int] = dataclasses.field(default_factory=dict)
