@@ -95,6 +95,8 @@ class Installation:
         file, presets = self.folder / f"{number}.names", self.presets / f"00-platform-{number}.preset"
         presets.write_text("".join(f"disable {unit}\n" for unit in units), encoding="utf-8")
         apt = [*APT, *(f"--option={option}" for option in OPTIONS), "--", *names]
+        # The run does not wait for a later batch until the members have started.
+        apt = ["nice", "--adjustment=19", *apt] if number else apt
         with file.open("w", encoding="utf-8") as lock, file.with_suffix(".log").open("w") as log:
             fcntl.flock(lock, fcntl.LOCK_EX)
             print(*names, file=lock, flush=True)

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import time
 import typing as t
@@ -12,6 +13,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.processors import capped, processors
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
     ROOT,
@@ -384,12 +386,15 @@ class Release:
         if not self.params["validate"] or self.releases.validated(release):
             return
         place = Place(release, self.releases.here().slot)
-        for item in self.params["validate"]:
-            command = [str(word) for word in item["command"]]
-            code, out, err = self.engine.run(place, item["service"], command)
+        checks = [(item["service"], [str(word) for word in item["command"]]) for item in self.params["validate"]]
+        runs = {number: functools.partial(self.engine.run, place, *check) for number, check in enumerate(checks)}
+        # While nothing runs here, there is room for two at a time. Each may try to make the project's network.
+        early = together(runs, limit=2) if len(runs) > 1 and not self.engine.containers() else {}
+        for number, (service, command) in enumerate(checks):
+            code, out, err = early[number] if number in early and not early[number].code else runs[number]()
             if code != 0:
                 raise TreeError(
-                    f"tier {self.tier}: the new release was refused by {' '.join(command)!r} in service {item['service']} "
+                    f"tier {self.tier}: the new release was refused by {' '.join(command)!r} in service {service} "
                     f"(exit code {code}); nothing was changed: {(out + err).strip()[-2000:]}"
                 )
         self.releases.set_validated(release)

@@ -31,6 +31,13 @@ from .steps import Step
 Stage = t.Callable[[], Flow[t.Sequence[Round]]]
 
 
+def at_once(flows: t.Sequence[Flow[None]]) -> Flow[None]:
+    if len(flows) == 1:
+        yield from flows[0]
+    else:
+        yield Together(flows)
+
+
 class Platform(t.Protocol):
     """What the engine reads of the inventory. It adds to the record of ``run``."""
 
@@ -319,11 +326,16 @@ class Engine:
         place.stages = 0
 
     def take_round(self, together: Round) -> Flow[None]:
-        flows = [self.take(turn, host) for turn in together for host in turn.hosts]
-        if len(flows) == 1:
-            yield from flows[0]
-        else:
-            yield Together(flows)
+        by_tier: dict[str, list[Turn]] = {}
+        for turn in together:
+            by_tier.setdefault(turn.tier, []).append(turn)
+        yield from at_once([self.take_in_order(own) for own in by_tier.values()])
+
+    def take_in_order(self, own: t.Sequence[Turn]) -> Flow[None]:
+        """The round has been found due, so only the turns after the first are checked again."""
+        for turn in own:
+            if turn is own[0] or turns.is_due(self.run, turn):
+                yield from at_once([self.take(turn, host) for host in turn.hosts])
 
     def take(self, turn: Turn, host: str) -> Flow[None]:
         tasks = Taker(turn, host).take()

@@ -19,7 +19,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sou
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import CLUSTER, START, Entry, Turn
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import Step
 
-# Turns that are taken at the same time.
+# Turns that are taken at the same time, except that those of one tier follow each other.
 Round = list[Turn]
 
 
@@ -48,19 +48,19 @@ def independent(entries: t.Iterable[Entry], new: t.Container[str] = ()) -> list[
 
 
 def started_together(tiers: t.Iterable[t.Sequence[Turn]]) -> list[Round]:
-    """The turns of independent new tiers. They share their start and their final gate, and migrate one at a time."""
+    """The turns of independent new tiers. They start and are checked in one round, and migrate one at a time."""
     before: list[Round] = []
+    shared: Round = []
     after: list[Round] = []
-    shared: dict[str, Round] = {START: [], CLUSTER: []}
     for turns in tiers:
         alone = before
         for turn in turns:
-            if turn.kind in shared:
-                shared[turn.kind].append(turn)
+            if turn.kind in (START, CLUSTER):
+                shared.append(turn)
                 alone = after
             else:
                 alone.append([turn])
-    return [*before, *filter(None, shared.values()), *after]
+    return [*before, shared, *after]
 
 
 def may_share(turn: Turn) -> bool:

@@ -21,5 +21,9 @@
         command: [/bin/sh, -c, systemctl enable --now platform-integrity.timer]
       # Last, so that the files above are no changes.
       - paths: ['/aide\.conf$']
-        command: [/usr/local/lib/platform/integrity]
-        holds: [test, -s, /var/lib/platform-integrity/aide.db]
+        command: [systemctl, start, --no-block, platform-integrity.service]
+        holds:
+          - /bin/sh
+          - -c
+          - test -s /var/lib/platform-integrity/aide.db || [ "$(systemctl is-active $0)" = activating ]
+          - platform-integrity.service

@@ -215,7 +215,8 @@ __platform_sets_waits: "{{ 'platform_canary_seconds' in hostvars[inventory_hostn
 platform_canary_patience: 300
 platform_canary_metrics: {}
 # For reactions of the module files, followed by units: a command that enables and starts them, and its check.
-__platform_start: [systemctl, enable, --now]
+# Units replace the init scripts of their packages, and each update of those would reload systemd twice.
+__platform_start: [env, SYSTEMCTL_SKIP_SYSV=1, systemctl, enable, --now]
 __platform_are_running:
   - /bin/sh
   - -c

@@ -25,7 +25,7 @@
           etc/prometheus/platform/routing.yml: [amtool, check-config, "%s"]
         reactions:
           - paths: [/platform/routing\.yml$]
-            command: [systemctl, reload-or-restart, prometheus-alertmanager.service]
+            command: [systemctl, try-reload-or-restart, prometheus-alertmanager.service]
     absent: "{{ [] if __prometheus_has_more_rules else [__prometheus_settings ~ '/rules/observability.yml'] }}"
     # It has the alerts of applications, and Prometheus does not start with a rule that it cannot read.
     validate:
@@ -34,16 +34,16 @@
     reactions:
       # The cluster reads its authorities at the start only.
       - paths: [/platform/cluster\.yml$]
-        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl restart prometheus-alertmanager.service"]
+        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl try-restart prometheus-alertmanager.service"]
       - paths: [/platform/prometheus\.yml$, /platform/rules/]
-        command: [systemctl, reload-or-restart, prometheus.service]
+        command: [systemctl, try-reload-or-restart, prometheus.service]
       - paths: [/platform/alertmanager\.yml$]
-        command: [systemctl, reload-or-restart, prometheus-alertmanager.service]
+        command: [systemctl, try-reload-or-restart, prometheus-alertmanager.service]
       - paths: [/platform/(probes\.yml|ca\.crt)$]
-        command: [systemctl, reload-or-restart, prometheus-blackbox-exporter.service]
+        command: [systemctl, try-reload-or-restart, prometheus-blackbox-exporter.service]
       # Certificates and passwords are read anew for each connection.
       - paths: [^/etc/systemd/system/]
-        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl restart {{ __prometheus_packages | join(' ') }}"]
+        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl try-restart {{ __prometheus_packages | join(' ') }}"]
       - paths: []
         command: "{{ __platform_start + __prometheus_packages }}"
         holds: "{{ __platform_are_running + __prometheus_packages }}"

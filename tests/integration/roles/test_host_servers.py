@@ -26,9 +26,10 @@ chmod 0440 /etc/sudoers.d/operator
 cat >/usr/local/sbin/systemctl <<'END'
 #!/bin/sh
 case "$*" in
+"show --value"*platform-firewall.service*) printf 'active\\nenabled\\n' ;;
+"start --no-block platform-integrity.service") /usr/local/lib/platform/integrity ;;
 show*platform-firewall.service*) printf 'Id=platform-firewall.service\\nLoadState=loaded\\nActiveState=active\\nUnitFileState=enabled\\n' ;;
 *" ssh.service") kill -HUP "$(cat /run/sshd.pid)" ;;
-"is-enabled platform-firewall.service"*) echo enabled ;;
 daemon-reload | "enable --now platform-integrity.timer" | try-restart*) ;;
 *) exec /usr/bin/systemctl "$@" ;;
 esac

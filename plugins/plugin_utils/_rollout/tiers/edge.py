@@ -5,8 +5,9 @@ from __future__ import annotations
 import json
 import shlex
 
-from ....module_utils._gate.contract import AFTER, BEFORE, PREFLIGHT
+from ....module_utils._gate.contract import AFTER, BEFORE, FINAL, PREFLIGHT
 from ....module_utils._release.model import NEW
+from ..._catalog.probes import is_new
 from .. import steps
 from ..answers import Answer, GateAnswer
 from ..calls import Call
@@ -15,6 +16,7 @@ from .member import Calls, Hook, Member, gate_options
 
 # The fact with the paths of the applications that have answered through a member before its turn.
 PASSING = "edge_passes"
+NEW_INTERVAL = 0.5
 # The files that staging has brought, so a single member also takes its new virtual address now.
 # A keepalived that does not run reads them when it starts.
 LEARN_PEERS = """set -e
@@ -65,6 +67,9 @@ def gate(member: Member) -> Calls:
     # The only member gets a new virtual address only in its turn.
     if step.reloads or (step.phase == PREFLIGHT and not others(member)):
         options.pop("through", None)
+    # A new edge runs our own servers, and nobody uses it yet. Its applications are watched for the usual time.
+    if step.phase == FINAL and is_new(member.context.run.plan["tiers"][member.tier]):
+        options["interval"] = min(float(options["interval"]), NEW_INTERVAL)
     result: Values = {}
     # No member has to be spared for a reload.
     if not (step.reloads and step.phase == BEFORE):

@@ -55,7 +55,8 @@ def starts(tiers, in_parallel=True):
     facts = {"1": {f"{name}_release": {"state": "new", "release": "new"} for name in tiers}}
     planned = plan(catalog, members.collected(catalog, facts), {}, {}, {})
     groups = turns.forward(Run(catalog, facts, Record({"plan": planned})), in_parallel=in_parallel)
-    return " ".join("+".join(each.tier for each in group) for group in groups if group[0].kind == "start")
+    started = [[each.tier for each in group if each.kind == "start"] for group in groups]
+    return " ".join("+".join(names) for names in started if names)
 
 
 OWN, FOREIGN = "novacorrente.platform.any", "any.role"
